@@ -8,13 +8,12 @@ internal sealed class SessionMetrics : IDisposable
     public const string MeterName = "MailProxy.Proxy";
 
     private readonly Meter _meter = new(MeterName);
-    private readonly UpDownCounter<long> _active;
+    private readonly ConcurrentDictionary<string, SessionTally> _sessions = new(StringComparer.Ordinal);
     private readonly Counter<long> _logins;
     private readonly Counter<long> _storeLogins;
     private readonly Counter<long> _failures;
     private readonly Counter<long> _capped;
     private readonly Counter<long> _goodbyes;
-    private readonly Counter<long> _bytes;
     private readonly Counter<long> _messages;
     private readonly Histogram<double> _phase;
 
@@ -26,34 +25,33 @@ internal sealed class SessionMetrics : IDisposable
     {
         Logins = new LoginHistory(time);
         _meter.CreateObservableGauge("mailproxy.routing.view.age", () => viewAge().TotalSeconds, "s", "Since Consul last confirmed all that routing knows.");
-        _active = _meter.CreateUpDownCounter<long>("mailproxy.sessions.active", "{session}", "Sessions from accept to end.");
+        _meter.CreateObservableUpDownCounter(
+            "mailproxy.sessions.active", () => _sessions.Values.Select(sessions => sessions.Active), "{session}", "Sessions from accept to end.");
         _logins = _meter.CreateCounter<long>("mailproxy.logins", "{login}", "Logins by protocol, outcome and reason.");
         _storeLogins = _meter.CreateCounter<long>("mailproxy.store.logins", "{login}", "Logins by store and outcome.");
         _failures = _meter.CreateCounter<long>("mailproxy.session.failures", "{failure}", "Failed logins, recipients and sessions by error.type.");
         _capped = _meter.CreateCounter<long>("mailproxy.sessions.capped", "{session}", "Sessions refused because their user has as many as allowed, by cap.");
         _goodbyes = _meter.CreateCounter<long>(
             "mailproxy.session.goodbyes", "{session}", "Spliced sessions that we ended, by reason and by whether the client was told.");
-        _bytes = _meter.CreateCounter<long>("mailproxy.splice.io", "By", "Octets spliced, by direction.");
+        _meter.CreateObservableCounter(
+            "mailproxy.splice.io", () => _sessions.Values.SelectMany(sessions => new[] { sessions.Received, sessions.Sent }), "By", "Octets spliced, by direction.");
         _messages = _meter.CreateCounter<long>("mailproxy.relay.messages", "{message}", "Messages that the relay answered, by class of the answer.");
         _phase = _meter.CreateHistogram<double>("mailproxy.session.phase.duration", "s", "Time that sessions spent in each phase.");
     }
 
-    public void Began(string protocol) => _active.Add(1, Protocol(protocol));
+    public void Began(string protocol) => SessionsOf(protocol).Begin();
 
     public void Ended(SessionContext session)
     {
-        var protocol = Protocol(session.Listener.Name);
-        _active.Add(-1, protocol);
+        var sessions = SessionsOf(session.Listener.Name);
+        sessions.End(session.BytesIn, session.BytesOut);
         foreach (var phase in _phase.Enabled ? SessionPhases.All : [])
         {
             if (session.TimeIn(phase) is var time && time > TimeSpan.Zero && phase is not (SessionPhase.Splicing or SessionPhase.Relaying))
             {
-                _phase.Record(time.TotalSeconds, protocol, new("mailproxy.session.phase", SessionPhases.NameOf(phase)));
+                _phase.Record(time.TotalSeconds, sessions.TagsOf(phase));
             }
         }
-
-        _bytes.Add(session.BytesIn, protocol, new("network.io.direction", "receive"));
-        _bytes.Add(session.BytesOut, protocol, new("network.io.direction", "transmit"));
     }
 
     /// <summary>Counts a login that was successful.</summary>
@@ -97,6 +95,8 @@ internal sealed class SessionMetrics : IDisposable
             _storeLogins.Add(1, new("mailproxy.store", store), new("mailproxy.login.outcome", outcome));
         }
     }
+
+    private SessionTally SessionsOf(string protocol) => _sessions.GetOrAdd(protocol, static name => new SessionTally(name));
 
     private static KeyValuePair<string, object?> Protocol(string name) => new("network.protocol.name", name);
 }

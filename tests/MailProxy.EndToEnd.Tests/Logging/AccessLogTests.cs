@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using CsCheck;
 using MailProxy.EndToEnd.Tests.Moves;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Logging.Access;
@@ -87,6 +88,23 @@ public sealed class AccessLogTests : IDisposable
         Assert.NotEqual(hidden.User, BatchOf(new SessionJson("proxy-1", new UserNameHash([1, 2, 4]))).First.Line.User);
         Assert.Contains("alice@example.org", BatchOf(new SessionJson("proxy-1", null)).First.Json, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void Any_text_and_any_time_can_be_read_again() => Gen.Select(Gen.String, Gen.Long[0, 1_000_000_000_000]).Sample((text, microseconds) =>
+    {
+        var batch = new AccessBatch();
+        var time = TimeSpan.FromMicroseconds(microseconds);
+        var session = Alice with { User = text, EndedBy = text, Elapsed = time, BytesOut = microseconds, Local = new IPEndPoint(IPAddress.IPv6Loopback, 993) };
+        new SessionJson("node \"1\"", null).Write(batch, session, Noon.AddMilliseconds(microseconds));
+        var json = JsonDocument.Parse(batch.First.Json).RootElement;
+
+        // JSON has no half of a surrogate pair.
+        var readable = Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text));
+        Assert.Equal(text.Length > 0 ? readable : null, json.TryGetProperty("user", out var user) ? user.GetString() : null);
+        Assert.Equal(("node \"1\"", "[::1]:993", microseconds), (json.GetProperty("node").GetString(), json.GetProperty("local").GetString(), json.GetProperty("bytesOut").GetInt64()));
+        Assert.Equal(Math.Round((decimal)microseconds / 1_000_000, 3, MidpointRounding.AwayFromZero), json.GetProperty("seconds").GetDecimal());
+        Assert.Equal(Noon.AddMilliseconds(microseconds), json.GetProperty("time").GetDateTimeOffset());
+    });
 
     [Fact]
     public void A_file_can_be_renamed_at_any_time()

@@ -1,0 +1,69 @@
+using System.Buffers;
+using System.Text.Encodings.Web;
+
+namespace MailProxy.Logging.Access;
+
+/// <summary>
+/// Writes properties of a JSON object. A session's line has up to 28 of them, and <see cref="Utf8JsonWriter"/> needs three times as many instructions.
+/// </summary>
+internal static class JsonProperties
+{
+    // The longest number has 20 characters.
+    private const int LongestNumber = 32;
+
+    private static readonly SearchValues<char> Plain = SearchValues.Create([.. Enumerable.Range(' ', '~' - ' ' + 1).Select(code => (char)code).Except("\"\\")]);
+
+    /// <param name="start">The text before the value, such as <c>,"user":</c>.</param>
+    public static void WriteText(this IBufferWriter<byte> output, ReadOnlySpan<byte> start, ReadOnlySpan<char> value)
+    {
+        if (value.ContainsAnyExcept(Plain))
+        {
+            output.Write(start);
+            output.Write("\""u8);
+
+            // The lines are read by programs and people, and never become a part of a web page.
+            // Encoding.UTF8 replaces half a surrogate pair, for which the JSON encoder would throw.
+            output.Write(JsonEncodedText.Encode(Encoding.UTF8.GetBytes(value.ToString()), JavaScriptEncoder.UnsafeRelaxedJsonEscaping).EncodedUtf8Bytes);
+            output.Write("\""u8);
+            return;
+        }
+
+        var room = output.GetSpan(start.Length + value.Length + 2);
+        start.CopyTo(room);
+        room[start.Length] = (byte)'"';
+        Ascii.FromUtf16(value, room[(start.Length + 1)..], out var length);
+        room[start.Length + length + 1] = (byte)'"';
+        output.Advance(start.Length + length + 2);
+    }
+
+    /// <summary>Writes nothing if there is no text.</summary>
+    public static void WriteIfAny(this IBufferWriter<byte> output, ReadOnlySpan<byte> start, string? value)
+    {
+        if (!string.IsNullOrEmpty(value))
+        {
+            output.WriteText(start, value);
+        }
+    }
+
+    public static void WriteNumber(this IBufferWriter<byte> output, ReadOnlySpan<byte> start, long value)
+    {
+        var room = output.GetSpan(start.Length + LongestNumber);
+        start.CopyTo(room);
+        value.TryFormat(room[start.Length..], out var length, default, CultureInfo.InvariantCulture);
+        output.Advance(start.Length + length);
+    }
+
+    /// <summary>Writes seconds with three decimals, such as 3.500. .NET's own way for numbers with a point is ten times slower.</summary>
+    public static void WriteSeconds(this IBufferWriter<byte> output, ReadOnlySpan<byte> start, TimeSpan value)
+    {
+        var milliseconds = (value.Ticks + (TimeSpan.TicksPerMillisecond / 2)) / TimeSpan.TicksPerMillisecond;
+        output.WriteNumber(start, milliseconds / 1000);
+        var room = output.GetSpan(4);
+        room[0] = (byte)'.';
+        WriteThousandths(room[1..], (int)(milliseconds % 1000));
+        output.Advance(4);
+    }
+
+    public static void WriteThousandths(Span<byte> digits, int value) =>
+        (digits[2], digits[1], digits[0]) = ((byte)('0' + (value % 10)), (byte)('0' + (value / 10 % 10)), (byte)('0' + (value / 100)));
+}
