@@ -34,16 +34,17 @@ public sealed class Fail2banTests : IDisposable
                 password => ($"user{user}@example.org", password))])));
         await Task.WhenAll(Enumerable.Range(0, 40).Select(connection => TryAsync(
             port, "198.51.100.7", [.. Enumerable.Range(0, 4).Select(number => ($"somebody{connection}-{number}", "123456")), (Forged, "123456")])));
-        await proxy.SeeAsync("Passwords are guessed from");
+        var guessed = await proxy.SeeAsync("Passwords are guessed from");
         proxy.Interrupt();
         await proxy.ExitAsync();
-        await File.WriteAllTextAsync(_folder.File("log"), proxy.Output + "\n", TestContext.Current.CancellationToken);
 
+        // When fail2ban bans the address in the last line, it has read all lines. It sometimes hangs when it is asked to stop, so it is killed.
+        var last = guessed.Replace("198.51.100.7", "198.51.100.99", StringComparison.Ordinal);
+        await File.WriteAllTextAsync(_folder.File("log"), $"{proxy.Output}\n{last}\n", TestContext.Current.CancellationToken);
         await using var fail2ban = await Fail2banServer.StartAsync(_folder, _folder.File("log"));
         await fail2ban.SeeAsync("[mailproxy] Ban 198.51.100.7");
-        fail2ban.Interrupt();
-        await fail2ban.ExitAsync();
-        Assert.Equal(1, fail2ban.CountOf("] Ban "));
+        await fail2ban.SeeAsync("[mailproxy] Ban 198.51.100.99");
+        Assert.Equal(2, fail2ban.CountOf("] Ban "));
     }
 
     // Logs in by one connection, behind a balancer that names the client.

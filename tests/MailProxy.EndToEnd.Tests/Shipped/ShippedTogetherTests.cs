@@ -119,10 +119,18 @@ public sealed class ShippedTogetherTests(ShippedCluster cluster) : IClassFixture
         using var http = new HttpClient();
         var statistics = new Uri(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{cluster.Port(7083)}/;csv"));
 
-        // The third server is nobody: once it is down, checks have been made.
+        // HAProxy spreads its first checks over time. Until a server's first check, its state is "UP 1/2".
         await cluster.Balancer!.SeeAsync("imap/proxy-3 is DOWN");
-        var lines = (await http.GetStringAsync(statistics)).Split('\n')
-            .Where(line => line.Contains(",proxy-1,", StringComparison.Ordinal) || line.Contains(",proxy-2,", StringComparison.Ordinal)).ToList();
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        List<string> lines;
+        do
+        {
+            await Beat.WaitAsync(100, patience.Token);
+            lines = [.. (await http.GetStringAsync(statistics, patience.Token)).Split('\n')
+                .Where(line => line.Contains(",proxy-1,", StringComparison.Ordinal) || line.Contains(",proxy-2,", StringComparison.Ordinal))];
+        }
+        while (lines.Exists(line => line.Contains(",UP 1/2,", StringComparison.Ordinal)));
+
         Assert.Equal(18, lines.Count);
         Assert.All(lines, line => Assert.Contains(",UP,", line, StringComparison.Ordinal));
         Assert.Equal(0, cluster.Balancer.CountOf("proxy-1 is DOWN") + cluster.Balancer.CountOf("proxy-2 is DOWN"));
