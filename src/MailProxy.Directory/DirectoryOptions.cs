@@ -7,7 +7,7 @@ namespace MailProxy.Directory;
 public sealed class DirectoryOptions : ProviderOptions
 {
     [Description("Where users are looked up. chain asks several providers in turn; static is for tests and benchmarks only.")]
-    [AllowedValues("file", "ldap", "postgresql", "sqlite", "http", "oauth", "static", "chain")]
+    [AllowedValues("file", "ldap", "postgresql", "mysql", "sqlite", "http", "oauth", "static", "chain")]
     public override string Provider { get; set; } = "file";
 
     [Description("For chain: the providers, in the order in which they are asked. The first that knows the user decides.")]

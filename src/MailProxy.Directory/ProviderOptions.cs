@@ -9,7 +9,7 @@ namespace MailProxy.Directory;
 public class ProviderOptions
 {
     [Description("Where users are looked up. static is for tests and benchmarks only.")]
-    [AllowedValues("file", "ldap", "postgresql", "sqlite", "http", "oauth", "static")]
+    [AllowedValues("file", "ldap", "postgresql", "mysql", "sqlite", "http", "oauth", "static")]
     public virtual string Provider { get; set; } = "file";
 
     [Description(
@@ -21,7 +21,7 @@ public class ProviderOptions
     [Description("For the file provider. docs/directory.md describes the users' file.")]
     public FileDirectoryOptions File { get; set; } = new();
 
-    [Description("For the postgresql and sqlite providers. docs/directory.md describes the tables and queries.")]
+    [Description("For the postgresql, mysql and sqlite providers. docs/directory.md describes the tables and queries.")]
     public SqlDirectoryOptions Sql { get; set; } = new();
 
     [Description("For the http provider: a service that speaks nginx's auth_http protocol.")]
@@ -42,7 +42,7 @@ public class ProviderOptions
     public bool ShowsSecrets => Provider.ToUpperInvariant() switch
     {
         "LDAP" => Ldap.Mode == LdapMode.Hash,
-        "POSTGRESQL" or "SQLITE" => !Sql.UserQuery.Contains("@password", StringComparison.OrdinalIgnoreCase),
+        "POSTGRESQL" or "MYSQL" or "SQLITE" => !Sql.UserQuery.Contains("@password", StringComparison.OrdinalIgnoreCase),
         "HTTP" or "OAUTH" => false,
         _ => true,
     };
@@ -50,7 +50,7 @@ public class ProviderOptions
     public bool KnowsMasters => Provider.ToUpperInvariant() switch
     {
         "LDAP" => Ldap.MayActAs.Length > 0,
-        "FILE" or "POSTGRESQL" or "SQLITE" => true,
+        "FILE" or "POSTGRESQL" or "MYSQL" or "SQLITE" => true,
         _ => false,
     };
 
@@ -67,8 +67,9 @@ public class ProviderOptions
         DelimiterProblem is { } problem ? [$"{path}:{nameof(RecipientDelimiter)}: {problem}"] : Provider.ToUpperInvariant() switch
         {
             "FILE" => File.Validate($"{path}:{nameof(File)}", Delimiters),
-            "POSTGRESQL" => Sql.Validate($"{path}:{nameof(Sql)}", isSqlite: false),
-            "SQLITE" => Sql.Validate($"{path}:{nameof(Sql)}", isSqlite: true),
+            "POSTGRESQL" => Sql.Validate($"{path}:{nameof(Sql)}", SqlDialect.PostgreSql),
+            "MYSQL" => Sql.Validate($"{path}:{nameof(Sql)}", SqlDialect.MySql),
+            "SQLITE" => Sql.Validate($"{path}:{nameof(Sql)}", SqlDialect.Sqlite),
             "HTTP" => HttpAuth.Validate($"{path}:{nameof(HttpAuth)}"),
             "LDAP" => Ldap.Validate($"{path}:{nameof(Ldap)}"),
             "OAUTH" => OAuth.Validate($"{path}:{nameof(OAuth)}"),

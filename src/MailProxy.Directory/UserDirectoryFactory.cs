@@ -48,6 +48,7 @@ public static class UserDirectoryFactory
         {
             "FILE" => new FileUserDirectory(options.File, loggers.CreateLogger<FileUserDirectory>(), time, options.Delimiters),
             "POSTGRESQL" => SqlUserDirectory.PostgreSql(options.Sql, loggers.CreateLogger<SqlUserDirectory>(), time, options.Delimiters),
+            "MYSQL" => SqlUserDirectory.MySql(options.Sql, loggers.CreateLogger<SqlUserDirectory>(), time, options.Delimiters),
             "SQLITE" => SqlUserDirectory.Sqlite(options.Sql, loggers.CreateLogger<SqlUserDirectory>(), time, options.Delimiters),
             "HTTP" => new HttpUserDirectory(options.HttpAuth, loggers.CreateLogger<HttpUserDirectory>(), time, options.Delimiters),
             "LDAP" => new LdapUserDirectory(options.Ldap, loggers.CreateLogger<LdapUserDirectory>(), time, options.Delimiters),

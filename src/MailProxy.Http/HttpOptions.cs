@@ -138,7 +138,7 @@ public sealed class HttpOptions
     }
 
     /// <summary>Reads an address. Returns null if the text does not have the form <c>ip:port</c>.</summary>
-    internal static IPEndPoint? ParseEndPoint(string text)
+    public static IPEndPoint? ParseEndPoint(string text)
     {
         var colon = text.LastIndexOf(':');
         return colon > 0

@@ -1,4 +1,3 @@
-using System.Security.Cryptography.X509Certificates;
 using MailProxy.Directory.Redis;
 using MailProxy.Http.Admin;
 using MailProxy.Http.Autoconfig;
@@ -8,6 +7,7 @@ using MailProxy.Http.Metrics;
 using MailProxy.Http.Users;
 using MailProxy.Routing.Health;
 using MailProxy.Transport;
+using MailProxy.Transport.Tls;
 using Microsoft.AspNetCore.Connections;
 
 namespace MailProxy.Http;
@@ -28,7 +28,7 @@ public sealed class HttpTier : IAsyncDisposable
     /// <summary>Prepares the listeners, which <see cref="StartAsync"/> opens.</summary>
     /// <param name="options">Options that <see cref="HttpOptions.Validate"/> has found valid.</param>
     /// <param name="checks">The conditions that <c>/readyz</c> checks.</param>
-    /// <param name="certificateFor">Returns the certificate for a TLS handshake. The argument is the server name that the client sent, or null if it sent none.
+    /// <param name="tlsFor">Returns the options for a TLS handshake. The argument is the server name that the client sent, or null if it sent none.
     /// Needed only if <see cref="HttpOptions.Tls"/> is on.</param>
     /// <param name="health">Tells which addresses of stores are down, so that requests avoid them; null to try all addresses. The mail protocols use the same
     /// monitor.</param>
@@ -42,7 +42,7 @@ public sealed class HttpTier : IAsyncDisposable
         StoreHttpClientSettings stores,
         IReadOnlyList<IReadinessCheck> checks,
         Func<AgentReport> agentReport,
-        Func<string?, SslStreamCertificateContext>? certificateFor,
+        Func<string?, SslServerAuthenticationOptions>? tlsFor,
         ILoggerFactory loggers,
         TimeProvider time,
         StoreHealthMonitor? health = null,
@@ -56,7 +56,7 @@ public sealed class HttpTier : IAsyncDisposable
         if (EndPointOf(options.Listen) is { } listen)
         {
             _users = UserTrafficHost.Create(
-                options, listen, certificateFor, directory, router, _connections, stores, _running, _requests, loggers, time, health, mail ?? [], signOuts,
+                options, listen, tlsFor, directory, router, _connections, stores, _running, _requests, loggers, time, health, mail ?? [], signOuts,
                 transport);
         }
 
@@ -151,11 +151,10 @@ public sealed class HttpTier : IAsyncDisposable
 }
 
 /// <summary>TLS and tokens for HTTP connections to stores.</summary>
-/// <param name="Authorities">Trusted CAs; null to trust those of the operating system.</param>
-/// <param name="ClientCertificate">The proxy's client certificate; null for none. The certificate proves to stores that a request comes from a proxy, so that
-/// they trust the header <c>X-MailProxy-User</c>.</param>
+/// <param name="Tls">Returns the present CAs and client certificate for a store's host name. The certificate proves to stores that a request comes from a proxy,
+/// so that they trust the header <c>X-MailProxy-User</c>.</param>
 /// <param name="Tokens">Signs tokens for stores that need a token instead of a certificate; null if no store needs one.</param>
-public sealed record StoreHttpClientSettings(X509Certificate2Collection? Authorities, X509Certificate2? ClientCertificate, StoreTokenSource? Tokens = null)
+public sealed record StoreHttpClientSettings(Func<string, TlsClientSettings> Tls, StoreTokenSource? Tokens = null)
 {
     /// <summary>Returns the longest time that a request waits while its user is on hold, for example during a move to another store.</summary>
     public Func<TimeSpan> Hold { get; init; } = () => TimeSpan.Zero;

@@ -1,7 +1,7 @@
 namespace MailProxy.Routing;
 
 /// <summary>Makes text from other programs safe for logs: short, on one line, without control characters.</summary>
-internal static class PrintableText
+public static class PrintableText
 {
     private const int DefaultLimit = 300;
 

@@ -5,6 +5,7 @@ namespace MailProxy.Routing;
 public sealed class RoutingOptions
 {
     [Description("consul: stores and routes come from Consul. static: the stores are listed in Stores, and no Consul is needed for routing.")]
+    [RestartOnly]
     public RoutingMode Mode { get; set; } = RoutingMode.Consul;
 
     [Description(
@@ -13,9 +14,11 @@ public sealed class RoutingOptions
     public List<StaticStoreOptions> Stores { get; set; } = [];
 
     [Description("If Mode is consul: a copy of the routing data on disk. With this copy, the proxy can start while Consul is down.")]
+    [RestartOnly]
     public RoutingSnapshotOptions LastGood { get; set; } = new();
 
     [Description("If Mode is consul: stores with several servers that share their mailboxes. Each user is on one server at a time.")]
+    [RestartOnly]
     public ServerOptions Servers { get; set; } = new();
 
     /// <param name="directoryNamesServers">True if the directory can give the address of each user's server. The list of stores can then be empty.</param>

@@ -22,6 +22,9 @@ public static class ConsoleSite
         services.AddDataProtection().UseEphemeralDataProtectionProvider();
         services.AddRazorComponents().AddInteractiveServerComponents();
         services.AddMudServices();
+
+        // This service would make a key that nobody uses, and write it to the home folder.
+        services.Remove(services.Single(service => service.ImplementationType?.Name == "DataProtectionHostedService"));
     }
 
     public static void Map(WebApplication application)

@@ -34,12 +34,12 @@ public sealed class ReferenceTests
     {
         ["MailProxy.Directory"] =
             ["System.DirectoryServices.Protocols", "Npgsql", "Microsoft.Data.Sqlite", "BitFaster.Caching", "Konscious.Security.Cryptography.Argon2",
-                "StackExchange.Redis", "Microsoft.IdentityModel.JsonWebTokens"],
+                "StackExchange.Redis", "MySqlConnector", "Microsoft.IdentityModel.JsonWebTokens"],
         ["MailProxy.Http"] = ["Yarp.ReverseProxy"],
         ["MailProxy.WebConsole"] = ["MudBlazor"],
         ["MailProxy.Store"] = ["RocksDB", "MimeKit", "Microsoft.IdentityModel.JsonWebTokens"],
         ["MailProxy"] = ["Serilog.AspNetCore", "System.CommandLine", "Microsoft.IdentityModel.JsonWebTokens", "OpenTelemetry.Exporter.OpenTelemetryProtocol",
-            "Microsoft.AspNetCore.OpenApi"],
+            "Microsoft.AspNetCore.OpenApi", "Microsoft.Extensions.Hosting.Systemd", "BouncyCastle.Cryptography"],
     };
 
     [Fact]

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using MailProxy.Routing.Catalog;
 using MailProxy.Transport;
 using MailProxy.Transport.Connections;
+using MailProxy.Transport.Tls;
 using Microsoft.AspNetCore.Connections;
 
 namespace MailProxy.Http.Users;
@@ -23,6 +25,7 @@ internal sealed class StoreConnections : IDisposable
     private readonly IMailTransport? _transport;
     private readonly HttpMessageInvoker _clear;
     private readonly HttpMessageInvoker _encrypted;
+    private readonly ConditionalWeakTable<TlsClientSettings, SslClientAuthenticationOptions> _options = [];
 
     // By the thread to which the clients' connections belong. Connections to stores belong to the same thread, so a request needs no change of threads.
     private readonly ConcurrentDictionary<SynchronizationContext, HttpMessageInvoker> _byThread = new();
@@ -32,8 +35,8 @@ internal sealed class StoreConnections : IDisposable
     {
         _transport = transport;
         _clear = Create((address, stop) => ConnectAsync(address, null, stop));
-        var tls = ClientTls.Options(settings.Authorities, settings.ClientCertificate);
-        _encrypted = Create((address, stop) => ConnectAsync(address, tls, stop));
+        _encrypted = Create((address, stop) =>
+            ConnectAsync(address, _options.GetValue(settings.Tls(address.Host), static tls => ClientTls.Options(tls.Authorities, tls.ClientCertificate)), stop));
     }
 
     public HttpMessageInvoker For(StoreNode store, HttpContext context) => store.Tls != StoreTlsMode.None ? _encrypted

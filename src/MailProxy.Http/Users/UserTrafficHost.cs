@@ -25,7 +25,7 @@ internal static class UserTrafficHost
     public static KestrelHost Create(
         HttpOptions options,
         IPEndPoint endPoint,
-        Func<string?, SslStreamCertificateContext>? certificateFor,
+        Func<string?, SslServerAuthenticationOptions>? tlsFor,
         IUserDirectory directory,
         IRouter router,
         StoreConnections connections,
@@ -53,7 +53,7 @@ internal static class UserTrafficHost
 
                 if (options.Tls)
                 {
-                    listen.UseHttps(HandshakeWith(certificateFor ?? throw new InvalidOperationException("HTTPS is configured without a certificate.")));
+                    listen.UseHttps(HandshakeWith(tlsFor ?? throw new InvalidOperationException("HTTPS is configured without a certificate.")));
                 }
             },
             services => services.AddSingleton<ILoggerFactory>(new LoggersForRequests(loggers)).AddHttpForwarder(),
@@ -119,12 +119,9 @@ internal static class UserTrafficHost
     }
 
     // The certificate is read for each handshake, because certificates are renewed while the node runs.
-    private static TlsHandshakeCallbackOptions HandshakeWith(Func<string?, SslStreamCertificateContext> certificateFor) => new()
+    private static TlsHandshakeCallbackOptions HandshakeWith(Func<string?, SslServerAuthenticationOptions> tlsFor) => new()
     {
-        OnConnection = handshake => ValueTask.FromResult(new SslServerAuthenticationOptions
-        {
-            ServerCertificateContext = certificateFor(handshake.ClientHelloInfo.ServerName is { Length: > 0 } name ? name : null),
-        }),
+        OnConnection = handshake => ValueTask.FromResult(tlsFor(handshake.ClientHelloInfo.ServerName is { Length: > 0 } name ? name : null)),
     };
 }
 

@@ -13,6 +13,9 @@ public sealed class LiveSessions
 
     internal LiveSessions(SessionRegistry registry, SessionDeadlines deadlines) => (_registry, _deadlines) = (registry, deadlines);
 
+    /// <summary>The number of sessions that are logged in at a store.</summary>
+    public int LoggedIn => _registry.Snapshot(null).Count(session => session.Context.IsSpliced);
+
     /// <param name="user">The user's name in the directory, or null to list all sessions, also those before login.</param>
     /// <param name="after">
     /// The value <see cref="SessionListingPage.Next"/> of the previous page. If this is null or not a valid id, the first page is returned.

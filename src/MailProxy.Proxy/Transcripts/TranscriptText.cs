@@ -21,7 +21,7 @@ internal static class TranscriptText
 
     private static readonly FrozenSet<string> Mechanisms = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
-        "PLAIN", "LOGIN", "EXTERNAL", "OAUTHBEARER", "XOAUTH2", "CRAM-MD5", "SCRAM-SHA-1", "SCRAM-SHA-256", "SCRAM-SHA-1-PLUS", "SCRAM-SHA-256-PLUS");
+        [.. Login.Authenticate.SaslMechanisms.Known]);
 
     /// <summary>A whole command, which a client sent, or which the proxy sent to a store.</summary>
     /// <param name="text">With all its lines, if it has several.</param>

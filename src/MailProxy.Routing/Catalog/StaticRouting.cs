@@ -4,33 +4,20 @@ namespace MailProxy.Routing.Catalog;
 /// Routes users without Consul, by the list of stores in the configuration. Users go to the store that the directory names, or else to the first store of the
 /// list. If an auth_http service names each user's server, the list may be empty.
 /// </summary>
-public sealed class StaticRouting : IRoutingSource, IRouter
+public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRouter
 {
-    private readonly Dictionary<string, StoreNode> _stores;
-    private readonly RouteDecision _default;
+    private volatile Listing _listing = Listing.Of(options, null);
 
-    public StaticRouting(RoutingOptions options)
-    {
-        _stores = options.Stores.Select(store => store.ToNode()).ToDictionary(node => node.Id, StringComparer.Ordinal);
-        _default = options.Stores is [var first, ..]
-            ? new RouteDecision(RouteOutcome.Routed, first.Id, _stores[first.Id], RouteReason.Static, "first store of the configuration")
-            : new RouteDecision(RouteOutcome.NoRoute, null, null, RouteReason.None, "the directory named no server, and Routing:Stores is empty");
-    }
-
-    /// <summary>Never raised, because the list of stores cannot change.</summary>
-    public event Action<RouteChange>? Changed
-    {
-        add { }
-        remove { }
-    }
+    /// <summary>Raised when the list of stores has changed.</summary>
+    public event Action<RouteChange>? Changed;
 
     public IRouter Router => this;
 
-    public string Detail => $"{_stores.Count} stores from the configuration";
+    public string Detail => $"{_listing.Stores.Count} stores from the configuration";
 
     public IReadOnlyList<string> Problems => [];
 
-    public IReadOnlyCollection<StoreNode> Stores => _stores.Values;
+    public IReadOnlyCollection<StoreNode> Stores => _listing.Stores.Values;
 
     public string? Unreadiness => null;
 
@@ -40,22 +27,47 @@ public sealed class StaticRouting : IRoutingSource, IRouter
     {
         if (directoryHome is null)
         {
-            return _default;
+            return _listing.Default;
         }
 
-        return _stores.TryGetValue(directoryHome, out var node)
+        return _listing.Stores.TryGetValue(directoryHome, out var node)
             ? new RouteDecision(RouteOutcome.Routed, node.Id, node, RouteReason.DirectoryHome, "home in the directory")
             : new RouteDecision(
                 RouteOutcome.NoRoute, directoryHome, null, RouteReason.DirectoryHome,
                 $"the user's home is {directoryHome}, but Routing:Stores has no such store");
     }
 
+    /// <summary>Uses another list of stores. Sessions end only if their user now has a store with another id.</summary>
+    public void Use(RoutingOptions next)
+    {
+        _listing = Listing.Of(next, _listing);
+        Changed?.Invoke(RouteChange.Anybody);
+    }
+
     public void Start()
     {
-        // The list of stores cannot change, so there is nothing to watch.
+        // The node itself watches its configuration.
     }
 
     public Task ReadyAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private sealed record Listing(Dictionary<string, StoreNode> Stores, RouteDecision Default)
+    {
+        // What the proxy knows about the health of a store's addresses stays. Addresses that are gone are not probed any more.
+        public static Listing Of(RoutingOptions options, Listing? before)
+        {
+            var stores = options.Stores.Select(store => store.ToNode(before?.Stores.GetValueOrDefault(store.Id)?.Health))
+                .ToDictionary(node => node.Id, StringComparer.Ordinal);
+            foreach (var old in before?.Stores.Values ?? Enumerable.Empty<StoreNode>())
+            {
+                old.Health.Keep(stores.GetValueOrDefault(old.Id)?.Candidates.SelectMany(candidate => candidate.Endpoints) ?? []);
+            }
+
+            return new Listing(stores, options.Stores is [var first, ..]
+                ? new RouteDecision(RouteOutcome.Routed, first.Id, stores[first.Id], RouteReason.Static, "first store of the configuration")
+                : new RouteDecision(RouteOutcome.NoRoute, null, null, RouteReason.None, "the directory named no server, and Routing:Stores is empty"));
+        }
+    }
 }

@@ -65,10 +65,10 @@ public sealed class StaticStoreOptions
         }
     }
 
-    internal StoreNode ToNode()
+    internal StoreNode ToNode(StoreHealth? known = null)
     {
         var ports = Ports.ToFrozenDictionary();
-        var health = new StoreHealth();
+        var health = known ?? new StoreHealth();
         StoreCandidate[] candidates = Addresses.Count == 0
             ? [new StoreCandidate(Address, ports, health)]
             : [.. Addresses.Select(

@@ -1,9 +1,9 @@
 namespace MailProxy.Routing.Disk;
 
 /// <summary>
-/// Replaces a file as a whole, so that a crash leaves either the old or the new content. Only the owner may read the file, because it has user names in it.
+/// Replaces a file as a whole, so that a crash leaves either the old or the new content. Only the owner may read the file, because it has user names or keys in it.
 /// </summary>
-internal static class ReplacedFile
+public static class ReplacedFile
 {
     /// <summary>Writes the file, and creates its folder if needed. When this method returns, the new content survives a crash.</summary>
     /// <exception cref="IOException">The file could not be written, and the old file is unchanged.</exception>

@@ -141,9 +141,12 @@ public sealed class StoreHttpServer : IAsyncDisposable
     private static SslServerAuthenticationOptions OptionsFor(ServerTls tls)
     {
         var isRequired = tls.Current.RequireClientCertificate;
+        var common = tls.OptionsFor(null);
         return new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = tls.CertificateFor(null),
+            ServerCertificateContext = common.ServerCertificateContext,
+            EnabledSslProtocols = common.EnabledSslProtocols,
+            CipherSuitesPolicy = common.CipherSuitesPolicy,
             ClientCertificateRequired = true,
             CertificateChainPolicy = PullClients.TrustOnly(tls.Current.ClientAuthorities),
             RemoteCertificateValidationCallback = (_, certificate, _, errors) => certificate is null ? !isRequired : errors == SslPolicyErrors.None,

@@ -45,6 +45,9 @@ public sealed class LinuxTransport : IMailTransport, IDisposable
 
     public string Name => "linux";
 
+    /// <summary>Listeners with the address of one of these sockets use it, and open none of their own.</summary>
+    public GivenSockets Given { get; init; } = GivenSockets.None;
+
     /// <summary>
     /// The resources that all reactors use at the moment. Any thread may read these numbers. The numbers are read one after the other, so together they are no
     /// exact snapshot.
@@ -57,7 +60,9 @@ public sealed class LinuxTransport : IMailTransport, IDisposable
     public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var (sockets, bound) = ListeningSocket.Open(AddressOf(endpoint), _reactors.Length);
+        var (sockets, bound) = Given.Find(AddressOf(endpoint)) is { } given
+            ? (ListeningSocket.Share(given.Descriptor, _reactors.Length), given.EndPoint)
+            : ListeningSocket.Open(AddressOf(endpoint), _reactors.Length);
         return ValueTask.FromResult<IConnectionListener>(new LinuxListener(bound, Acceptors));
 
         IEnumerable<(Reactor, Acceptor)> Acceptors(Action<LinuxConnection> offer) =>
@@ -67,6 +72,9 @@ public sealed class LinuxTransport : IMailTransport, IDisposable
     /// <summary>Connects to an <see cref="IPEndPoint"/> or <see cref="DnsEndPoint"/>; throws <see cref="SocketException"/> if that fails.</summary>
     public ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
         endpoint is DnsEndPoint dns ? ConnectAsync(Home(), dns, cancellationToken) : new Dial(Home(), AddressOf(endpoint), cancellationToken).RunAsync();
+
+    /// <summary>Completes when each thread has answered. Never completes while a thread hangs.</summary>
+    public Task PingAsync() => Task.WhenAll(_reactors.Select(reactor => reactor.RunAsync(static () => { })));
 
     /// <summary>Ends the threads and aborts open connections.</summary>
     public void Dispose()

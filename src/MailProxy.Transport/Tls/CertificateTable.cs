@@ -1,34 +1,36 @@
 namespace MailProxy.Transport.Tls;
 
-/// <summary>Selects a certificate by the host name in the ClientHello (SNI).</summary>
-/// <typeparam name="T">The type that the TLS library uses for a certificate.</typeparam>
+/// <summary>Selects certificates by the host name in the ClientHello (SNI). A name can have two: the first with an RSA key, and the first with an ECDSA key.</summary>
+/// <typeparam name="T">The type that the TLS library uses for the certificates of one name.</typeparam>
 internal sealed class CertificateTable<T>
 {
-    private readonly Dictionary<string, T> _byName = new(StringComparer.OrdinalIgnoreCase);
+    // A node may have thousands of certificates, so each is prepared when the first client asks for it.
+    private readonly Dictionary<string, Lazy<T>> _byName = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Creates the table. The settings must have at least one certificate.</summary>
-    public CertificateTable(TlsServerSettings settings, Func<X509Certificate2, T> make)
+    public CertificateTable(TlsServerSettings settings, Func<IReadOnlyList<X509Certificate2>, T> make)
     {
         if (settings.Certificates.Count == 0)
         {
             throw new ArgumentException("TLS needs at least one certificate.", nameof(settings));
         }
 
-        var all = settings.Certificates.Select(certificate => (certificate, made: make(certificate))).ToList();
-        Default = all[0].made;
-        foreach (var (certificate, made) in all)
+        var made = new Dictionary<(X509Certificate2, X509Certificate2), Lazy<T>>();
+        var names = settings.Certificates.SelectMany(CertificateNames.DnsNamesOf, (certificate, name) => (Certificate: certificate, Name: name));
+        foreach (var name in names.GroupBy(entry => entry.Name, entry => entry.Certificate, StringComparer.OrdinalIgnoreCase))
         {
-            foreach (var name in CertificateNames.DnsNamesOf(certificate))
-            {
-                _byName.TryAdd(name, made);
-            }
+            X509Certificate2[] own = [.. name.DistinctBy(certificate => certificate.GetKeyAlgorithm())];
+            made.TryAdd((own[0], own[^1]), new Lazy<T>(() => make(own)));
+            _byName[name.Key] = made[(own[0], own[^1])];
         }
+
+        Default = _byName[CertificateNames.DnsNamesOf(settings.Certificates[0])[0]].Value;
     }
 
-    /// <summary>The certificate for clients that request no host name or an unknown one.</summary>
+    /// <summary>The certificates for clients that request no host name or an unknown one.</summary>
     public T Default { get; }
 
-    /// <summary>Returns the certificate for a host name, or the default certificate if the host name is null.</summary>
+    /// <summary>Returns the certificates for a host name, or the default ones if the host name is null.</summary>
     public T Pick(string? serverName)
     {
         if (serverName is null)
@@ -38,11 +40,11 @@ internal sealed class CertificateTable<T>
 
         if (_byName.TryGetValue(serverName, out var exact))
         {
-            return exact;
+            return exact.Value;
         }
 
         // A wildcard stands for exactly one label, the first (RFC 6125 6.4.3).
         var dot = serverName.IndexOf('.', StringComparison.Ordinal);
-        return dot > 0 && _byName.TryGetValue(string.Concat("*", serverName.AsSpan(dot)), out var wildcard) ? wildcard : Default;
+        return dot > 0 && _byName.TryGetValue(string.Concat("*", serverName.AsSpan(dot)), out var wildcard) ? wildcard.Value : Default;
     }
 }

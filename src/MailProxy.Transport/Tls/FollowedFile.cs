@@ -6,8 +6,8 @@ public sealed class FollowedFile<T> : IDisposable
     where T : class
 {
     private readonly Lock _gate = new();
-    private readonly string _path;
-    private readonly Func<string, T> _load;
+    private readonly IReadOnlyList<string> _paths;
+    private readonly Func<T?, T> _load;
     private readonly ILogger _logger;
     private readonly ITimer _timer;
     private string _digest;
@@ -17,12 +17,19 @@ public sealed class FollowedFile<T> : IDisposable
     /// <summary>Reads the file, and from then on checks it for changes every 30 s.</summary>
     /// <param name="load">Reads the file, and throws <see cref="CertificateFileException"/> if the file is invalid.</param>
     public FollowedFile(string path, Func<string, T> load, ILogger logger, TimeProvider time)
+        : this([path], _ => load(path), logger, time)
     {
-        (_path, _load, _logger) = (path, load, logger);
+    }
+
+    /// <summary>Follows several files that belong together.</summary>
+    /// <param name="load">Reads the files. It gets the content that is in use, or null at first.</param>
+    public FollowedFile(IReadOnlyList<string> paths, Func<T?, T> load, ILogger logger, TimeProvider time)
+    {
+        (_paths, _load, _logger) = (paths, load, logger);
 
         // The digest is computed first, so that the next check finds a change that happens while the file is read.
-        _digest = TlsFileDigest.Of([path]);
-        _current = load(path);
+        _digest = TlsFileDigest.Of(paths);
+        _current = load(null);
         _timer = time.CreateTimer(static self => ((FollowedFile<T>)self!).Check(isForced: false), this, ServerTlsFiles.Interval, ServerTlsFiles.Interval);
     }
 
@@ -42,7 +49,7 @@ public sealed class FollowedFile<T> : IDisposable
     {
         lock (_gate)
         {
-            var digest = TlsFileDigest.Of([_path]);
+            var digest = TlsFileDigest.Of(_paths);
             if (digest == _digest && !isForced)
             {
                 return;
@@ -56,10 +63,10 @@ public sealed class FollowedFile<T> : IDisposable
 
     private void Load(bool isNew)
     {
-        _current = _load(_path);
+        _current = _load(_current);
         if (isNew)
         {
-            TlsLog.KeysReloaded(_logger, _path);
+            TlsLog.KeysReloaded(_logger, string.Join(", ", _paths));
         }
     }
 }

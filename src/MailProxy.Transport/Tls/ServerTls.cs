@@ -24,6 +24,12 @@ public sealed class ServerTls(TlsServerSettings settings)
     /// </summary>
     public SslStreamCertificateContext CertificateFor(string? serverName) => ServerTlsContext.Of(Current).Pick(serverName);
 
+    /// <summary>
+    /// Returns new options with the certificate for a host name, and with the allowed versions and ciphers. This method is for servers that have their own
+    /// SslStream.
+    /// </summary>
+    public SslServerAuthenticationOptions OptionsFor(string? serverName) => ServerTlsContext.Of(Current).OptionsFor(serverName);
+
     public void Replace(TlsServerSettings next) => _generation = new(next);
 
     private sealed class Generation(TlsServerSettings settings)
@@ -53,4 +59,15 @@ public sealed record TlsServerSettings(
     X509Certificate2Collection? ClientAuthorities = null,
     bool RequireClientCertificate = false,
     X509Certificate2Collection? Intermediates = null,
-    TicketKeys? TicketKeys = null);
+    TicketKeys? TicketKeys = null)
+{
+    public TlsPolicy Policy { get; init; } = TlsPolicy.Default;
+
+    /// <summary>The intermediates of single certificates, by their thumbprints. A certificate that is not listed here gets <see cref="Intermediates"/>.</summary>
+    public IReadOnlyDictionary<string, X509Certificate2Collection?> Chains { get; init; } = new Dictionary<string, X509Certificate2Collection?>();
+
+    /// <summary>The CAs' answers that are sent with the certificates; null to send none.</summary>
+    public OcspStaples? Staples { get; init; }
+
+    public X509Certificate2Collection? IntermediatesOf(X509Certificate2 certificate) => Chains.GetValueOrDefault(certificate.Thumbprint, Intermediates);
+}

@@ -11,29 +11,33 @@ internal sealed class ServerTlsContext
     private readonly TlsServerSettings _settings;
     private readonly CertificateTable<SslStreamCertificateContext> _certificates;
     private readonly List<SslApplicationProtocol>? _protocols;
+    private readonly CipherSuitesPolicy? _ciphers;
 
     private ServerTlsContext(TlsServerSettings settings)
     {
         _settings = settings;
         _protocols = settings.ApplicationProtocols.Count == 0 ? null : [.. settings.ApplicationProtocols.Select(name => new SslApplicationProtocol(name))];
-        _certificates = new(settings, certificate => SslStreamCertificateContext.Create(certificate, settings.Intermediates, offline: true));
+        _ciphers = settings.Policy.ForSslStream();
+
+        // SslStream cannot choose between two certificates. Unless it is offline, it gets the OCSP answers by itself.
+        _certificates = new(settings, own => SslStreamCertificateContext.Create(own[0], settings.IntermediatesOf(own[0]), offline: settings.Staples is null));
     }
 
     public static ServerTlsContext Of(TlsServerSettings settings) => Known.GetValue(settings, static key => new ServerTlsContext(key));
 
     public SslStreamCertificateContext Pick(string? serverName) => _certificates.Pick(serverName);
 
+    public SslServerAuthenticationOptions OptionsFor(string? serverName) =>
+        new() { ServerCertificateContext = Pick(serverName), EnabledSslProtocols = _settings.Policy.Versions, CipherSuitesPolicy = _ciphers };
+
     public SslServerAuthenticationOptions OptionsFor(string? serverName, DateTimeOffset now, RemoteCertificateValidationCallback verifyClient)
     {
-        var options = new SslServerAuthenticationOptions
-        {
-            ServerCertificateContext = Pick(serverName),
-            EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-            ApplicationProtocols = _protocols,
-            CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-            // A resumed session skips the check of the client's certificate. If a certificate is requested, every handshake must therefore be a full one.
-            AllowTlsResume = _settings.ClientAuthorities is null,
-        };
+        var options = OptionsFor(serverName);
+        options.ApplicationProtocols = _protocols;
+        options.CertificateRevocationCheckMode = X509RevocationMode.NoCheck;
+
+        // A resumed session skips the check of the client's certificate. If a certificate is requested, every handshake must therefore be a full one.
+        options.AllowTlsResume = _settings.ClientAuthorities is null;
         if (_settings.ClientAuthorities is not null)
         {
             options.ClientCertificateRequired = true;

@@ -10,29 +10,44 @@ public sealed class ServerTlsFiles : IDisposable
     // Kubernetes changes only a symbolic link two levels above the file.
     internal static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
+    // A folder may have thousands of certificates, which do not fit into a log line.
+    private const int NamesTold = 20;
+
     private readonly Lock _gate = new();
     private TlsOptions _options;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly TicketKeys _tickets;
     private readonly ITimer _timer;
+    private readonly CertificateFolder _folder = new();
+    private ServerCertificate? _provided;
     private string _digest;
     private bool _isDisposed;
     private volatile string? _refusal;
 
     /// <summary>Reads the files, and from then on checks them for changes. Throws <see cref="CertificateFileException"/> if a file is invalid.</summary>
     public ServerTlsFiles(TlsOptions options, ILogger logger, TimeProvider time)
+        : this(options, null, logger, time)
     {
-        (_options, _logger, _time) = (options, logger, time);
+    }
+
+    /// <param name="provided">A certificate that is in no file; null for none. It is the default, unless the options name one by <c>Certificate</c>.</param>
+    public ServerTlsFiles(TlsOptions options, ServerCertificate? provided, ILogger logger, TimeProvider time)
+    {
+        (_options, _provided, _logger, _time) = (options, provided, logger, time);
         // The digest is computed first, so that the next check finds a change that happens while the files are read.
         _digest = TlsFileDigest.Of(options.Files);
-        var settings = options.Load([]);
+        var settings = SettingsOf(options.LoadNamed());
         _tickets = options.TicketKeys is null ? TicketKeys.Generate(time) : TicketKeys.Load(options.TicketKeys, time);
         Tls = new ServerTls(settings with { TicketKeys = _tickets });
+        _refusal = FolderRefusal();
         _timer = time.CreateTimer(static self => ((ServerTlsFiles)self!).Check(isForced: false), this, Interval, Interval);
     }
 
     public ServerTls Tls { get; }
+
+    /// <summary>The OCSP answers for all certificates. Handshakes use them only if the options ask for it.</summary>
+    public OcspStaples Staples { get; } = new();
 
     /// <summary>A sentence that says why the current files are not used; null if they are used.</summary>
     public string? Refusal => _refusal;
@@ -63,6 +78,21 @@ public sealed class ServerTlsFiles : IDisposable
         }
     }
 
+    /// <summary>Replaces the certificate that is in no file. This works even while a file is invalid.</summary>
+    public void Provide(ServerCertificate next)
+    {
+        lock (_gate)
+        {
+            var (current, old) = (Tls.Current, _provided?.Certificate ?? throw new InvalidOperationException("The constructor must get the first one."));
+            _provided = next;
+            Tls.Replace(current with
+            {
+                Certificates = [.. current.Certificates.Select(certificate => ReferenceEquals(certificate, old) ? next.Certificate : certificate)],
+                Chains = new Dictionary<string, X509Certificate2Collection?>(current.Chains) { [next.Certificate.Thumbprint] = next.Intermediates },
+            });
+        }
+    }
+
     /// <summary>Stops checking and clears the ticket keys.</summary>
     public void Dispose()
     {
@@ -86,14 +116,15 @@ public sealed class ServerTlsFiles : IDisposable
 
             var isNew = digest != _digest;
             _digest = digest;
-            _refusal = TlsReload.Try(() => Apply(isNew), _refusal, _logger);
+            _refusal = TlsReload.Try(() => Apply(isNew), _refusal, _logger) ?? _refusal;
         }
     }
 
     private void Apply(bool isNew)
     {
-        var settings = _options.Load([]);
-        RequireNoWorse(settings);
+        var named = _options.LoadNamed();
+        RequireNoWorse(named);
+        var settings = SettingsOf(named);
         if (_options.TicketKeys is not null)
         {
             _tickets.Reload(_options.TicketKeys);
@@ -104,26 +135,48 @@ public sealed class ServerTlsFiles : IDisposable
         }
 
         Tls.Replace(settings with { TicketKeys = _tickets });
-        _refusal = null;
+        _refusal = FolderRefusal();
         if (isNew)
         {
+            var names = settings.Certificates.SelectMany(CertificateNames.DnsNamesOf).Distinct().ToList();
             TlsLog.Reloaded(
-                _logger, string.Join(", ", settings.Certificates.SelectMany(CertificateNames.DnsNamesOf)), settings.Certificates[0].NotAfter.ToUniversalTime());
-            foreach (var (certificate, files) in settings.Certificates.Zip(_options.CertificatePaths)
-                .Where(taken => taken.First.NotAfter.ToUniversalTime() < _time.GetUtcNow().UtcDateTime))
+                _logger, string.Join(", ", names.Take(NamesTold)) + (names.Count > NamesTold ? $" and {names.Count - NamesTold} more" : ""),
+                settings.Certificates[0].NotAfter.ToUniversalTime());
+            foreach (var (certificate, _, file) in named.Where(taken => taken.Certificate.NotAfter.ToUniversalTime() < _time.GetUtcNow().UtcDateTime))
             {
-                TlsLog.Expired(_logger, files, certificate.NotAfter.ToUniversalTime());
+                TlsLog.Expired(_logger, file, certificate.NotAfter.ToUniversalTime());
             }
         }
     }
 
+    private TlsServerSettings SettingsOf(IReadOnlyList<ServerCertificate> named)
+    {
+        List<ServerCertificate> all = [.. named, .. _folder.Load(_options.Folder, _time.GetUtcNow())];
+        if (_provided is not null)
+        {
+            all.Insert(_options.Certificate is null ? 0 : named.Count, _provided);
+        }
+
+        return _options.SettingsOf(all, []) with { Staples = _options.OcspStapling ? Staples : null };
+    }
+
+    private string? FolderRefusal()
+    {
+        foreach (var problem in _folder.Problems)
+        {
+            TlsLog.Skipped(_logger, problem);
+        }
+
+        return _folder.Problems.Count == 0 ? null : string.Join(" ", _folder.Problems.Take(NamesTold));
+    }
+
     // Throws if clients would refuse a new certificate, but accept the current certificate for the same names.
-    private void RequireNoWorse(TlsServerSettings next)
+    private void RequireNoWorse(IReadOnlyList<ServerCertificate> next)
     {
         var now = _time.GetUtcNow();
         var bad = Tls.Current.Certificates.Where(present => FaultOf(present) is not null).SelectMany(CertificateNames.DnsNamesOf)
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
-        foreach (var (certificate, files) in next.Certificates.Zip(_options.CertificatePaths))
+        foreach (var (certificate, _, files) in next)
         {
             if (FaultOf(certificate) is { } fault && !bad.IsSupersetOf(CertificateNames.DnsNamesOf(certificate)))
             {

@@ -15,6 +15,9 @@ internal static partial class TlsLog
     [LoggerMessage(LogLevel.Warning, "The certificate in {Path} expired at {NotAfter:u}; it is used anyway, because the previous one has expired too")]
     public static partial void Expired(ILogger logger, string path, DateTime notAfter);
 
+    [LoggerMessage(LogLevel.Error, "A certificate in Tls:Folder is not used: {Reason}")]
+    public static partial void Skipped(ILogger logger, string reason);
+
     [LoggerMessage("The certificate of {Certificate} {End}")]
     public static partial void Ends(ILogger logger, LogLevel level, string certificate, string end);
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.ComponentModel.DataAnnotations;
 
 namespace MailProxy.Transport.Tls;
 
@@ -11,8 +12,33 @@ public sealed class TlsOptions
     [Description("PEM file with the private key, without a passphrase. Not set: the key is in the file of Certificate.")]
     public string? Key { get; set; }
 
-    [Description("Further certificates, chosen by the host name that the client asks for (SNI).")]
+    [Description(
+        "Further certificates, chosen by the host name that the client asks for (SNI). A name can have an RSA certificate and an ECDSA certificate.")]
     public List<CertificateFiles> Additional { get; } = [];
+
+    [Description(
+        "Folder with further certificates, chosen by the host names in them: NAME.crt or NAME.pem with NAME.key, or a folder for each as certbot makes "
+        + "them. New, changed and deleted files are noticed within 30 s.")]
+    public string? Folder { get; set; }
+
+    [Description("TLS versions that clients may use. Empty: both.")]
+    [AllowedValues("1.2", "1.3")]
+    public List<string> Versions { get; } = [];
+
+    [Description("Ciphers of TLS 1.2, in OpenSSL's form, like ssl_ciphers of nginx, e.g. ECDHE+AESGCM:ECDHE+CHACHA20. Not set: OpenSSL's default.")]
+    public string? Ciphers { get; set; }
+
+    [Description("Cipher suites of TLS 1.3, separated by colons, e.g. TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256. Not set: OpenSSL's default.")]
+    public string? CipherSuites { get; set; }
+
+    [Description("Curves for the key exchange, separated by colons, e.g. X25519:P-256. Only for mail listeners of the Linux transport. Not set: OpenSSL's default.")]
+    public string? Curves { get; set; }
+
+    [Description("Choose the cipher by the order in Ciphers and CipherSuites, and not by the client's order.")]
+    public bool PreferServerCiphers { get; set; }
+
+    [Description("Ask each certificate's CA whether it is revoked, and send the answer to clients (OCSP stapling). Stores refuse this setting.")]
+    public bool OcspStapling { get; set; }
 
     [Description("PEM file with the CAs that sign client certificates. Not set: clients are not asked for a certificate.")]
     public string? ClientAuthorities { get; set; }
@@ -27,16 +53,38 @@ public sealed class TlsOptions
         + "Not set: each node uses its own random keys.")]
     public string? TicketKeys { get; set; }
 
-    internal IEnumerable<string> Files =>
-        Additional.Prepend(Default).SelectMany(files => new[] { files.Certificate, files.Key }).Concat([ClientAuthorities, TicketKeys]).OfType<string>();
+    /// <summary>True if the settings name a certificate, or a folder of them.</summary>
+    public bool NamesCertificates => (Certificate ?? Folder) is not null;
 
-    /// <summary>The files of the certificates, in the order in which <see cref="Load"/> returns the certificates.</summary>
-    internal IEnumerable<string> CertificatePaths => Additional.Prepend(Default).Select(files => files.Certificate!);
+    /// <summary>Returns one sentence for each certificate in <see cref="Folder"/> that cannot be used. The other certificates work all the same.</summary>
+    public IReadOnlyList<string> FindFolderProblems()
+    {
+        var folder = new CertificateFolder();
+        _ = folder.Load(Folder, DateTimeOffset.UtcNow);
+        return folder.Problems;
+    }
+
+    internal IEnumerable<string> Files => Named.Concat(CertificateFolder.List(Folder)).SelectMany(files => new[] { files.Certificate, files.Key })
+        .Concat([ClientAuthorities, TicketKeys]).OfType<string>();
 
     /// <summary>Returns all errors as text: the path of a setting, a colon, and what to do.</summary>
-    public IEnumerable<string> Validate(string path)
+    public IEnumerable<string> Validate(string path) => Validate(path, hasOtherCertificate: false);
+
+    /// <param name="hasOtherCertificate">True if the node gets a certificate from elsewhere, so that these settings need not name one.</param>
+    public IEnumerable<string> Validate(string path, bool hasOtherCertificate)
     {
-        var errors = Default.Validate(path).ToList();
+        var errors = Certificate is null && (hasOtherCertificate || Folder is not null) ? [] : Default.Validate(path).ToList();
+        if (Folder is not null && !Directory.Exists(Folder))
+        {
+            errors.Add($"{path}:{nameof(Folder)}: there is no folder '{Folder}'.");
+        }
+        else if (Folder is not null && Certificate is null && !hasOtherCertificate && CertificateFolder.List(Folder).Count == 0)
+        {
+            errors.Add($"{path}:{nameof(Folder)}: '{Folder}' has no certificate that this user may read. Put NAME.crt and NAME.key there.");
+        }
+
+        errors.AddRange(Versions.Except(["1.2", "1.3"]).Select(version => $"{path}:{nameof(Versions)}: '{version}' is not 1.2 or 1.3. Older versions are unsafe."));
+        errors.AddRange(Policy.Validate().Select(error => $"{path}:{error}"));
         for (var i = 0; i < Additional.Count; i++)
         {
             errors.AddRange(Additional[i].Validate($"{path}:Additional:{i}"));
@@ -76,24 +124,35 @@ public sealed class TlsOptions
 
     /// <summary>Reads the files. Throws <see cref="CertificateFileException"/> if a file is invalid.</summary>
     /// <param name="applicationProtocols">The application protocols (ALPN), for example <c>imap</c>.</param>
-    public TlsServerSettings Load(IReadOnlyList<string> applicationProtocols)
-    {
-        var intermediates = new X509Certificate2Collection();
-        var certificates = new List<X509Certificate2>();
-        foreach (var files in Additional.Prepend(Default))
-        {
-            var path = files.Certificate ?? throw new CertificateFileException("TLS is configured without a certificate.");
-            certificates.Add(PemFiles.LoadWithKey(path, files.Key ?? path));
-            intermediates.AddRange(PemFiles.LoadIntermediates(path) ?? []);
-        }
+    public TlsServerSettings Load(IReadOnlyList<string> applicationProtocols) =>
+        SettingsOf([.. LoadNamed(), .. new CertificateFolder().Load(Folder, DateTimeOffset.UtcNow)], applicationProtocols);
 
+    /// <summary>Reads the certificates that single settings name.</summary>
+    internal IReadOnlyList<ServerCertificate> LoadNamed() => [.. Named.Select(ServerCertificate.Load)];
+
+    internal TlsServerSettings SettingsOf(IReadOnlyList<ServerCertificate> certificates, IReadOnlyList<string> applicationProtocols)
+    {
+        X509Certificate2Collection intermediates = [.. certificates.SelectMany(one => one.Intermediates ?? [])];
         return new TlsServerSettings(
-            certificates,
+            certificates.Count > 0 ? [.. certificates.Select(one => one.Certificate)] : throw new CertificateFileException("TLS is configured without a certificate."),
             applicationProtocols,
             ClientAuthorities is null ? null : PemFiles.LoadCertificates(ClientAuthorities),
             RequireClientCertificate,
-            intermediates.Count == 0 ? null : intermediates);
+            intermediates.Count == 0 ? null : intermediates)
+        {
+            Policy = Policy,
+            Chains = certificates.DistinctBy(one => one.Certificate.Thumbprint).ToDictionary(one => one.Certificate.Thumbprint, one => one.Intermediates),
+        };
     }
+
+    private IEnumerable<CertificateFiles> Named => Additional.Prepend(Default).Where(files => files.Certificate is not null);
+
+    [SuppressMessage("Security", "CA5398", Justification = "The operator chooses among the versions that are safe.")]
+    private TlsPolicy Policy => new(
+        Versions.Distinct().ToList() switch { ["1.2"] => SslProtocols.Tls12, ["1.3"] => SslProtocols.Tls13, _ => TlsPolicy.Default.Versions },
+        Given(Ciphers), Given(CipherSuites), Given(Curves), PreferServerCiphers);
+
+    private static string? Given(string? text) => string.IsNullOrWhiteSpace(text) ? null : text.Trim();
 
     private CertificateFiles Default => new() { Certificate = Certificate, Key = Key };
 }

@@ -30,6 +30,7 @@ internal static class MailProxyCommand
     {
         var root = new RootCommand("MailProxy: the proxy tier in front of mail store clusters.")
         {
+            InitCommand.Create(),
             DevCommand.Create(),
             NodeCommand.Create<ProxyConfig>("proxy", "Run one proxy node.", ProxyHost.StartAsync),
             NodeCommand.Create<StoreConfig>("store", "Run one reference store node.", StoreHost.StartAsync),

@@ -26,6 +26,9 @@ public sealed class AuthenticationOptions
         + "user principal name of Active Directory.")]
     public CertificateNameRule CertificateName { get; set; } = CertificateNameRule.Email;
 
+    [Description("For the mechanism GSSAPI: users log in with the Kerberos ticket of their desktop.")]
+    public KerberosOptions Kerberos { get; set; } = new();
+
     [Description(
         "Character by which users can log in as others. With *, the name alice@example.org*admin opens alice's mailbox with admin's password. The "
         + "directory says who may do that (mayActAs). Empty: off.")]
@@ -55,9 +58,19 @@ public sealed class AuthenticationOptions
         }
 
         IEnumerable<ProviderOptions> providers = directory.IsChain ? directory.Chain : [directory];
+        foreach (var error in Names.Contains("GSSAPI") ? Kerberos.Validate($"{path}:{nameof(Kerberos)}") : [])
+        {
+            yield return error;
+        }
+
+        if (Kerberos.KeytabFile.Length > 0 && !Names.Contains("GSSAPI"))
+        {
+            yield return $"{path}:{nameof(Mechanisms)}: {nameof(Kerberos)} is set, so list GSSAPI here, like [\"GSSAPI\", \"PLAIN\", \"LOGIN\"].";
+        }
+
         if (MasterSeparator.Length > 0 && !providers.Any(provider => provider.KnowsMasters))
         {
-            yield return $"{path}:{nameof(MasterSeparator)}: needs a directory that says who may act as whom: file, ldap with MayActAs, postgresql or sqlite. "
+            yield return $"{path}:{nameof(MasterSeparator)}: needs a directory that says who may act as whom: file, ldap with MayActAs, or an SQL database. "
                 + "An auth_http service gets such names as they are.";
         }
 
@@ -82,7 +95,18 @@ public sealed class AuthenticationOptions
     private IEnumerable<string> Names => Mechanisms.Select(name => name.ToUpperInvariant());
 
     internal SaslMechanisms ToMechanisms(CredentialKinds takes) =>
-        Mechanisms.Count == 0 ? SaslMechanisms.For(takes) : new SaslMechanisms(Names.Distinct());
+        Mechanisms.Count == 0 ? SaslMechanisms.For(takes) : new SaslMechanisms(Names.Distinct()) { Kerberos = UseKerberos() };
+
+    private KerberosAcceptor? UseKerberos()
+    {
+        if (!Names.Contains("GSSAPI"))
+        {
+            return null;
+        }
+
+        KerberosAcceptor.UseKeytab(Kerberos.KeytabFile);
+        return new KerberosAcceptor(Kerberos.Realms);
+    }
 
     private static string? ProblemOf(string name, CredentialKinds takes) => !SaslMechanisms.Known.Contains(name)
         ? $"'{name}' is not a known mechanism; the mechanisms are: {string.Join(", ", SaslMechanisms.Known)}"

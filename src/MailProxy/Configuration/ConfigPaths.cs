@@ -1,3 +1,5 @@
+using MailProxy.Hosting.Systemd;
+
 namespace MailProxy.Configuration;
 
 /// <summary>
@@ -5,7 +7,7 @@ namespace MailProxy.Configuration;
 /// </summary>
 internal static class ConfigPaths
 {
-    private static readonly string[] Suffixes = ["File", "Path", "Certificate", "Key", "Keys", "Authorities", "Data"];
+    private static readonly string[] Suffixes = ["File", "Path", "Certificate", "Key", "Keys", "Authorities", "Data", "Folder"];
 
     /// <summary>
     /// Makes file names absolute in a section and in the sections below it. A setting whose name ends in a word such as <c>File</c> contains a file name.
@@ -24,7 +26,7 @@ internal static class ConfigPaths
                 if (property.CanWrite && property.GetValue(options) is string value
                     && Suffixes.Any(suffix => property.Name.EndsWith(suffix, StringComparison.Ordinal)))
                 {
-                    property.SetValue(options, value.Length > 0 ? Path.GetFullPath(value, folder) : EmptyValue(property));
+                    property.SetValue(options, value.Length > 0 ? Credentials.Find(value) ?? Path.GetFullPath(value, folder) : EmptyValue(property));
                 }
             }
             else if (property.PropertyType.IsGenericType && property.GetValue(options) is IEnumerable list)

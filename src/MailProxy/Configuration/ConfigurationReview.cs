@@ -7,7 +7,8 @@ namespace MailProxy.Configuration;
 internal static class ConfigurationReview
 {
     /// <summary>Returns the problems of a proxy's configuration, one sentence each. Contacts no server.</summary>
-    public static IEnumerable<string> Find(ProxyConfig config) => CertificateReview.Find(config, DateTimeOffset.UtcNow).Concat(HomeReview.Find(config));
+    public static IEnumerable<string> Find(ProxyConfig config) => CertificateReview.Find(config, DateTimeOffset.UtcNow).Concat(HomeReview.Find(config))
+        .Concat(config.Tls.FindFolderProblems().Select(problem => $"Tls:Folder: {problem}"));
 
     /// <summary>Returns the problems of a store's configuration, one sentence each. Contacts no server.</summary>
     public static IEnumerable<string> Find(StoreConfig config)

@@ -33,6 +33,10 @@ public sealed class ProxyConfig : INodeConfig
         + "one.")]
     public TlsOptions Tls { get; set; } = new();
 
+    [Description("Gets the proxy's certificate from a CA such as Let's Encrypt, and renews it.")]
+    [RestartOnly]
+    public AcmeOptions Acme { get; set; } = new();
+
     [Description("How clients may log in.")]
     public AuthenticationOptions Authentication { get; set; } = new();
 
@@ -45,7 +49,6 @@ public sealed class ProxyConfig : INodeConfig
     public RedisOptions Shared { get; set; } = new();
 
     [Description("Where stores and routes come from.")]
-    [RestartOnly]
     public RoutingOptions Routing { get; set; } = new();
 
     [Description("Connection to Consul. Settings that are left empty come from Consul's own environment variables.")]
@@ -95,9 +98,13 @@ public sealed class ProxyConfig : INodeConfig
 
     IList<string> INodeConfig.Warnings { get; } = [];
 
+    internal bool HasCertificates => Tls.NamesCertificates || Acme.IsOn;
+
     void INodeConfig.ResolvePaths(string folder)
     {
+        ConfigPaths.Resolve(Acme, folder);
         ConfigPaths.Resolve(Tls, folder);
+        ConfigPaths.Resolve(Authentication, folder);
         ConfigPaths.Resolve(Directory, folder);
         ConfigPaths.Resolve(Shared, folder);
         ConfigPaths.Resolve(Consul, folder);
@@ -140,9 +147,10 @@ public sealed class ProxyConfig : INodeConfig
 
         if (Listeners.Exists(listener => listener.Tls != ListenerTlsMode.None))
         {
-            errors.AddRange(Tls.Validate(nameof(Tls)));
+            errors.AddRange(Tls.Validate(nameof(Tls), Acme.IsOn));
         }
 
+        errors.AddRange(Acme.Validate(nameof(Acme), Node.HostName, Http.Listen));
         errors.AddRange(Authentication.Validate(nameof(Authentication), Directory.Takes));
         errors.AddRange(Authentication.ValidateWith(nameof(Authentication), Tls, Directory));
         errors.AddRange(Directory.Validate(nameof(Directory)));
@@ -194,7 +202,7 @@ public sealed class ProxyConfig : INodeConfig
         errors.AddRange(Drain.Validate(nameof(Drain)));
         errors.AddRange(Telemetry.Validate(nameof(Telemetry)));
         errors.AddRange(AccessLog.Validate(nameof(AccessLog)));
-        if (Http.Tls && Tls.Certificate is null)
+        if (Http.Tls && !HasCertificates)
         {
             errors.Add($"{nameof(Http)}:Tls: HTTPS needs a certificate; name it in {nameof(Tls)}:Certificate.");
         }

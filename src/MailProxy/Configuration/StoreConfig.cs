@@ -92,6 +92,16 @@ public sealed class StoreConfig : INodeConfig
             errors.Add($"{nameof(Tls)}:{nameof(Tls.TicketKeys)}: stores do not share session tickets; remove this setting.");
         }
 
+        if (Tls.OcspStapling)
+        {
+            errors.Add($"{nameof(Tls)}:{nameof(Tls.OcspStapling)}: proxies do not ask stores for OCSP answers; remove this setting.");
+        }
+
+        if (Tls is { Certificate: null, Folder: not null })
+        {
+            errors.Add($"{nameof(Tls)}:{nameof(Tls.Certificate)}: a store needs this setting, even with {nameof(Tls.Folder)}.");
+        }
+
         errors.AddRange(Access.Validate(nameof(Access)));
         if (Access.TrustedClients.Count > 0 && string.IsNullOrEmpty(Tls.ClientAuthorities))
         {

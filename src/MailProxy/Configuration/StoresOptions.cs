@@ -4,6 +4,5 @@ namespace MailProxy.Configuration;
 public sealed class StoresOptions : StoreLegOptions
 {
     [Description("TLS of connections to stores. Stores' certificates are always verified.")]
-    [RestartOnly]
     public StoreTlsOptions Tls { get; set; } = new();
 }

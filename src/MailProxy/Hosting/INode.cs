@@ -5,6 +5,12 @@ internal interface INode : IAsyncDisposable
     /// <summary>Completes if the node has a problem that only a restart solves.</summary>
     Task Failed { get; }
 
+    /// <summary>One line for <c>systemctl status</c>: what the node does, and what needs repair.</summary>
+    string Status => "Serving";
+
+    /// <summary>Completes when the node's threads have answered. Never completes while one of them hangs.</summary>
+    Task PingAsync() => Task.CompletedTask;
+
     /// <summary>
     /// Begins to read the configuration, certificates and keys again, and returns at once. Never throws: if a file has errors, they are logged, and the file is
     /// not used.

@@ -1,3 +1,5 @@
+using MailProxy.Hosting.Systemd;
+
 namespace MailProxy.Hosting;
 
 /// <summary>
@@ -18,10 +20,14 @@ internal static class NodeRunner
         using var hangUp = OperatingSystem.IsWindows() ? null : PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnHangUp);
         try
         {
+            await using var systemd = new ServiceReport();
+            systemd.Starting();
             await using var node = await start(load(), stop.Token);
+            systemd.Ready(node, TimeProvider.System);
             Interlocked.Exchange(ref running, node);
             ReloadIfDue();
             await Task.WhenAny(stopAsked.Task, node.Failed, end ?? node.Failed);
+            systemd.Stopping();
             await node.StopAsync();
             return stopAsked.Task.IsCompleted || end?.IsCompleted == true ? 0 : 1;
         }

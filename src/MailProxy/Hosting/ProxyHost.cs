@@ -1,5 +1,7 @@
+using MailProxy.Certificates;
 using MailProxy.Hosting.Api;
 using MailProxy.Hosting.Draining;
+using MailProxy.Hosting.Systemd;
 using MailProxy.Http;
 using MailProxy.Http.Health;
 using MailProxy.Logging.Access;
@@ -17,16 +19,14 @@ internal sealed class ProxyHost : INode
     // When the node stops, busy sessions have at least 5 seconds to end by themselves.
     private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(5);
 
-    // At its start, a node waits until Consul answers. Every 10 seconds, the node logs that it is still waiting.
-    private static readonly TimeSpan RoutingReminder = TimeSpan.FromSeconds(10);
-
     private readonly ProxyConfig _config;
     private readonly ILoggerFactory _loggers;
     private readonly ILogger<ProxyNode> _logger;
     private readonly bool _ownsLoggers;
     private readonly TimeProvider _time;
-    private readonly ServerTlsFiles? _tls;
+    private readonly ProxyCertificates _tls;
     private readonly StoreTokenSigner? _tokens;
+    private readonly GivenSockets _given = GivenSockets.OfProcess();
     private readonly IMailTransport _transport;
     private readonly LinuxTransport? _httpTransport;
     private readonly RedisCounts? _shared;
@@ -47,6 +47,7 @@ internal sealed class ProxyHost : INode
     private readonly CertificateWatch _certificates;
     private readonly NodeMetrics _metrics;
     private readonly AccessLog? _accessLog;
+    private readonly IReadinessCheck[] _checks;
     private TelemetryExport? _export;
     private ProxyRegistration? _registration;
     private bool _isBound;
@@ -56,10 +57,9 @@ internal sealed class ProxyHost : INode
     {
         (_config, _loggers, _ownsLoggers, _time) = (config, loggers, ownsLoggers, time);
         _logger = loggers.CreateLogger<ProxyNode>();
-        _tls = config.Tls.Certificate is null ? null : new ServerTlsFiles(config.Tls, _logger, time);
+        _tls = new ProxyCertificates(config, loggers, _logger, time);
         _tokens = StoreTokenFile.Signer(config.Stores, _logger, time);
-        var identity = CredentialFiles.Load(config.Stores.Tls);
-        _transport = TransportFactory.Create(config.Transport, time, _logger);
+        _transport = TransportFactory.Create(config.Transport, time, _logger, _given);
         if (config.Tls.TicketKeys is not null && _transport is not LinuxTransport)
         {
             _logger.LogWarning("Tls:TicketKeys is not used: on the {Transport} transport each node has ticket keys of its own", _transport.Name);
@@ -68,7 +68,7 @@ internal sealed class ProxyHost : INode
         if (_transport is LinuxTransport && !string.IsNullOrEmpty(config.Http.Listen))
         {
             // Threads of their own, because a web request can take much more time than a mail command.
-            _httpTransport = new LinuxTransport(time, _logger, mayRing: config.Transport != TransportKind.Epoll);
+            _httpTransport = new LinuxTransport(time, _logger, mayRing: config.Transport != TransportKind.Epoll) { Given = _given };
         }
 
         _shared = RedisCounts.Create(config.Shared, loggers, time);
@@ -78,7 +78,7 @@ internal sealed class ProxyHost : INode
         _health = new StoreHealthMonitor(config.Stores.Health, _logger, time, Random.Shared);
         var sharedLimits = _shared is null ? null : new SharedLimits(_shared);
         _proxy = new ProxyNode(
-            ProxyReload.SettingsOf(config, _tls?.Tls, identity, _tokens), _transport, _directory, _routing.Router, _logger, time, Random.Shared,
+            ProxyReload.SettingsOf(config, _tls, _tokens), _transport, _directory, _routing.Router, _logger, time, Random.Shared,
             sharedLimits, _health, sharedLimits, _relays);
         _accessLog = AccessLog.Create(config.AccessLog, config.Node.Name, time);
         if (_accessLog is not null)
@@ -94,7 +94,7 @@ internal sealed class ProxyHost : INode
         _listeners = new NodeListeners(_transport, _proxy, _logger, time);
         _drain = new NodeDrain(_proxy.Sessions, _listeners, time, _logger);
         _trim = new MemoryTrim(time);
-        IReadinessCheck[] checks =
+        _checks =
         [
             new ReadinessCheck("listeners", () => _isBound ? null : "not bound yet"),
             new ReadinessCheck("drain", () => IsDraining ? "this node is draining" : null),
@@ -113,11 +113,11 @@ internal sealed class ProxyHost : INode
             _directory,
             _routing.Router,
             new StoreHttpClientSettings(
-                identity.Authorities, identity.ClientCertificate, (store, user) => StoreTokenFile.Source(_reload!.Running.Stores, _tokens)(store, user))
+                _tls.Stores.Identity.SettingsFor, (store, user) => StoreTokenFile.Source(_reload!.Running.Stores, _tokens)(store, user))
             { Hold = () => _reload!.Running.Limits.Hold, Busy = _proxy.Busy },
-            checks,
+            _checks,
             () => new AgentReport(IsDraining ? AgentState.Drain : IsReady ? AgentState.Ready : AgentState.Down),
-            _tls is null ? null : _tls.Tls.CertificateFor,
+            _tls.Server is null ? null : _tls.Server.Tls.OptionsFor,
             loggers,
             time,
             _health,
@@ -125,10 +125,10 @@ internal sealed class ProxyHost : INode
             _shared?.SignOuts,
             _httpTransport);
         _access = config.Admin.IsOn ? new AdminAccess(config.Admin, _logger, time) : null;
-        _certificates = new CertificateWatch(UsedCertificates.Of(_tls, identity, _access), _logger, time);
+        _certificates = new CertificateWatch(UsedCertificates.Of(_tls.Server, _tls.Stores.Identity, _access), _logger, time);
         _metrics = new NodeMetrics(() => IsReady && !IsDraining, _routing.Router, _directory, _certificates);
         _reload = new ProxyReload(
-            config, source, new ReloadParts(_tls, _tokens, _access, identity, _directory, _shared, _proxy, _listeners, () => IsDraining, loggers), time,
+            config, source, new ReloadParts(_tls, _tokens, _access, _routing, _directory, _shared, _proxy, _listeners, () => IsDraining, loggers), time,
             _logger);
         if (_access is not null)
         {
@@ -139,7 +139,7 @@ internal sealed class ProxyHost : INode
                 () => _access.Token,
                 _access.Tls,
                 new ProxyAdmin(
-                    config.Node.Name, _proxy, _directory, _drain, checks, () => _isStopped, PlanFor, () => _reload.RunAsync(isAsked: true), _routing.Router,
+                    config.Node.Name, _proxy, _directory, _drain, _checks, () => _isStopped, PlanFor, () => _reload.RunAsync(isAsked: true), _routing.Router,
                     _http, _known),
                 loggers,
                 _commands);
@@ -147,6 +147,11 @@ internal sealed class ProxyHost : INode
     }
 
     public Task Failed { get; } = new TaskCompletionSource().Task;
+
+    public string Status => string.Join("; ", _checks
+        .Select(check => (check.Unreadiness ?? (check.NeedsCare ? check.Detail : null)) is { } problem ? $"{check.Name}: {problem}" : null)
+        .Prepend($"{_listeners.Count} sessions")
+        .OfType<string>());
 
     private bool IsDraining => _isStopped || _drain.State != DrainState.Serving;
 
@@ -201,6 +206,8 @@ internal sealed class ProxyHost : INode
         }
     }
 
+    public Task PingAsync() => Task.WhenAll(new[] { _transport, _httpTransport }.OfType<LinuxTransport>().Select(transport => transport.PingAsync()));
+
     public void Reload() => _ = _reload.RunAsync(isAsked: true);
 
     public async Task StopAsync()
@@ -254,7 +261,7 @@ internal sealed class ProxyHost : INode
         (_transport as IDisposable)?.Dispose();
         _httpTransport?.Dispose();
         _accessLog?.Dispose();
-        _tls?.Dispose();
+        await _tls.DisposeAsync();
         _tokens?.Dispose();
         await (_known?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _routing.DisposeAsync();
@@ -272,7 +279,8 @@ internal sealed class ProxyHost : INode
         ProxyReload.TellWarnings(_config, _logger);
 
         // If a port is in use, the operator should learn this before the warm-up, which takes seconds.
-        PortTrial.Require([.. _config.Listeners.Select(listener => listener.EndPoint)]);
+        SocketActivation.RequireUsed(_given, _config, _transport);
+        PortTrial.Require([.. _config.Listeners.Select(listener => listener.EndPoint).Where(endPoint => _given.For(endPoint) is null)]);
         if (_config.Routing.Mode == RoutingMode.Consul)
         {
             await ConsulDatacenter.RequireOwnAsync(_config.Consul, _time, cancellationToken);
@@ -289,23 +297,20 @@ internal sealed class ProxyHost : INode
         // The health checks start first, so that they can tell why the node is not ready yet.
         await _http.StartAsync(cancellationToken);
         await (_admin?.StartAsync(cancellationToken) ?? Task.CompletedTask);
-        if (_config.Rehearsal > TimeSpan.Zero)
-        {
-            _logger.LogInformation("Warming up for at most {Seconds:0.##} s, then listening", _config.Rehearsal.TotalSeconds);
-        }
+        await _tls.StartAsync(cancellationToken);
 
-        var warmup = WarmupRunner.RunAsync(
-            () => Task.FromResult<WarmupRunner>(new ProxyWarmup(_config.Transport, _tls?.Tls, _time)), _config.Rehearsal, _logger, _time, cancellationToken);
+        // At sockets from systemd, clients are waiting already.
+        var warmup = ProxyWarmup.RunAsync(_config, _given.EndPoints.Any() ? TimeSpan.Zero : _config.Rehearsal, _tls.Server?.Tls, _logger, _time, cancellationToken);
         await (_shared?.StartAsync() ?? Task.CompletedTask);
         await _directory.StartAsync(cancellationToken);
         TakePart();
         _routing.Start();
         _relays?.Start();
-        await WaitForRoutingAsync(cancellationToken);
+        await RoutingStart.WaitAsync(_routing, _logger, _time, cancellationToken);
         await warmup;
         await _listeners.OpenAsync(_config.Listeners, cancellationToken);
         _isBound = true;
-        _registration = Register();
+        _registration = RoutingStart.Register(_config, _http.AdminEndPoint, Bound, _loggers, _time);
         _reload.Follow();
         _logger.LogInformation(
             "Proxy {Name} serves {Listeners} on the {Transport} transport", _config.Node.Name,
@@ -329,56 +334,12 @@ internal sealed class ProxyHost : INode
     private string? CertificateNotice()
     {
         string[] all =
-            [.. _reload.Refusals.Select(refusal => $"{refusal} The previous file stays in use"), .. new[] { _certificates.Notice }.OfType<string>()];
+            [.. _reload.Refusals.Select(refusal => $"{refusal} The previous file stays in use"), .. _tls.Notices.Append(_certificates.Notice).OfType<string>()];
         return all.Length == 0 ? null : string.Join("; ", all);
     }
 
     private DrainPlan PlanFor(TimeSpan? deadline) =>
         new(deadline < Grace ? deadline.Value : Grace, deadline ?? _reload.Running.Drain.Deadline, Patience, LeastRate: 0, "this node drains");
-
-    // The listeners stay closed until the node knows which store has which user. While the listeners are closed, clients connect to another proxy.
-    private async Task WaitForRoutingAsync(CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            try
-            {
-                await _routing.ReadyAsync(cancellationToken).WaitAsync(RoutingReminder, _time, cancellationToken);
-                return;
-            }
-            catch (TimeoutException)
-            {
-                _logger.LogWarning(
-                    "Waiting for the first answer from Consul before listening (without Consul: Routing:Mode static): {Detail}", _routing.Detail);
-            }
-        }
-    }
-
-    private ProxyRegistration? Register()
-    {
-        if (_http.AdminEndPoint is not { } admin || _config.Routing.Mode != RoutingMode.Consul)
-        {
-            return null;
-        }
-
-        var address = _config.Node.ReachableAddress;
-        var host = ProxyAddresses.HostOf(admin, _config.Node);
-        var ports = Bound.Select(entry => (entry.Listener.Name, ((IPEndPoint)entry.Bound).Port)).ToList();
-        var registration = new ProxyRegistration(
-            _config.Consul,
-            new ProxyRegistrationOptions
-            {
-                NodeId = _config.Node.Name,
-                Address = address,
-                Port = ports.Count == 0 ? 0 : ports[0].Port,
-                Readiness = new UriBuilder("http", host, admin.Port, "/readyz").Uri,
-                Meta = ports.DistinctBy(port => port.Name).ToDictionary(port => port.Name, port => port.Port.ToString(CultureInfo.InvariantCulture)),
-            },
-            _loggers,
-            _time);
-        registration.Start();
-        return registration;
-    }
 
     private async Task StopUsersHttpAsync(TimeSpan grace, TimeSpan deadline)
     {

@@ -44,6 +44,8 @@ internal sealed class StoreHost : INode
 
     public Task Failed => Task.WhenAny(_registration!.NameTaken, _engine!.MustRestart);
 
+    public string Status => string.Join("; ", new[] { $"{_servers.Sum(server => server.Count)} sessions", _reload?.Notice, _certificates?.Notice }.OfType<string>());
+
     /// <summary>Starts a store from its configuration file. The store reads the file again when it changes.</summary>
     public static async Task<INode> StartAsync(StoreConfig config, ConfigSource<StoreConfig> source, CancellationToken cancellationToken) =>
         await StartAsync(config, source, LoggingSetup.Create(config.Log), ownsLoggers: true, TimeProvider.System, cancellationToken);
@@ -79,6 +81,8 @@ internal sealed class StoreHost : INode
 
     /// <summary>Waits until this store is registered in Consul, even if Consul does not answer for a long time.</summary>
     public Task RegisteredAsync(CancellationToken cancellationToken) => _registration!.RegisteredAsync(cancellationToken);
+
+    public Task PingAsync() => (_lmtpTransport as LinuxTransport)?.PingAsync() ?? Task.CompletedTask;
 
     public void Reload() => _ = _reload?.RunAsync(isAsked: true);
 

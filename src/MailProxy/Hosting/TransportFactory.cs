@@ -5,7 +5,7 @@ namespace MailProxy.Hosting;
 internal static class TransportFactory
 {
     /// <param name="kind">The configured transport. Validation refuses <c>linux</c> if the Linux transport does not work on this machine.</param>
-    public static IMailTransport Create(TransportKind kind, TimeProvider time, ILogger logger)
+    public static IMailTransport Create(TransportKind kind, TimeProvider time, ILogger logger, GivenSockets? given = null)
     {
         if (kind == TransportKind.Auto && LinuxSupport.Problem is { } problem)
         {
@@ -23,6 +23,6 @@ internal static class TransportFactory
             logger.LogInformation("The Linux transport uses epoll, which needs a little more CPU: {Reason}", reason);
         }
 
-        return new LinuxTransport(time, logger, mayRing: kind != TransportKind.Epoll);
+        return new LinuxTransport(time, logger, mayRing: kind != TransportKind.Epoll) { Given = given ?? GivenSockets.None };
     }
 }

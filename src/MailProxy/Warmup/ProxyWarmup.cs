@@ -44,6 +44,17 @@ internal sealed class ProxyWarmup : WarmupRunner
         }
     }
 
+    /// <param name="limit">Maximum duration; zero for no warm-up.</param>
+    public static Task RunAsync(ProxyConfig config, TimeSpan limit, ServerTls? tls, ILogger logger, TimeProvider time, CancellationToken cancellationToken)
+    {
+        if (limit > TimeSpan.Zero)
+        {
+            logger.LogInformation("Warming up for at most {Seconds:0.##} s, then listening", limit.TotalSeconds);
+        }
+
+        return RunAsync(() => Task.FromResult<WarmupRunner>(new ProxyWarmup(config.Transport, tls, time)), limit, logger, time, cancellationToken);
+    }
+
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();

@@ -42,12 +42,12 @@ internal abstract class WarmupRunner : IAsyncDisposable
                 sessions = await warmup.RunSessionsAsync(time, end.Token);
             }
 
-            // Frees the memory that the warm-up has used.
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            FreeMemory();
             logger.LogInformation("Warmed up with {Sessions} sessions in {Seconds:0.0} s", sessions, time.GetElapsedTime(began).TotalSeconds);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
+            FreeMemory();
             logger.LogInformation("The warm-up ended at its limit of {Seconds:0.0} s (Rehearsal)", limit.TotalSeconds);
         }
         catch (Exception exception)
@@ -70,6 +70,8 @@ internal abstract class WarmupRunner : IAsyncDisposable
 
     /// <summary>Adds a server and the script for its test sessions. The server must not listen yet.</summary>
     protected void Add(ConnectionServer server, WarmupScript script) => _servers.Add((server, script));
+
+    private static void FreeMemory() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
 
     private async Task<int> RunSessionsAsync(TimeProvider time, CancellationToken cancellationToken)
     {

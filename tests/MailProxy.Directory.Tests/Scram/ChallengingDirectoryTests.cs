@@ -84,7 +84,7 @@ public sealed class ChallengingDirectoryTests : IDisposable
 
         Assert.False(guard.AuthenticateAsync(Login("alice", "192.0.2.99", "next"), CancellationToken.None).AsTask().IsCompleted);
         Assert.True(
-            guard.AuthenticateAsync(Login("alice", "192.0.2.99", "") with { Proof = new CertificateProof() }, CancellationToken.None).AsTask().IsCompleted);
+            guard.AuthenticateAsync(Login("alice", "192.0.2.99", "") with { Proof = new VerifiedProof("certificate") }, CancellationToken.None).AsTask().IsCompleted);
     }
 
     private static async Task FailAsync(ThrottledDirectory guard, int times, string from)

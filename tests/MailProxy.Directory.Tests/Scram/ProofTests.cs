@@ -50,8 +50,8 @@ public sealed class ProofTests
     [Fact]
     public void A_certificate_matches_no_password_and_proofs_are_not_printed()
     {
-        Assert.False(new CertificateProof().Matches(Parse("{PLAIN}x")));
-        Assert.Equal("***", new CertificateProof().ToString());
+        Assert.False(new VerifiedProof("certificate").Matches(Parse("{PLAIN}x")));
+        Assert.Equal("***", new VerifiedProof("certificate").ToString());
     }
 
     // RFC 4013 3, without NFKC: docs/directory.md tells to store passwords in that form.

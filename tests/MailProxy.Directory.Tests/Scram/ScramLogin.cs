@@ -34,7 +34,7 @@ internal static class ScramLogin
     {
         using var none = new Secret([]);
         return (await directory.AuthenticateAsync(
-            new AuthenticationRequest(user, authorizationId, none, "EXTERNAL", protocol, Client, true) { Proof = new CertificateProof() },
+            new AuthenticationRequest(user, authorizationId, none, "EXTERNAL", protocol, Client, true) { Proof = new VerifiedProof("certificate") },
             CancellationToken.None)).Outcome;
     }
 

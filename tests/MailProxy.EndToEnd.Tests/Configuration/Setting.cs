@@ -3,7 +3,7 @@ using System.ComponentModel.DataAnnotations;
 using System.Reflection;
 using MailProxy.Configuration;
 using MailProxy.Configuration.Reading;
-using MailProxy.Proxy;
+using MailProxy.Routing;
 
 namespace MailProxy.EndToEnd.Tests.Configuration;
 

@@ -72,7 +72,7 @@ public sealed class UnreadLogTests : IDisposable
         var start = new ProcessStartInfo(
             "bash",
             [
-                "-c", command, "bash", "dotnet", Path.Combine(AppContext.BaseDirectory, "mailproxy.dll"), "proxy",
+                "-c", command, "bash", .. MailProxyProcess.Command, "proxy",
                 "--config", configuration, "--set", $"Listeners:0:Port={port}", "--set", "Log:Level=debug", "--set", "Rehearsal=00:00:00",
             ])
         { RedirectStandardOutput = true };

@@ -23,7 +23,7 @@ internal static class ForeignProgram
 
     /// <summary>Runs a program with what it reads on standard input.</summary>
     public static async Task<ProgramResult> RunAsync(
-        string name, IEnumerable<string> arguments, string input = "", IReadOnlyDictionary<string, string>? environment = null)
+        string name, IEnumerable<string> arguments, string input = "", IReadOnlyDictionary<string, string>? environment = null, TimeSpan? patience = null)
     {
         var start = new ProcessStartInfo(Find(name) ?? name, arguments)
         {
@@ -46,12 +46,12 @@ internal static class ForeignProgram
         process.StandardInput.Close();
         try
         {
-            await process.WaitForExitAsync().WaitAsync(Patience);
+            await process.WaitForExitAsync().WaitAsync(patience ?? Patience);
         }
         catch (TimeoutException)
         {
             process.Kill(entireProcessTree: true);
-            throw new TimeoutException($"{name} {string.Join(' ', arguments)} did not end within {Patience}");
+            throw new TimeoutException($"{name} {string.Join(' ', arguments)} did not end within {patience ?? Patience}");
         }
 
         return new ProgramResult(name, process.ExitCode, await output, await errors);

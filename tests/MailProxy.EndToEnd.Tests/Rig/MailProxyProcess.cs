@@ -10,13 +10,20 @@ internal sealed class MailProxyProcess : WatchedProcess
     {
     }
 
+    /// <summary>The folder that deploy/program/build has made, if tests/run or a developer has named one; otherwise null.</summary>
+    public static string? Packed { get; } = Environment.GetEnvironmentVariable("TESTED_PROGRAM") is { Length: > 0 } folder ? folder : null;
+
+    /// <summary>The command that starts the program: as it is in the package, or else as it was built with these tests.</summary>
+    public static string[] Command { get; } =
+        Packed is null ? [ForeignProgram.Find("dotnet")!, Path.Combine(AppContext.BaseDirectory, "mailproxy.dll")] : [Path.Combine(Packed, "bin", "mailproxy")];
+
     /// <summary>Starts <c>mailproxy ARGUMENTS</c>.</summary>
     public static MailProxyProcess Start(params string[] arguments) => StartWithin([], arguments);
 
     /// <summary>The same by a program that sets limits and then becomes it.</summary>
     public static MailProxyProcess StartWithin(IReadOnlyList<string> limiter, params string[] arguments)
     {
-        string[] command = [.. limiter, "dotnet", Path.Combine(AppContext.BaseDirectory, "mailproxy.dll"), .. arguments];
+        string[] command = [.. limiter, .. Command, .. arguments];
         var start = new ProcessStartInfo(command[0], command[1..]);
 
         // Settings of the test runner must not reach the product.

@@ -39,6 +39,10 @@ internal sealed class SmallProxy(MailProxyProcess process, int port) : IAsyncDis
     public static Task<SmallProxy> StartAsync(string configuration, params string[] limiter) =>
         WaitAsync(MailProxyProcess.StartWithin(limiter, "proxy", "--config", configuration));
 
+    /// <summary>Starts it with other settings, such as <c>Tls:Folder=x</c>, and waits until it serves.</summary>
+    public static Task<SmallProxy> StartWithAsync(string configuration, params string[] settings) =>
+        WaitAsync(MailProxyProcess.Start(["proxy", "--config", configuration, .. settings.SelectMany(setting => new[] { "--set", setting })]));
+
     /// <summary>Starts it with a warm-up, and waits until it serves.</summary>
     public static Task<SmallProxy> StartWithWarmupAsync(string configuration, string limit) =>
         WaitAsync(MailProxyProcess.Start("proxy", "--config", configuration, "--set", $"Rehearsal={limit}"));

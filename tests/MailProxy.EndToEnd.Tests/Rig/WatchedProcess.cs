@@ -69,6 +69,9 @@ internal class WatchedProcess : IAsyncDisposable
         return _process.ExitCode;
     }
 
+    /// <summary>Ends its standard input, which must have been redirected.</summary>
+    protected void EndInput() => _process.StandardInput.Close();
+
     /// <summary>Ctrl-C.</summary>
     public void Interrupt() => Signal(2);
 

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
-/// <summary>docs/first-proxy.md and docs/from-nginx.md, followed from the first command to the first login.</summary>
+/// <summary>docs/first-proxy.md and docs/from-nginx.md, followed from the package to the first login.</summary>
 public sealed class FirstPagesTests : IDisposable
 {
     private readonly TempDirectory _folder = new();
@@ -12,45 +12,43 @@ public sealed class FirstPagesTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task One_dovecot_is_behind_one_proxy_after_the_commands_of_one_page()
+    public async Task One_dovecot_is_behind_one_proxy_after_five_commands()
     {
-        await RequireAsync();
+        var commands = PageBlock.Read("first-proxy.md", "Five commands")[0];
+        Assert.Equal(5, commands.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
+
+        // What the reader types.
         var told = await PageMachine.FollowAsync(
-            _folder.Path, "cp /etc/dovecot/users /etc/mailproxy/dovecot-users",
-            [.. PageBlock.Read("first-proxy.md", "Set it up"), .. PageBlock.Read("first-proxy.md", "Log in")]);
-        told.Expect(0);
-        Assert.Contains("Written to /etc/mailproxy/users.json.", told.Output, StringComparison.Ordinal);
-        Assert.Contains("alice@example.org by imap: dovecot", told.Output, StringComparison.Ordinal);
-        Assert.Contains("INBOX", told.Output, StringComparison.Ordinal);
+            _folder.Path,
+            """
+            apt() { command apt "$@" --yes --no-install-recommends; }
+            mailproxy() { if [ $1 = init ]; then printf 'mail.example.org\n\ndovecot.example.org\n\n\ny\n'; else echo secret; fi | command mailproxy "$@"; }
+            """,
+            [commands]);
+        Assert.Contains("dovecot.example.org has a self-signed certificate", told, StringComparison.Ordinal);
+        Assert.DoesNotContain("Warning", told, StringComparison.Ordinal);
+        Assert.EndsWith("INBOX", told, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task The_service_of_nginx_serves_the_proxy_after_the_commands_of_one_page()
     {
-        await RequireAsync();
         ForeignProgram.Require("python3");
         var service = Assert.Single(PageBlock.Read("from-nginx.md", "A service to try it with"));
         var before = $$"""
+            apt() { command apt "$@" --yes --no-install-recommends; }
             nginx() { true; }
-            cat > {{_folder.File("auth.py")}} <<'END-OF-FILE'
+            cat > auth.py <<'END-OF-FILE'
             {{service.Text}}
             END-OF-FILE
-            python3 {{_folder.File("auth.py")}} &
-            until (exec 3<>/dev/tcp/127.0.0.1/9000) 2>/dev/null; do kill -0 $!; sleep 0.1; done
+            systemd-run python3 /root/auth.py
+            until (exec 3<>/dev/tcp/127.0.0.1/9000) 2>/dev/null; do sleep 0.1; done
             """;
         var told = await PageMachine.FollowAsync(
             _folder.Path, before, [.. PageBlock.Read("from-nginx.md", "Set it up"), .. PageBlock.Read("from-nginx.md", "Log in")]);
-        told.Expect(0);
-        Assert.Contains("verdict: Authenticated", told.Output, StringComparison.Ordinal);
-        Assert.Contains("server 192.0.2.7:143", told.Output, StringComparison.Ordinal);
-        Assert.DoesNotContain("Note:", told.Output, StringComparison.Ordinal);
-        Assert.Contains("INBOX", told.Output, StringComparison.Ordinal);
-    }
-
-    private static async Task RequireAsync()
-    {
-        ForeignProgram.Require("curl", "openssl", "setpriv");
-        Assert.SkipUnless(
-            await PageMachine.IsPossibleAsync(), "the pages write below /etc and use standard ports: that takes root, and mounts and networks of one's own");
+        Assert.Contains("verdict: Authenticated", told, StringComparison.Ordinal);
+        Assert.Contains("server 192.0.2.7:143", told, StringComparison.Ordinal);
+        Assert.DoesNotContain("Note:", told, StringComparison.Ordinal);
+        Assert.Contains("INBOX", told, StringComparison.Ordinal);
     }
 }

@@ -60,8 +60,8 @@ public sealed class FileUserDirectory : IDirectoryProvider
         {
             return record is not { } found
                 ? await DecoyAsync(table, request, AuthenticationOutcome.NoSuchUser, "not in the file", cancellationToken)
-                : request.Proof is { IsVerified: true }
-                ? Judge(table, found, request.AuthorizationId, "certificate", isExpired: found.Passwords is [{ Label: "", IsExpired: true }, ..])
+                : request.Proof is VerifiedProof verified
+                ? Judge(table, found, request.AuthorizationId, verified.Kind, isExpired: found.Passwords is [{ Label: "", IsExpired: true }, ..])
                 : await CompareAsync(table, found, request, cancellationToken);
         }
         catch (InvalidOperationException exception)

@@ -176,9 +176,9 @@ public sealed class LdapUserDirectory : IDirectoryProvider
             await Task.Delay(pause, _time, cancellationToken);
         }
 
-        if (request.Proof is { IsVerified: true })
+        if (request.Proof is VerifiedProof verified)
         {
-            verdict = new BindVerdict(AuthenticationOutcome.Authenticated, $"certificate, {account?.Dn}");
+            verdict = new BindVerdict(AuthenticationOutcome.Authenticated, $"{verified.Kind}, {account?.Dn}");
         }
         else if (_options.Mode == LdapMode.Hash)
         {

@@ -77,6 +77,7 @@ internal static class SqlAnswers
         bool flag => flag,
         int number => number != 0,
         long number => number != 0,
+        decimal number => number != 0,
         _ => true,
     });
 

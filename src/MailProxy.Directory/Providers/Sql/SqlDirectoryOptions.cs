@@ -1,14 +1,14 @@
 namespace MailProxy.Directory.Providers.Sql;
 
-/// <summary>The settings in the section <c>Directory:Sql</c>: a PostgreSQL or SQLite database with users.</summary>
+/// <summary>The settings in the section <c>Directory:Sql</c>: a PostgreSQL, MySQL or SQLite database with users.</summary>
 public sealed class SqlDirectoryOptions
 {
     [Description(
-        "PostgreSQL: connection string as Npgsql reads it, e.g. Host=db1,db2;Database=mail;Username=mailproxy;SSL Mode=VerifyFull. "
+        "PostgreSQL and MySQL: connection string as Npgsql or MySqlConnector reads it, e.g. Host=db1,db2;Database=mail;Username=mailproxy;SSL Mode=VerifyFull. "
         + "Hosts are tried in this order. Keep the password in PasswordFile, or in an environment variable as ${NAME}.")]
     public string ConnectionString { get; set; } = "";
 
-    [Description("PostgreSQL: file with the role's password on its first line. It is read whenever a connection is opened.")]
+    [Description("PostgreSQL and MySQL: file with the password on its first line. It is read whenever a connection is opened.")]
     public string PasswordFile { get; set; } = "";
 
     [Description("SQLite: the database file. It is opened only for reading. If the file is replaced, the new file is opened.")]
@@ -19,7 +19,7 @@ public sealed class SqlDirectoryOptions
 
     // A query takes less than a millisecond, so eight connections serve thousands of logins per second. The default of 100 connections in PostgreSQL is enough
     // for a dozen proxies.
-    [Description("Maximum number of connections to each PostgreSQL server, or number of threads for SQLite.")]
+    [Description("Maximum number of connections to each server, or number of threads for SQLite.")]
     [Range(1, 1000)]
     public int Connections { get; set; } = 8;
 
@@ -33,27 +33,32 @@ public sealed class SqlDirectoryOptions
     [Range(0, 1_000_000)]
     public int Waiting { get; set; } = 4096;
 
-    [Description("PostgreSQL: use prepared statements. Behind a pooler such as pgbouncer, prepared statements are never used.")]
+    [Description("PostgreSQL and MySQL: use prepared statements. Behind a pooler for PostgreSQL, such as pgbouncer, prepared statements are never used.")]
     public bool Prepare { get; set; } = true;
+
+    [Description("Whose tables the database has. This chooses the built-in queries. All values but mailproxy are for MySQL and MariaDB only.")]
+    [AllowedValues(SqlSchema.Own, "postfixadmin", "mailcow", "iredmail", "ispconfig")]
+    public string Schema { get; set; } = SqlSchema.Own;
 
     [Description(
         "Query that finds the user who logs in, by @user. It may also use @local, @domain, @protocol, @client and @password. If empty, "
-        + "the proxy uses its built-in query, which fits the tables in config/sql/.")]
+        + "the proxy uses its built-in query for Schema.")]
     public string UserQuery { get; set; } = "";
 
     [Description(
         "Query that finds who gets the mail for the address @user. It may also use @local and @domain. If empty, the proxy uses its "
-        + "built-in query, which fits the tables in config/sql/.")]
+        + "built-in query for Schema.")]
     public string AddressQuery { get; set; } = "";
 
-    [Description("Query that tells whether @domain is a local domain. If empty, the proxy uses its built-in query, which fits the tables in config/sql/.")]
+    [Description("Query that tells whether @domain is a local domain. If empty, the proxy uses its built-in query for Schema.")]
     public string DomainQuery { get; set; } = "";
 
-    internal IEnumerable<string> Validate(string path, bool isSqlite) =>
-        (isSqlite ? ValidateFile(path) : ValidateConnection(path)).Concat(ValidateBounds(path)).Concat(ValidateQueries(path, isSqlite));
+    internal IEnumerable<string> Validate(string path, SqlDialect dialect) =>
+        (dialect == SqlDialect.Sqlite ? ValidateFile(path) : ValidateConnection(path, dialect)).Concat(ValidateBounds(path))
+            .Concat(SqlSchema.FindProblem(Schema, dialect) is { } problem ? [$"{path}:{nameof(Schema)}: {problem}"] : ValidateQueries(path, dialect));
 
-    /// <summary>Returns the configured query. If none is configured, returns the built-in query, which fits the tables in config/sql/.</summary>
-    internal string TextOf(SqlQueryKind kind, bool isSqlite)
+    /// <summary>Returns the configured query. If none is configured, returns the built-in query.</summary>
+    internal string TextOf(SqlQueryKind kind, SqlDialect dialect)
     {
         var text = kind switch
         {
@@ -61,7 +66,7 @@ public sealed class SqlDirectoryOptions
             SqlQueryKind.Address => AddressQuery,
             _ => DomainQuery,
         };
-        return string.IsNullOrWhiteSpace(text) ? SqlSchema.Query(kind, isSqlite) : text;
+        return string.IsNullOrWhiteSpace(text) ? SqlSchema.Query(kind, dialect, Schema) : text;
     }
 
     private IEnumerable<string> ValidateFile(string path)
@@ -77,17 +82,17 @@ public sealed class SqlDirectoryOptions
 
         if (ConnectionString.Length > 0)
         {
-            yield return $"{path}:{nameof(ConnectionString)}: is for postgresql; sqlite takes {nameof(Path)}.";
+            yield return $"{path}:{nameof(ConnectionString)}: is for postgresql and mysql; sqlite takes {nameof(Path)}.";
         }
     }
 
-    private IEnumerable<string> ValidateConnection(string path)
+    private IEnumerable<string> ValidateConnection(string path, SqlDialect dialect)
     {
         if (string.IsNullOrWhiteSpace(ConnectionString))
         {
             yield return $"{path}:{nameof(ConnectionString)}: is empty; write for example Host=db.example.org;Database=mail;Username=mailproxy;SSL Mode=VerifyFull.";
         }
-        else if (PostgresSource.FindProblem(this) is { } problem)
+        else if ((dialect == SqlDialect.MySql ? MySqlSettings.FindProblem(this) : PostgresSource.FindProblem(this)) is { } problem)
         {
             yield return $"{path}:{nameof(ConnectionString)}: {problem}";
         }
@@ -99,7 +104,7 @@ public sealed class SqlDirectoryOptions
 
         if (Path.Length > 0)
         {
-            yield return $"{path}:{nameof(Path)}: is for sqlite; postgresql takes {nameof(ConnectionString)}.";
+            yield return $"{path}:{nameof(Path)}: is for sqlite; postgresql and mysql take {nameof(ConnectionString)}.";
         }
     }
 
@@ -116,11 +121,11 @@ public sealed class SqlDirectoryOptions
         }
     }
 
-    private IEnumerable<string> ValidateQueries(string path, bool isSqlite)
+    private IEnumerable<string> ValidateQueries(string path, SqlDialect dialect)
     {
         foreach (var kind in Enum.GetValues<SqlQueryKind>())
         {
-            if (!SqlQueryParser.TryParse(kind, TextOf(kind, isSqlite), out _, out var error))
+            if (!SqlQueryParser.TryParse(kind, TextOf(kind, dialect), out _, out var error))
             {
                 yield return $"{path}:{kind}Query: {error}.";
             }

@@ -1,8 +1,11 @@
 namespace MailProxy.Directory.Providers.Sql;
 
-/// <summary>The queries that are used if the operator configures none. The queries fit the tables that the scripts in config/sql/ create.</summary>
+/// <summary>The queries that are used if the operator configures none. They fit the tables of MailProxy, or of another product.</summary>
 internal static class SqlSchema
 {
+    /// <summary>The name for the tables that the scripts in config/sql/ create.</summary>
+    public const string Own = "mailproxy";
+
     private const string UserQuery = """
         SELECT name, password, NULL AS label, NULL AS protocols, home, disabled, expired, may_act_as, quota
           FROM {0}users WHERE name = @user
@@ -15,7 +18,7 @@ internal static class SqlSchema
     // The result can contain more than users and aliases: foreign addresses, users who do not exist, and whole domains.
     private const string AddressQuery = """
         WITH RECURSIVE found (name, depth) AS (
-          SELECT {1}@user{2}, 0
+          SELECT {1}, 0
           UNION
           SELECT a.target, f.depth + 1 FROM found AS f JOIN {0}aliases AS a ON a.address = f.name WHERE f.depth < 16 AND (f.depth = 0 OR f.name NOT LIKE '@%'))
         SELECT f.name, u.home, u.quota, u.name IS NOT NULL AS is_user
@@ -25,25 +28,51 @@ internal static class SqlSchema
 
     private const string DomainQuery = "SELECT 1 FROM {0}domains WHERE name = @domain";
 
-    /// <param name="isSqlite">True for SQLite, whose tables have no prefix and whose queries need no casts.</param>
-    public static string Query(SqlQueryKind kind, bool isSqlite)
+    /// <summary>Returns the rest of an error message if there are no queries for a schema, and otherwise null.</summary>
+    public static string? FindProblem(string schema, SqlDialect dialect) => schema == Own ? null
+        : Read($"{schema}.queries.sql") is null ? $"'{schema}' is not {Own}, postfixadmin, mailcow, iredmail or ispconfig."
+        : dialect != SqlDialect.MySql ? $"the queries for {schema} are for the provider mysql. Write your own, as docs/directory.md shows."
+        : null;
+
+    public static string Query(SqlQueryKind kind, SqlDialect dialect, string schema = Own)
     {
+        if (schema != Own)
+        {
+            // Each query of the file follows a line with its name, and ends at a semicolon at the end of a line.
+            return Read($"{schema}.queries.sql")!.ReplaceLineEndings("\n").Split($"-- {kind}Query\n")[1].Split(";\n")[0];
+        }
+
+        var (prefix, user) = dialect switch
+        {
+            SqlDialect.PostgreSql => ("mailproxy.", "CAST(@user AS text)"),
+            SqlDialect.MySql => ("", "CAST(@user AS CHAR(320) CHARACTER SET utf8mb4) COLLATE utf8mb4_bin"),
+            _ => ("", "@user"),
+        };
         var text = kind switch
         {
             SqlQueryKind.User => UserQuery,
             SqlQueryKind.Address => AddressQuery,
             _ => DomainQuery,
         };
-        return text.Replace("{0}", isSqlite ? "" : "mailproxy.", StringComparison.Ordinal)
-            .Replace("{1}", isSqlite ? "" : "CAST(", StringComparison.Ordinal)
-            .Replace("{2}", isSqlite ? "" : " AS text)", StringComparison.Ordinal);
+        return text.Replace("{0}", prefix, StringComparison.Ordinal).Replace("{1}", user, StringComparison.Ordinal);
     }
 
     /// <summary>Returns the SQL script in config/sql/ that creates the tables.</summary>
-    public static string Migration(bool isSqlite)
+    public static string Migration(SqlDialect dialect) => Read($"{dialect.ToString().ToLowerInvariant()}.sql")!;
+
+    private static string? Read(string file)
     {
-        var name = isSqlite ? "sqlite.sql" : "postgresql.sql";
-        using var reader = new StreamReader(typeof(SqlSchema).Assembly.GetManifestResourceStream($"MailProxy.Directory.Sql.{name}")!);
-        return reader.ReadToEnd();
+        using var stream = typeof(SqlSchema).Assembly.GetManifestResourceStream($"MailProxy.Directory.Sql.{file}");
+        return stream is null ? null : new StreamReader(stream).ReadToEnd();
     }
+}
+
+internal enum SqlDialect
+{
+    PostgreSql,
+
+    /// <summary>MySQL and MariaDB.</summary>
+    MySql,
+
+    Sqlite,
 }

@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Providers.Sql;
 
 /// <summary>
-/// Finds users in a PostgreSQL or SQLite database with the operator's queries (see docs/directory.md). While the database cannot be reached, logins fail with a
-/// temporary fault.
+/// Finds users in a PostgreSQL, MySQL or SQLite database with the operator's queries (see docs/directory.md). While the database cannot be reached, logins fail
+/// with a temporary fault.
 /// </summary>
 public sealed class SqlUserDirectory : IDirectoryProvider
 {
@@ -34,8 +34,16 @@ public sealed class SqlUserDirectory : IDirectoryProvider
         SqlDirectoryOptions options, ILogger<SqlUserDirectory> logger, TimeProvider time, string delimiters = AddressName.UsualDelimiters)
     {
         ArgumentNullException.ThrowIfNull(options);
-        var queries = SqlQueries.Of(options, isSqlite: false);
+        var queries = SqlQueries.Of(options, SqlDialect.PostgreSql);
         return new SqlUserDirectory(new PostgresDatabase(options, queries.Domain, logger, time), queries, options, delimiters, logger, time);
+    }
+
+    /// <summary>Creates the directory for MySQL or MariaDB, but does not connect yet.</summary>
+    public static SqlUserDirectory MySql(
+        SqlDirectoryOptions options, ILogger<SqlUserDirectory> logger, TimeProvider time, string delimiters = AddressName.UsualDelimiters)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        return new SqlUserDirectory(new MySqlDatabase(options, time), SqlQueries.Of(options, SqlDialect.MySql), options, delimiters, logger, time);
     }
 
     /// <summary>Creates the directory for SQLite, but does not open the file yet.</summary>
@@ -43,7 +51,7 @@ public sealed class SqlUserDirectory : IDirectoryProvider
         SqlDirectoryOptions options, ILogger<SqlUserDirectory> logger, TimeProvider time, string delimiters = AddressName.UsualDelimiters)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return new SqlUserDirectory(new SqliteDatabase(options, time), SqlQueries.Of(options, isSqlite: true), options, delimiters, logger, time);
+        return new SqlUserDirectory(new SqliteDatabase(options, time), SqlQueries.Of(options, SqlDialect.Sqlite), options, delimiters, logger, time);
     }
 
     public async ValueTask StartAsync(CancellationToken cancellationToken) => await _health.StartAsync(cancellationToken);
@@ -72,10 +80,10 @@ public sealed class SqlUserDirectory : IDirectoryProvider
             return await DecoyAsync(request, $"{_queries.User.Name} returns no user", cancellationToken);
         }
 
-        if (request.Proof is { IsVerified: true })
+        if (request.Proof is VerifiedProof verified)
         {
             return candidates.FirstOrDefault(candidate => candidate.IsForProtocol) is { } known
-                ? await JudgeAsync(known, request, "certificate", cancellationToken)
+                ? await JudgeAsync(known, request, verified.Kind, cancellationToken)
                 : new AuthenticationResult(AuthenticationOutcome.NotAuthorized, Detail: $"{candidates[0].User.Name} has no row for {request.Protocol}");
         }
 

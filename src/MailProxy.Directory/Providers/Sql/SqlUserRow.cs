@@ -14,15 +14,7 @@ internal readonly struct SqlUserRow(SqlRows rows, object?[] values)
     private static readonly FrozenSet<string> Known =
         FrozenSet.Create(StringComparer.Ordinal, "name", "password", "verdict", "home", "disabled", "expired", "may_act_as", "label", "is_user");
 
-    public DirectoryUser User()
-    {
-        var name = Text("name") ?? throw new SqlRowException("column name is NULL");
-
-        // The name is returned as the database writes it, because the stores know the user by this name.
-        return AddressName.Parse(name, null) is null
-            ? throw new SqlRowException("column name is not a name of the form user@domain")
-            : new DirectoryUser(LowerCase.Of(name), Text("home") is { Length: > 0 } home ? home : null, Attributes());
-    }
+    public DirectoryUser User() => User(Text("name") ?? throw new SqlRowException("column name is NULL"));
 
     /// <summary>Returns the addresses in the row. One column may contain a list of addresses, as in Postfix's tables.</summary>
     public IEnumerable<SqlMember> Members()
@@ -32,7 +24,7 @@ internal readonly struct SqlUserRow(SqlRows rows, object?[] values)
         var row = this;
         return [.. names.Select(name => new SqlMember(
             name, NameOf(name) ?? throw new SqlRowException("column name has something that is not of the form user@domain"),
-            names.Length == 1 && !name.StartsWith('@') ? row.User() : null, isUser))];
+            names.Length == 1 && !name.StartsWith('@') ? row.User(name) : null, isUser))];
     }
 
     /// <summary>Returns the value of a column as text, or null if the value is NULL or the column is missing.</summary>
@@ -72,6 +64,11 @@ internal readonly struct SqlUserRow(SqlRows rows, object?[] values)
         IEnumerable list and not byte[] => [.. list.Cast<object?>().Where(one => one is not null).Select(one => Write(one!))],
         var other => throw new SqlRowException($"column {column} is of type {other.GetType().Name}; it has to be text or an array of text"),
     };
+
+    // The name is returned as the database writes it, because the stores know the user by this name.
+    private DirectoryUser User(string name) => AddressName.Parse(name, null) is null
+        ? throw new SqlRowException("column name is not a name of the form user@domain")
+        : new DirectoryUser(LowerCase.Of(name), Text("home") is { Length: > 0 } home ? home : null, Attributes());
 
     // Reads the target of an alias. A target such as "@example.org" stands for a whole domain, and has no part before the at sign.
     private static AddressName? NameOf(string text) =>

@@ -27,7 +27,7 @@ internal static class ExternalExchange
         var name = names.FirstOrDefault(one => one.Equals(wanted, StringComparison.OrdinalIgnoreCase)) ?? (names is [var single] ? single : null);
         return (new LoginAttempt(name ?? "", wanted, new Secret([]), "EXTERNAL")
         {
-            Proof = new CertificateProof(),
+            Proof = new VerifiedProof("certificate"),
             Fault = name is not null ? null : new FailureReport(
                 ProxyFailure.BadCredentials,
                 $"the certificate of {certificate.Subject} holds {(names.Count == 0 ? "no" : "more than one")} {settings.CertificateName} name", null, null),

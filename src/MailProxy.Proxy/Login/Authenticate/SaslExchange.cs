@@ -44,6 +44,8 @@ internal sealed class SaslExchange(ProtocolConnection wire, DialogueSettings set
                 return bearer is null ? (null, refused) : (BearerExchange.Read(name, bearer, this), Refusal.Malformed);
             case "EXTERNAL":
                 return await ExternalExchange.RunAsync(this, settings, initialResponse, cancellationToken);
+            case GssapiExchange.Mechanism:
+                return await GssapiExchange.RunAsync(this, settings, initialResponse, cancellationToken);
             case "CRAM-MD5":
                 return await CramExchange.RunAsync(this, settings, initialResponse, cancellationToken);
             case var scram when ScramExchange.IsScram(scram):

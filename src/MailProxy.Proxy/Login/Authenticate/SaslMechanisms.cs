@@ -27,9 +27,12 @@ public sealed class SaslMechanisms
 
     public static IReadOnlyList<string> Known { get; } =
         ["PLAIN", "LOGIN", .. BearerExchange.Mechanisms, "SCRAM-SHA-256-PLUS", "SCRAM-SHA-256", "SCRAM-SHA-1-PLUS", "SCRAM-SHA-1", "EXTERNAL", "CRAM-MD5",
-            Apop];
+            Apop, GssapiExchange.Mechanism];
 
     public IReadOnlyList<string> Names => _names;
+
+    /// <summary>Needed if the list has GSSAPI.</summary>
+    public KerberosAcceptor? Kerberos { get; init; }
 
     /// <summary>True when the settings list the mechanism, whose name must be in upper case.</summary>
     public bool Offers(string name) => Array.IndexOf(_names, name) >= 0;

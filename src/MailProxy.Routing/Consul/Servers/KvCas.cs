@@ -1,7 +1,7 @@
 namespace MailProxy.Routing.Consul.Servers;
 
 /// <summary>Writes a key in Consul if nobody else has changed it.</summary>
-internal static class KvCas
+public static class KvCas
 {
     /// <summary>Returns the new ModifyIndex, or null if somebody else has written or deleted the key.</summary>
     /// <param name="index">The ModifyIndex that the key must still have. 0 means that the key must not exist.</param>

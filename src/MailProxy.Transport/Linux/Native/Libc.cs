@@ -21,6 +21,7 @@ internal static unsafe partial class Libc
     public const int KeepAlive = 9;
     public const int Linger = 13;
     public const int ReusePort = 15;
+    public const int AcceptsConnections = 30;
 
     public const int IpTcp = 6;
     public const int TcpNoDelay = 1;
@@ -42,6 +43,10 @@ internal static unsafe partial class Libc
     public const int EpollAdd = 1;
     public const int EpollDelete = 2;
 
+    public const int SetDescriptorFlags = 2;
+    public const int DescriptorCloseOnExec = 1;
+    public const int SetStatusFlags = 4;
+    public const int DuplicateCloseOnExec = 1030;
     public const int SetPipeSize = 1031;
 
     public const uint SpliceMove = 1;

@@ -54,6 +54,9 @@ internal static unsafe partial class LibCrypto
     [LibraryImport(Name)] public static partial void X509_VERIFY_PARAM_set_hostflags(nint parameters, uint flags);
     [LibraryImport(Name, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int X509_VERIFY_PARAM_set1_ip_asc(nint parameters, string address);
+    [LibraryImport(Name)] public static partial int OPENSSL_sk_num(nint list);
+    [LibraryImport(Name)] public static partial nint OPENSSL_sk_value(nint list, int index);
+    [LibraryImport(Name)] public static partial byte* CRYPTO_malloc(nuint length, nint file, int line);
     [LibraryImport(Name)] public static partial ulong OpenSSL_version_num();
     [LibraryImport(Name, StringMarshalling = StringMarshalling.Utf8)]
     public static partial nint EVP_CIPHER_fetch(nint library, string name, nint properties);

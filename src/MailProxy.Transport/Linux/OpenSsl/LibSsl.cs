@@ -23,9 +23,13 @@ internal static unsafe partial class LibSsl
     public const int SSL_CTRL_SET_SESS_CACHE_MODE = 44;
     public const int SSL_CTRL_SET_TLSEXT_SERVERNAME_CB = 53;
     public const int SSL_CTRL_SET_TLSEXT_HOSTNAME = 55;
+    public const int SSL_CTRL_SET_TLSEXT_STATUS_REQ_CB = 63;
+    public const int SSL_CTRL_SET_TLSEXT_STATUS_REQ_OCSP_RESP = 71;
     public const int SSL_CTRL_CHAIN_CERT = 89;
+    public const int SSL_CTRL_SET_GROUPS_LIST = 92;
     public const int SSL_CTRL_GET_EXTMS_SUPPORT = 122;
     public const int SSL_CTRL_SET_MIN_PROTO_VERSION = 123;
+    public const int SSL_CTRL_SET_MAX_PROTO_VERSION = 124;
 
     public const int SSL_SESS_CACHE_OFF = 0;
     public const int SSL_SESS_CACHE_CLIENT = 0x1;
@@ -39,6 +43,7 @@ internal static unsafe partial class LibSsl
     public const int TLS1_3_VERSION = 0x0304;
 
     public const ulong SSL_OP_NO_TICKET = 1UL << 14;
+    public const ulong SSL_OP_CIPHER_SERVER_PREFERENCE = 1UL << 22;
     public const ulong SSL_OP_NO_RENEGOTIATION = 1UL << 30;
 
     public const int SSL_VERIFY_PEER = 1;
@@ -48,6 +53,7 @@ internal static unsafe partial class LibSsl
     public const int SSL_TLSEXT_ERR_ALERT_FATAL = 2;
     public const int SSL_TLSEXT_ERR_NOACK = 3;
 
+    public const int SSL_CLIENT_HELLO_ERROR = 0;
     public const int SSL_CLIENT_HELLO_SUCCESS = 1;
 
     // The number of the extension server_name (RFC 6066 3).
@@ -70,6 +76,11 @@ internal static unsafe partial class LibSsl
     [LibraryImport(Name)] public static partial nint SSL_CTX_ctrl(SafeSslContext context, int command, nint number, nint argument);
     [LibraryImport(Name)] public static partial nint SSL_CTX_callback_ctrl(SafeSslContext context, int command, nint callback);
     [LibraryImport(Name)] public static partial ulong SSL_CTX_set_options(SafeSslContext context, ulong options);
+    [LibraryImport(Name, StringMarshalling = StringMarshalling.Utf8)] public static partial int SSL_CTX_set_cipher_list(SafeSslContext context, string list);
+    [LibraryImport(Name, StringMarshalling = StringMarshalling.Utf8)] public static partial int SSL_CTX_set_ciphersuites(SafeSslContext context, string list);
+    [LibraryImport(Name)] public static partial nint SSL_CTX_get_ciphers(SafeSslContext context);
+    [LibraryImport(Name)] public static partial nint SSL_CTX_get0_certificate(SafeSslContext context);
+    [LibraryImport(Name)] public static partial ushort SSL_CIPHER_get_protocol_id(nint cipher);
     [LibraryImport(Name)] public static partial int SSL_CTX_set_num_tickets(SafeSslContext context, nuint count);
     [LibraryImport(Name)] public static partial int SSL_CTX_use_certificate(SafeSslContext context, nint certificate);
     [LibraryImport(Name)] public static partial int SSL_CTX_use_PrivateKey(SafeSslContext context, nint key);

@@ -4,7 +4,7 @@ using static MailProxy.Transport.Linux.OpenSsl.LibSsl;
 namespace MailProxy.Transport.Linux.OpenSsl;
 
 /// <summary>
-/// OpenSSL's contexts for <see cref="TlsServerSettings"/>, one for each certificate. The host name in the ClientHello (SNI) selects the context. The contexts
+/// OpenSSL's contexts for <see cref="TlsServerSettings"/>, one for the certificates of each host name. The ClientHello (SNI) selects the context. The contexts
 /// may share ticket keys with each other, and with other listeners and nodes. <see cref="TicketPolicy"/> prevents the use of a ticket with another certificate
 /// or policy (CVE-2025-23419).
 /// </summary>
@@ -17,13 +17,19 @@ internal sealed unsafe class OpenSslServerContext
 
     private readonly CertificateTable<SafeSslContext> _certificates;
     private readonly nint _number;
+    private readonly OcspStaples? _staples;
+    private readonly TimeProvider _time;
+
+    // By OpenSSL's pointers to the certificates, which live as long as their contexts.
+    private readonly ConcurrentDictionary<nint, string> _thumbprints = new();
 
     private OpenSslServerContext(TlsServerSettings settings, TimeProvider time)
     {
         Protocols = [.. settings.ApplicationProtocols.Select(Encoding.ASCII.GetBytes)];
         Tickets = settings.ClientAuthorities is null ? settings.TicketKeys ?? TicketKeys.Generate(time) : null;
+        (_staples, _time) = (settings.Staples, time);
         _number = CallbackTargets<OpenSslServerContext>.Add(this);
-        _certificates = new(settings, certificate => ContextOf(certificate, settings));
+        _certificates = new(settings, certificates => ContextOf(certificates, settings));
     }
 
     ~OpenSslServerContext() => CallbackTargets<OpenSslServerContext>.Remove(_number);
@@ -53,6 +59,9 @@ internal sealed unsafe class OpenSslServerContext
 
     public SafeSslContext Pick(string? serverName) => _certificates.Pick(serverName);
 
+    /// <summary>Returns the OCSP answer for OpenSSL's pointer to one of the certificates, or null if there is none.</summary>
+    public byte[]? StapleOf(nint certificate) => _thumbprints.TryGetValue(certificate, out var thumbprint) ? _staples?.Find(thumbprint, _time.GetUtcNow()) : null;
+
     private static void ApplyClientPolicy(SafeSslContext context, TlsServerSettings settings)
     {
         if (settings.ClientAuthorities is null)
@@ -69,19 +78,30 @@ internal sealed unsafe class OpenSslServerContext
         SSL_CTX_set_verify(context, mode, VerifyCallback.Pointer);
     }
 
-    private SafeSslContext ContextOf(X509Certificate2 certificate, TlsServerSettings settings)
+    private SafeSslContext ContextOf(IReadOnlyList<X509Certificate2> certificates, TlsServerSettings settings)
     {
         var context = SafeSslContext.Create(TLS_server_method());
-        context.Use(certificate, settings.Intermediates);
+        if (OpenSslPolicy.Apply(context, settings.Policy) is [var error, ..])
+        {
+            throw new CryptographicException(error);
+        }
+
+        // OpenSSL keeps one certificate for each type of key, and takes the one that the client supports.
+        foreach (var certificate in certificates)
+        {
+            context.Use(certificate, settings.IntermediatesOf(certificate));
+            _thumbprints[SSL_CTX_get0_certificate(context)] = certificate.Thumbprint;
+        }
+
         ApplyClientPolicy(context, settings);
         _ = SSL_CTX_set_timeout(context, (nint)TicketKeys.TicketLifetime.TotalSeconds);
-        var policy = TicketPolicy.Of(certificate, settings);
+        var policy = TicketPolicy.Of(certificates[0], settings);
         fixed (byte* name = policy)
         {
             _ = SSL_CTX_set_session_id_context(context, name, (uint)policy.Length);
         }
 
-        ServerCallbacks.Set(context, _number, Protocols.Count > 0, Tickets is not null);
+        ServerCallbacks.Set(context, _number, Protocols.Count > 0, Tickets is not null, _staples is not null);
         return context;
     }
 }

@@ -9,7 +9,8 @@ internal static unsafe class ServerCallbacks
     /// <param name="target">The number of the context in <see cref="CallbackTargets{T}"/>.</param>
     /// <param name="hasProtocols">True to negotiate the application protocol (ALPN).</param>
     /// <param name="hasTickets">True to encrypt and decrypt session tickets.</param>
-    public static void Set(SafeSslContext context, nint target, bool hasProtocols, bool hasTickets)
+    /// <param name="hasStaples">True to send OCSP answers to clients that ask for them.</param>
+    public static void Set(SafeSslContext context, nint target, bool hasProtocols, bool hasTickets, bool hasStaples)
     {
         _ = SSL_CTX_set_ex_data(context, ApplicationData, target);
         delegate* unmanaged[Cdecl]<nint, int*, nint, int> clientHello = &OnClientHello;
@@ -27,6 +28,12 @@ internal static unsafe class ServerCallbacks
             delegate* unmanaged[Cdecl]<nint, byte*, byte*, nint, nint, int, int> ticketKey = &OnTicketKey;
             _ = SSL_CTX_set_tlsext_ticket_key_evp_cb(context, (nint)ticketKey);
         }
+
+        if (hasStaples)
+        {
+            delegate* unmanaged[Cdecl]<nint, nint, int> status = &OnStatusRequest;
+            _ = SSL_CTX_callback_ctrl(context, SSL_CTRL_SET_TLSEXT_STATUS_REQ_CB, (nint)status);
+        }
     }
 
     // Selects the certificate. The client's ticket must be checked in the context of the requested host name. OpenSSL calls the callback for server_name only
@@ -39,10 +46,35 @@ internal static unsafe class ServerCallbacks
         if (SSL_client_hello_get0_ext(session, TLSEXT_TYPE_server_name, &extension, &length) == 1
             && CallbackTargets<OpenSslServerContext>.Find(target) is { } context)
         {
-            _ = SSL_set_SSL_CTX(session, context.Pick(ClientHelloName.Read(new ReadOnlySpan<byte>(extension, (int)length))));
+            try
+            {
+                _ = SSL_set_SSL_CTX(session, context.Pick(ClientHelloName.Read(new ReadOnlySpan<byte>(extension, (int)length))));
+            }
+            catch (CryptographicException)
+            {
+                // OpenSSL refuses the certificate for this name. An exception in a callback would end the process.
+                return SSL_CLIENT_HELLO_ERROR;
+            }
         }
 
         return SSL_CLIENT_HELLO_SUCCESS;
+    }
+
+    // RFC 6066 8. OpenSSL frees the copy of the answer.
+    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
+    private static int OnStatusRequest(nint session, nint unused)
+    {
+        var target = SSL_CTX_get_ex_data(SSL_get_SSL_CTX(session), ApplicationData);
+        var staple = CallbackTargets<OpenSslServerContext>.Find(target)?.StapleOf(SSL_get_certificate(session));
+        var copy = staple is null ? null : LibCrypto.CRYPTO_malloc((nuint)staple.Length, 0, 0);
+        if (copy is null)
+        {
+            return SSL_TLSEXT_ERR_NOACK;
+        }
+
+        staple.CopyTo(new Span<byte>(copy, staple!.Length));
+        _ = SSL_ctrl(session, SSL_CTRL_SET_TLSEXT_STATUS_REQ_OCSP_RESP, staple.Length, copy);
+        return SSL_TLSEXT_ERR_OK;
     }
 
     // Accepts the client's host name, so that OpenSSL confirms it to the client and stores it in the session.

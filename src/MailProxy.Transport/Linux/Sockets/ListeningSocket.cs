@@ -23,7 +23,7 @@ internal static unsafe class ListeningSocket
             // fails if another process has the port.
             var isForBoth = endPoint.Address.Equals(IPAddress.IPv6Any) && endPoint is not IPv6OnlyEndPoint;
             sockets.Add(Bind(endPoint, isForBoth, isShared: false));
-            var bound = NameOf(sockets[0]);
+            var bound = NameOf(sockets[0].Value)!;
             Require(Libc.TrySetOption(sockets[0].Value, Libc.SolSocket, Libc.ReusePort, 1));
             while (sockets.Count < count)
             {
@@ -43,6 +43,29 @@ internal static unsafe class ListeningSocket
             throw;
         }
     }
+
+    /// <summary>Prepares a socket that another process has opened, and returns its address. Throws <see cref="IOException"/> if it is of another kind.</summary>
+    public static IPEndPoint Adopt(int descriptor)
+    {
+        var (isListening, length) = (0, sizeof(int));
+        if (Libc.GetOption(descriptor, Libc.SolSocket, Libc.AcceptsConnections, &isListening, &length) != 0 || isListening == 0
+            || NameOf(descriptor) is not { } bound)
+        {
+            throw new IOException(
+                $"Descriptor {descriptor} from the service manager is no listening TCP socket. In the socket unit, use only ListenStream=PORT, and Accept=no.");
+        }
+
+        // Programs that this process starts must not get the socket.
+        Require(Libc.Control(descriptor, Libc.SetDescriptorFlags, Libc.DescriptorCloseOnExec) == 0);
+        Require(Libc.Control(descriptor, Libc.SetStatusFlags, Libc.NonBlocking) == 0);
+        SocketOptions.NoDelay(descriptor);
+        SocketOptions.KeepAlive(descriptor);
+        return bound;
+    }
+
+    /// <summary>Gives each reactor its own descriptor of one socket. The socket goes on listening when these descriptors are closed.</summary>
+    public static List<SafeDescriptor> Share(int descriptor, int count) =>
+        [.. Enumerable.Range(0, count).Select(_ => SafeDescriptor.Of(Libc.Control(descriptor, Libc.DuplicateCloseOnExec, 0)))];
 
     private static SafeDescriptor Bind(IPEndPoint endPoint, bool isForBoth, bool isShared)
     {
@@ -76,12 +99,12 @@ internal static unsafe class ListeningSocket
         }
     }
 
-    private static IPEndPoint NameOf(SafeDescriptor socket)
+    private static IPEndPoint? NameOf(int socket)
     {
         var address = stackalloc byte[SocketAddressCodec.MaxLength];
         var length = SocketAddressCodec.MaxLength;
-        Require(Libc.SocketName(socket.Value, address, &length) == 0);
-        return SocketAddressCodec.Read(new ReadOnlySpan<byte>(address, length))!;
+        Require(Libc.SocketName(socket, address, &length) == 0);
+        return SocketAddressCodec.Read(new ReadOnlySpan<byte>(address, SocketAddressCodec.MaxLength));
     }
 
     private static void Require(bool isDone)

@@ -14,6 +14,9 @@ internal sealed class NodeDrain(LiveSessions sessions, NodeListeners listeners, 
     // Sessions are ended in steps of 100 ms. Going through 100,000 sessions takes a few milliseconds.
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
 
+    // Most logins take less time. At sockets from systemd, new clients wait meanwhile, so it must be short.
+    private static readonly TimeSpan LoginTime = TimeSpan.FromSeconds(2);
+
     private readonly Lock _gate = new();
     private CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
@@ -99,6 +102,7 @@ internal sealed class NodeDrain(LiveSessions sessions, NodeListeners listeners, 
 
             await listeners.CloseAsync();
             _state = DrainState.Ending;
+            await WaitForLoginsAsync(plan, since, stop);
             var asked = await PaceAsync(plan, since, stop);
 
             // All sessions have been told to end, so the drain cannot be cancelled after this line.
@@ -111,6 +115,16 @@ internal sealed class NodeDrain(LiveSessions sessions, NodeListeners listeners, 
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
             logger.LogDebug("This drain was ended or replaced after {Seconds} s", time.GetElapsedTime(since).TotalSeconds);
+        }
+    }
+
+    // A mail program whose login fails shows an error. One whose session ends just connects again.
+    private async Task WaitForLoginsAsync(DrainPlan plan, long since, CancellationToken stop)
+    {
+        var end = time.GetElapsedTime(since) + LoginTime;
+        while (listeners.Count > sessions.LoggedIn && time.GetElapsedTime(since) is var now && now < end && now < plan.Deadline - plan.Patience)
+        {
+            await Task.Delay(Step, time, stop);
         }
     }
 

@@ -15,15 +15,13 @@ internal abstract class NodeReload<TConfig>(string name, TConfig first, ConfigSo
     private ConfigFollower? _follower;
     private volatile TConfig _running = first;
     private volatile string? _notice;
+    private volatile string[] _late = [];
 
     /// <summary>The configuration in use. Changed settings that need a restart still have their old values here.</summary>
     public TConfig Running => _running;
 
-    /// <summary>
-    /// The reason why the configuration file, or a part of it, could not be applied; null if everything was applied. Changes that wait for a restart are not
-    /// reported here.
-    /// </summary>
-    public string? Notice => _notice;
+    /// <summary>The reason why the configuration file, or a part of it, is not in use; null if all of it is.</summary>
+    public string? Notice => _notice ?? (_late is [_, ..] late ? $"these changes need a restart: {string.Join(", ", late)}" : null);
 
     /// <summary>Begins to watch the configuration file, and reads it again when it changes.</summary>
     public void Follow() => _follower = source is null ? null : new ConfigFollower(source.File, () => _ = RunAsync(isAsked: false), logger, time);
@@ -93,7 +91,7 @@ internal abstract class NodeReload<TConfig>(string name, TConfig first, ConfigSo
             TellWarnings(next, logger);
         }
 
-        _running = next;
+        (_running, _late) = (next, late);
         _notice = problems.Count == 0 ? null : $"not all of '{from.File}' is in use: {string.Join("; ", problems)}";
         Log(applied, late);
         return Told(applied, late, problems) with { Warnings = [.. next.Warnings] };

@@ -1,3 +1,5 @@
+using MailProxy.Certificates;
+
 namespace MailProxy.Hosting.Reloading;
 
 internal sealed class ProxyReload(ProxyConfig first, ConfigSource<ProxyConfig>? source, ReloadParts parts, TimeProvider time, ILogger logger)
@@ -10,9 +12,9 @@ internal sealed class ProxyReload(ProxyConfig first, ConfigSource<ProxyConfig>? 
 
     /// <summary>Returns the part of the configuration that sessions need.</summary>
     /// <exception cref="IOException">A file with a password cannot be read.</exception>
-    public static ProxySettings SettingsOf(ProxyConfig config, ServerTls? tls, StoreTlsIdentity identity, IStoreTokenSigner? tokens) => new(
-        config.Node.HostName, tls, config.Authentication.ClearText, config.Limits, config.Stores, identity, CredentialFiles.MasterAccount(config.Stores),
-        config.Relay, tokens)
+    public static ProxySettings SettingsOf(ProxyConfig config, ProxyCertificates certificates, IStoreTokenSigner? tokens) => new(
+        config.Node.HostName, certificates.Server?.Tls, config.Authentication.ClearText, config.Limits, config.Stores, certificates.Stores.Identity,
+        CredentialFiles.MasterAccount(config.Stores), config.Relay, tokens)
     {
         Mechanisms = config.Authentication.ToMechanisms(config.Directory.Takes),
         Submission = config.Submission,
@@ -25,7 +27,7 @@ internal sealed class ProxyReload(ProxyConfig first, ConfigSource<ProxyConfig>? 
 
     protected override IReadOnlyList<string> ReadFiles()
     {
-        parts.Tls?.Reload();
+        parts.Certificates.Reload();
         parts.Tokens?.Reload();
         parts.Access?.Reload();
         return [.. parts.Refusals];
@@ -37,10 +39,15 @@ internal sealed class ProxyReload(ProxyConfig first, ConfigSource<ProxyConfig>? 
 
     protected override async Task<IReadOnlyList<string>> ApplyAsync(ProxyConfig next, string[] changed)
     {
-        var settings = SettingsOf(next, parts.Tls?.Tls, parts.Identity, parts.Tokens);
+        var settings = SettingsOf(next, parts.Certificates, parts.Tokens);
         if (IsIn("Tls", changed))
         {
-            parts.Tls?.Use(next.Tls);
+            parts.Certificates.Server?.Use(next.Tls);
+        }
+
+        if (IsIn("Stores:Tls", changed))
+        {
+            parts.Certificates.Stores.Use(next.Stores.Tls);
         }
 
         if (IsIn("Directory", changed) || changed.Contains($"{nameof(next.Authentication)}:{nameof(next.Authentication.MasterSeparator)}"))
@@ -51,6 +58,11 @@ internal sealed class ProxyReload(ProxyConfig first, ConfigSource<ProxyConfig>? 
         }
 
         parts.Proxy.Use(settings);
+        if (IsIn("Routing:Stores", changed))
+        {
+            (parts.Routing as StaticRouting)?.Use(next.Routing);
+        }
+
         if (IsIn("Limits", changed) || IsIn("Listeners", changed))
         {
             OpenFiles.CheckProxy(next, _logger);
@@ -70,15 +82,15 @@ internal sealed class ProxyReload(ProxyConfig first, ConfigSource<ProxyConfig>? 
         return problems;
     }
 
-    private bool ServesTls(ProxyConfig next) => parts.Tls is not null && next.Tls.Certificate is not null;
+    private bool ServesTls(ProxyConfig next) => parts.Certificates.Server is not null && (next.Tls.NamesCertificates || Running.Acme.IsOn);
 }
 
 /// <summary>The parts of a proxy whose settings can change while it runs.</summary>
 internal sealed record ReloadParts(
-    ServerTlsFiles? Tls,
+    ProxyCertificates Certificates,
     StoreTokenSigner? Tokens,
     AdminAccess? Access,
-    StoreTlsIdentity Identity,
+    IRoutingSource Routing,
     SwitchingDirectory Directory,
     RedisCounts? Shared,
     ProxyNode Proxy,
@@ -87,5 +99,6 @@ internal sealed record ReloadParts(
     ILoggerFactory Loggers)
 {
     /// <summary>The reasons why changed certificates or keys are not used. The old ones stay in use.</summary>
-    public IEnumerable<string> Refusals => new[] { Tls?.Refusal, Tokens?.Refusal, Access?.Refusal }.OfType<string>();
+    public IEnumerable<string> Refusals =>
+        new[] { Certificates.Server?.Refusal, Certificates.Stores.Refusal, Tokens?.Refusal, Access?.Refusal }.OfType<string>();
 }

@@ -55,7 +55,7 @@ internal sealed class PostgresServer : IAsyncDisposable
             await System.IO.File.WriteAllTextAsync(
                 Path.Combine(server.Data, "pg_hba.conf"), "host all owner 127.0.0.1/32 trust\nhost all all 127.0.0.0/8 scram-sha-256\n");
             await server.LaunchAsync();
-            await server.ExecuteAsync(SqlSchema.Migration(isSqlite: false));
+            await server.ExecuteAsync(SqlSchema.Migration(SqlDialect.PostgreSql));
             await server.ExecuteAsync(
                 "CREATE ROLE mailproxy LOGIN PASSWORD 'reader secret'; GRANT USAGE ON SCHEMA mailproxy TO mailproxy; GRANT SELECT ON ALL TABLES IN SCHEMA mailproxy TO mailproxy");
             return server;

@@ -58,7 +58,7 @@ public sealed class PostgresSettingsTests
     public void Valid_options_create_a_directory(string text)
     {
         var options = new SqlDirectoryOptions { ConnectionString = text };
-        if (!options.Validate("Sql", isSqlite: false).Any())
+        if (!options.Validate("Sql", SqlDialect.PostgreSql).Any())
         {
             Assert.NotNull(
                 SqlUserDirectory.PostgreSql(options, Microsoft.Extensions.Logging.Abstractions.NullLogger<SqlUserDirectory>.Instance, TimeProvider.System));

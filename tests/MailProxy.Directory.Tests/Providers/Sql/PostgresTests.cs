@@ -18,7 +18,7 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
     [InlineData(false)]
     public async Task The_default_schema_and_queries_work(bool prepare)
     {
-        await Server.ExecuteAsync(SqlSchema.Migration(isSqlite: false));
+        await Server.ExecuteAsync(SqlSchema.Migration(SqlDialect.PostgreSql));
         await using var directory = await StartAsync(options => options.Prepare = prepare);
         await SqlContract.HoldsAsync(directory);
 

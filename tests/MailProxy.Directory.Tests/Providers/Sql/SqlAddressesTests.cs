@@ -186,7 +186,7 @@ public sealed class SqlAddressesTests : IDisposable
             DomainQuery = "SELECT 1 FROM domain WHERE domain = @domain AND active",
         };
         change?.Invoke(options);
-        Assert.Empty(options.Validate("Sql", isSqlite: true));
+        Assert.Empty(options.Validate("Sql", SqlDialect.Sqlite));
         return SqlUserDirectory.Sqlite(options, _log, TimeProvider.System, delimiters);
     }
 }

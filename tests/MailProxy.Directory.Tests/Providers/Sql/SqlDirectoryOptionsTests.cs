@@ -43,7 +43,7 @@ public sealed class SqlDirectoryOptionsTests
         Assert.StartsWith(
             "Directory:Sql:Path: is empty", Assert.Single(new DirectoryOptions { Provider = "SQLite" }.Validate("Directory")), StringComparison.Ordinal);
         Assert.Equal(
-            "S:ConnectionString: names no Host.", Assert.Single(new SqlDirectoryOptions { ConnectionString = "Database=mail" }.Validate("S", isSqlite: false)));
+            "S:ConnectionString: names no Host.", Assert.Single(new SqlDirectoryOptions { ConnectionString = "Database=mail" }.Validate("S", SqlDialect.PostgreSql)));
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class SqlDirectoryOptionsTests
         }
 
         Assert.SkipWhen(root is null, "not run from a checkout");
-        Assert.Equal(System.IO.File.ReadAllText(Path.Combine(root.FullName, "config/sql/postgresql.sql")), SqlSchema.Migration(isSqlite: false));
-        Assert.Equal(System.IO.File.ReadAllText(Path.Combine(root.FullName, "config/sql/sqlite.sql")), SqlSchema.Migration(isSqlite: true));
+        Assert.Equal(System.IO.File.ReadAllText(Path.Combine(root.FullName, "config/sql/postgresql.sql")), SqlSchema.Migration(SqlDialect.PostgreSql));
+        Assert.Equal(System.IO.File.ReadAllText(Path.Combine(root.FullName, "config/sql/sqlite.sql")), SqlSchema.Migration(SqlDialect.Sqlite));
     }
 }

@@ -36,7 +36,7 @@ internal static class SqlRig
     {
         var options = new SqlDirectoryOptions { ConnectionString = connection };
         change?.Invoke(options);
-        Xunit.Assert.Empty(options.Validate("Sql", isSqlite: false));
+        Xunit.Assert.Empty(options.Validate("Sql", SqlDialect.PostgreSql));
         return SqlUserDirectory.PostgreSql(options, (loggers ?? NullLoggerFactory.Instance).CreateLogger<SqlUserDirectory>(), TimeProvider.System);
     }
 

@@ -29,7 +29,7 @@ public sealed class SqlScaleTests
             $"database {Convert.ToInt64(await server.ExecuteAsync("SELECT pg_database_size('postgres')"), CultureInfo.InvariantCulture) / 1_000_000} MB");
         foreach (var kind in Enum.GetValues<SqlQueryKind>())
         {
-            var query = SqlSchema.Query(kind, isSqlite: false).Replace("@domain", "'domain77.example'", StringComparison.Ordinal)
+            var query = SqlSchema.Query(kind, SqlDialect.PostgreSql).Replace("@domain", "'domain77.example'", StringComparison.Ordinal)
                 .Replace("@user", kind == SqlQueryKind.User ? "'user77777@domain2977.example'" : "'alias77777@domain2977.example'", StringComparison.Ordinal);
             var times = new List<double>();
 
@@ -58,7 +58,7 @@ public sealed class SqlScaleTests
         SkipUnlessAsked();
         using var folder = new TempFolder();
         var path = folder.File("users.db");
-        SqliteFile.Execute(path, SqlSchema.Migration(isSqlite: true)
+        SqliteFile.Execute(path, SqlSchema.Migration(SqlDialect.Sqlite)
             + Fill("", count => $"(WITH RECURSIVE n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < {count - 1}) SELECT i FROM n) AS n",
                 "'" + new string('x', 80) + "'") + "ANALYZE;");
         TestContext.Current.TestOutputHelper!.WriteLine($"file {new FileInfo(path).Length / 1_000_000} MB");

@@ -9,7 +9,7 @@ internal static class SqliteFile
     public static string MayActAs => "UPDATE users SET may_act_as = 'bob@example.org, gone@example.org disabled@example.org' WHERE name = 'alice@example.org';";
 
     /// <summary>Creates a file with the default schema and the users of most tests.</summary>
-    public static void Create(string path) => Execute(path, SqlSchema.Migration(isSqlite: true) + SqlRig.Users("", "1") + MayActAs);
+    public static void Create(string path) => Execute(path, SqlSchema.Migration(SqlDialect.Sqlite) + SqlRig.Users("", "1") + MayActAs);
 
     public static void Execute(string path, string sql)
     {

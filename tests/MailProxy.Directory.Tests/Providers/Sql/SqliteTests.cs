@@ -21,7 +21,7 @@ public sealed class SqliteTests : IDisposable
     [Fact]
     public async Task The_default_schema_and_queries_work()
     {
-        SqliteFile.Execute(Database, SqlSchema.Migration(isSqlite: true));
+        SqliteFile.Execute(Database, SqlSchema.Migration(SqlDialect.Sqlite));
         await using var directory = await StartAsync();
         await SqlContract.HoldsAsync(directory);
     }
@@ -44,7 +44,7 @@ public sealed class SqliteTests : IDisposable
         for (var time = 0; time < 2; time++)
         {
             using var process = Process.Start(new ProcessStartInfo(program, ["-bail", path]) { RedirectStandardInput = true, RedirectStandardError = true })!;
-            await process.StandardInput.WriteAsync(SqlSchema.Migration(isSqlite: true));
+            await process.StandardInput.WriteAsync(SqlSchema.Migration(SqlDialect.Sqlite));
             process.StandardInput.Close();
             Assert.Equal("", await process.StandardError.ReadToEndAsync());
             await process.WaitForExitAsync();

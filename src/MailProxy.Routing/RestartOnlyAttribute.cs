@@ -1,4 +1,4 @@
-namespace MailProxy.Proxy;
+namespace MailProxy.Routing;
 
 /// <summary>
 /// Marks a setting, or a section of settings, that is only read when the node starts. All other settings are applied when the configuration file changes.

@@ -1,0 +1,24 @@
+-- The queries for "Schema": "ispconfig", on the tables of ISPConfig 3. To change one, copy it into its setting.
+-- @protocol is NULL when the proxy looks for a recipient. In the list of protocols, "none" keeps the list from being empty, which would allow all.
+-- The queries find the users of all servers in the database.
+
+-- UserQuery
+SELECT u.email AS name, u.password, u.quota,
+       EXISTS (SELECT 1 FROM mail_domain WHERE domain = SUBSTRING_INDEX(u.email, '@', -1) AND active = 'n') AS disabled,
+       CONCAT_WS(',', 'none', IF(u.disableimap = 'n', 'imap,http', NULL), IF(u.disablepop3 = 'n', 'pop3', NULL),
+                 IF(u.disablesmtp = 'n', 'submission', NULL), IF(u.disablesieve = 'n', 'sieve', NULL)) AS protocols
+  FROM mail_user AS u
+ WHERE (u.email = @user OR u.login = @user) AND (u.postfix = 'y' AND u.disabledeliver = 'n' OR @protocol IS NOT NULL);
+
+-- A forward for a mailbox's address replaces the mailbox. With forward_in_lda, the store sends the copies itself.
+-- AddressQuery
+SELECT destination AS name FROM mail_forwarding WHERE source = @user AND active = 'y'
+UNION ALL
+SELECT CONCAT_WS(',', IF(u.postfix = 'y' AND u.disabledeliver = 'n', u.email, NULL),
+                 IF((u.forward_in_lda = 'n' OR u.disabledeliver = 'y') AND u.disablesmtp = 'n', u.cc, NULL))
+  FROM mail_user AS u
+ WHERE u.email = @user AND EXISTS (SELECT 1 FROM mail_domain WHERE domain = @domain AND active = 'y')
+   AND NOT EXISTS (SELECT 1 FROM mail_forwarding WHERE source = @user AND active = 'y');
+
+-- DomainQuery
+SELECT 1 FROM mail_domain WHERE domain = @domain AND active = 'y';

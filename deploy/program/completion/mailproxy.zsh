@@ -1,0 +1,7 @@
+#compdef mailproxy
+# Completes the commands and options of mailproxy in zsh. The program itself knows what may follow.
+local line="${words[2,CURRENT]}"
+local -a suggestions=(${(f)"$(mailproxy "[suggest:${#line}]" "$line" 2>/dev/null)"})
+suggestions=(${suggestions:#/*})
+[[ $PREFIX == -* ]] || suggestions=(${suggestions:#-*})
+compadd -a suggestions || _files

@@ -1,0 +1,118 @@
+using MySqlConnector;
+
+namespace MailProxy.Directory.Providers.Sql;
+
+/// <summary>Sends queries to one MySQL or MariaDB server. Queries run in the background, so that no caller waits for a server that hangs.</summary>
+internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStringBuilder settings, TimeProvider time) : IAsyncDisposable
+{
+    private readonly Admission _admission = new(options.Connections, options.Waiting);
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly string _connectionString = settings.ConnectionString;
+
+    public string Address { get; } = settings.Server.StartsWith('/') ? settings.Server : $"{settings.Server}:{settings.Port}";
+
+    private string Name => $"MySQL at {Address}";
+
+    /// <summary>Runs a query. The method throws only when the caller cancels it.</summary>
+    public async Task<SqlAnswer> AskAsync(SqlQuery query, SqlArguments arguments, TimeSpan patience, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Task.Run(() => WorkAsync(query, arguments, patience), CancellationToken.None).WaitAsync(patience, time, cancellationToken);
+        }
+        catch (TimeoutException)
+        {
+            return TimedOut(query, patience);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        await _admission.DrainAsync();
+        await using (var any = new MySqlConnection(_connectionString))
+        {
+            await MySqlConnection.ClearPoolAsync(any);
+        }
+
+        _admission.Dispose();
+        _stopping.Dispose();
+    }
+
+    // MySQL has many types for numbers, and keeps text in binary columns too.
+    private static object? Plain(object? value) => value switch
+    {
+        sbyte or byte or short or ushort or uint or ulong => Convert.ToDecimal(value, CultureInfo.InvariantCulture),
+        byte[] octets when System.Text.Unicode.Utf8.IsValid(octets) => Encoding.UTF8.GetString(octets),
+        _ => value,
+    };
+
+    // Never throws, because the caller has perhaps stopped waiting for the result.
+    private async Task<SqlAnswer> WorkAsync(SqlQuery query, SqlArguments arguments, TimeSpan patience)
+    {
+        try
+        {
+            using var deadline = new CancellationTokenSource(patience, time);
+            using var given = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, _stopping.Token);
+            if (!await _admission.EnterAsync(given.Token))
+            {
+                return SqlAnswer.Of(new SqlFault($"{Name}: too many queries are waiting for a connection", IsOfQuestion: true));
+            }
+
+            try
+            {
+                return await ConnectAndQueryAsync(query, arguments, given.Token);
+            }
+            finally
+            {
+                _admission.Leave();
+            }
+        }
+        catch (Exception exception)
+        {
+            return exception is OperationCanceledException ? TimedOut(query, patience) : SqlAnswer.Of(MySqlFault.Of(exception, query, Name));
+        }
+    }
+
+    // The pool tests a connection before it gives it out, so a restart of the server makes no query fail afterwards.
+    private async Task<SqlAnswer> ConnectAndQueryAsync(SqlQuery query, SqlArguments arguments, CancellationToken cancellationToken)
+    {
+        await using var connection = new MySqlConnection(_connectionString);
+        connection.ProvidePasswordCallback = options.PasswordFile.Length == 0 ? null : _ => PasswordFile.Read(options.PasswordFile);
+        await connection.OpenAsync(cancellationToken);
+        try
+        {
+            return await QueryAsync(connection, query, arguments);
+        }
+        catch (MySqlException exception) when (MySqlFault.IsAboutCharacters(exception))
+        {
+            // The name has letters that the table's character set lacks, so no row has it. The answer for an unknown name has the right columns.
+            return await QueryAsync(connection, query, SqlArguments.Probe) is var nobody && nobody.Rows is { } rows
+                ? nobody with { Rows = rows with { Values = [] } }
+                : nobody;
+        }
+    }
+
+    // The text of the query comes from the settings. Values that users write are parameters. The connection's own time limit ends the query.
+    [SuppressMessage("Security", "CA2100:Review SQL queries for security vulnerabilities", Justification = "The query is configuration; see SqlQuery.")]
+    private async Task<SqlAnswer> QueryAsync(MySqlConnection connection, SqlQuery query, SqlArguments arguments)
+    {
+        await using var command = new MySqlCommand(query.Text, connection);
+        foreach (var parameter in query.Parameters.Distinct(StringComparer.OrdinalIgnoreCase))
+        {
+            command.Parameters.Add(new MySqlParameter(parameter, MySqlDbType.VarChar) { Value = arguments[parameter] });
+        }
+
+        if (options.Prepare)
+        {
+            await command.PrepareAsync();
+        }
+
+        await using var reader = await command.ExecuteReaderAsync();
+        var answer = await SqlReading.ReadAsync(reader, query, Name, CancellationToken.None);
+        return answer.Rows is { } rows ? answer with { Rows = rows with { Values = [.. rows.Values.Select(row => row.Select(Plain).ToArray())] } } : answer;
+    }
+
+    private SqlAnswer TimedOut(SqlQuery query, TimeSpan patience) =>
+        SqlAnswer.Of(new SqlFault($"{Name}: no answer to {query.Name} within {patience.TotalSeconds:0.###} s"));
+}

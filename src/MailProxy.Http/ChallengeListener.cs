@@ -1,0 +1,59 @@
+using MailProxy.Http.Hosting;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+
+namespace MailProxy.Http;
+
+/// <summary>The port at which a CA checks that a host name is ours, before it issues a certificate (ACME).</summary>
+public sealed class ChallengeListener : IAsyncDisposable
+{
+    private const string Purpose = "ACME";
+
+    // A CA checks from a few places at once. Everybody can reach the port, so it must not use up the node's descriptors.
+    private const int MostConnections = 200;
+
+    private static readonly SslApplicationProtocol AcmeTls = new("acme-tls/1");
+
+    private readonly KestrelHost _host;
+
+    private ChallengeListener(KestrelHost host) => _host = host;
+
+    /// <summary>For the challenge http-01 (RFC 8555 8.3).</summary>
+    /// <param name="answerFor">Gets a token, and returns its answer, or null if no order has this token.</param>
+    public static ChallengeListener ForHttp(IPEndPoint endPoint, Func<string, Task<string?>> answerFor, ILoggerFactory loggers) => new(new KestrelHost(
+        Purpose, endPoint, null, null,
+        application => application.MapGet("/.well-known/acme-challenge/{token}", async context =>
+        {
+            var answer = await answerFor((string)context.Request.RouteValues["token"]!);
+            context.Response.StatusCode = answer is null ? StatusCodes.Status404NotFound : StatusCodes.Status200OK;
+            context.Response.ContentType = "application/octet-stream";
+            await context.Response.WriteAsync(answer ?? "", context.RequestAborted);
+        }),
+        kestrel => kestrel.Limits.MaxConcurrentConnections = MostConnections, loggers));
+
+    /// <summary>For the challenge tls-alpn-01 (RFC 8737). The connection ends after the handshake.</summary>
+    /// <param name="certificateFor">Gets a host name, and returns the certificate that answers its challenge, or null if it has none.</param>
+    public static ChallengeListener ForTls(IPEndPoint endPoint, Func<string, Task<SslStreamCertificateContext?>> certificateFor, ILoggerFactory loggers) =>
+        new(new KestrelHost(
+            Purpose, endPoint,
+            listen => listen.UseHttps(new TlsHandshakeCallbackOptions
+            {
+                OnConnection = async handshake => new SslServerAuthenticationOptions
+                {
+                    ApplicationProtocols = [AcmeTls],
+                    ServerCertificateContext = await certificateFor(handshake.ClientHelloInfo.ServerName)
+                        ?? throw new System.Security.Authentication.AuthenticationException("No order has a challenge for this name."),
+                },
+            }).Run(_ => Task.CompletedTask),
+            null, _ => { }, kestrel => kestrel.Limits.MaxConcurrentConnections = MostConnections, loggers));
+
+    /// <exception cref="HttpListenException">The address cannot be used.</exception>
+    public Task StartAsync(CancellationToken cancellationToken) => _host.StartAsync(cancellationToken);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _host.StopAsync(new CancellationToken(canceled: true));
+        await _host.DisposeAsync();
+    }
+}

@@ -1,0 +1,73 @@
+using System.Net.Security;
+
+namespace MailProxy.Proxy.Login.Authenticate;
+
+/// <summary>
+/// The server side of the SASL mechanism GSSAPI (RFC 4752): the client shows a Kerberos ticket. No security layer is offered, because TLS protects the session.
+/// </summary>
+internal static class GssapiExchange
+{
+    public const string Mechanism = "GSSAPI";
+
+    // The first octet lists the security layers. The other three are the size of their buffer (RFC 4752 3.3).
+    private const byte NoLayer = 1;
+
+    public static async ValueTask<(LoginAttempt? Attempt, SaslExchange.Refusal Refusal)> RunAsync(
+        SaslExchange exchange, DialogueSettings settings, byte[]? initialResponse, CancellationToken cancellationToken)
+    {
+        var (ticket, refusal) = await exchange.StepAsync("", initialResponse, cancellationToken);
+        if (ticket is not { Length: > 0 })
+        {
+            return (null, ticket is null ? refusal : SaslExchange.Refusal.Malformed);
+        }
+
+        // The library reads the keytab, and writes a file against replays. The session's thread must not wait for that.
+        using var context = new NegotiateAuthentication(new NegotiateAuthenticationServerOptions { Package = "Kerberos" });
+        var (proof, status) = await Task.Run(() => (context.GetOutgoingBlob(ticket, out var code), code), CancellationToken.None);
+        await settings.Session.Connection.ReturnHomeAsync();
+        if (status != NegotiateAuthenticationStatusCode.Completed || context.Package != "Kerberos")
+        {
+            return (Refused("", $"the Kerberos ticket is refused ({status}): check the keytab's principals and key versions, and the clocks"), default);
+        }
+
+        // The proxy proves its own identity, if the client has asked for that. The client's answer is empty.
+        if (proof is { Length: > 0 } && await exchange.StepAsync(Convert.ToBase64String(proof), null, cancellationToken) is (null, var left))
+        {
+            return (null, left);
+        }
+
+        var (offer, choice) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
+        _ = context.Wrap([NoLayer, 0, 0, 0], offer, requestEncryption: false, out _);
+        (var wrapped, refusal) = await exchange.StepAsync(Convert.ToBase64String(offer.WrittenSpan), null, cancellationToken);
+        if (wrapped is null)
+        {
+            return (null, refusal);
+        }
+
+        var wanted = "";
+        return context.Unwrap(wrapped, choice, out _) == NegotiateAuthenticationStatusCode.Completed && choice.WrittenSpan is [NoLayer, _, _, _, .. var name]
+            && (name.IsEmpty || CredentialText.TryName(name.ToArray(), out wanted))
+            ? (Attempt(context.RemoteIdentity.Name ?? "", wanted, settings.Offers.Mechanisms.Kerberos!), default)
+            : (null, SaslExchange.Refusal.Malformed);
+    }
+
+    private static LoginAttempt Attempt(string principal, string wanted, KerberosAcceptor kerberos)
+    {
+        if (!CredentialText.TryName(Encoding.UTF8.GetBytes(principal), out _))
+        {
+            return Refused("", "the Kerberos principal is too long, or has control characters");
+        }
+
+        if (kerberos.UserOf(principal) is not { } user)
+        {
+            return Refused(principal, $"{principal} is no person of a realm in Authentication:Kerberos:Realms");
+        }
+
+        // Mail programs send the name of their account, which is often the principal with or without its realm.
+        var isOwn = wanted.Equals(principal, StringComparison.OrdinalIgnoreCase) || wanted.Equals(principal.Split('@')[0], StringComparison.OrdinalIgnoreCase);
+        return new LoginAttempt(user, isOwn ? "" : wanted, new Secret([]), Mechanism) { Proof = new VerifiedProof("Kerberos ticket") };
+    }
+
+    private static LoginAttempt Refused(string name, string detail) =>
+        new(name, "", new Secret([]), Mechanism) { Fault = new FailureReport(ProxyFailure.BadCredentials, detail, null, null) };
+}

@@ -1,0 +1,31 @@
+using System.Runtime.InteropServices;
+
+namespace MailProxy.Proxy.Login.Authenticate;
+
+/// <summary>The keys that open clients' Kerberos tickets, and the rule that makes a user's name of a principal.</summary>
+/// <param name="realms">Each is <c>REALM</c>, or <c>REALM=domain</c> if the users' mail domain is not the realm in lower case.</param>
+public sealed class KerberosAcceptor(IEnumerable<string> realms)
+{
+    private const string Library = "libgssapi_krb5.so.2";
+
+    private readonly Dictionary<string, string> _domains = realms.Select(realm => realm.Split('=', 2, StringSplitOptions.TrimEntries))
+        .DistinctBy(parts => parts[0]).ToDictionary(parts => parts[0], parts => parts[^1].ToLowerInvariant(), StringComparer.Ordinal);
+
+    /// <summary>A sentence that says why this system cannot check tickets, or null if it can.</summary>
+    public static string? Problem => OperatingSystem.IsLinux() && NativeLibrary.TryLoad(Library, out _)
+        ? null
+        : $"this needs Linux with {Library}; on Debian, install libgssapi-krb5-2.";
+
+    /// <summary>Names the keytab for the whole process. The library reads the file for each login, so new keys need no reload.</summary>
+    public static void UseKeytab(string path) => _ = Register("FILE:" + path);
+
+    /// <summary>Returns the user's name, or null if the principal is of another realm, or is no person, like <c>host/mail@EXAMPLE.ORG</c>.</summary>
+    internal string? UserOf(string principal) =>
+        principal.Split('@') is [{ Length: > 0 } name, var realm] && !name.AsSpan().ContainsAny('/', '\\') && _domains.TryGetValue(realm, out var domain)
+            ? $"{name}@{domain}"
+            : null;
+
+    [DllImport(Library, EntryPoint = "krb5_gss_register_acceptor_identity")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern uint Register([MarshalAs(UnmanagedType.LPUTF8Str)] string keytab);
+}

@@ -1,0 +1,73 @@
+namespace MailProxy.Transport.Tls;
+
+/// <summary>
+/// Reads the certificates in a folder. A wrong file affects only its own names: the certificate that was read from it before stays in use. Only changed files
+/// are read again, because there may be thousands.
+/// </summary>
+internal sealed class CertificateFolder
+{
+    // The names that certbot, Kubernetes and cert-manager use in a folder for each certificate.
+    private static readonly (string Certificate, string Key)[] Usual = [("fullchain.pem", "privkey.pem"), ("tls.crt", "tls.key")];
+
+    private Dictionary<string, (string Digest, ServerCertificate Certificate)> _known = [];
+
+    /// <summary>One sentence for each certificate that the last call of <see cref="Load"/> could not use.</summary>
+    public IReadOnlyList<string> Problems { get; private set; } = [];
+
+    /// <summary>Returns the files of all certificates, sorted by name. A folder that cannot be read has none.</summary>
+    public static IReadOnlyList<CertificateFiles> List(string? folder)
+    {
+        try
+        {
+            // Kubernetes keeps the real files in folders whose names begin with dots.
+            return folder is null ? [] : [.. Directory.GetFileSystemEntries(folder).Where(path => Path.GetFileName(path)[0] != '.')
+                .Order(StringComparer.Ordinal).Select(FilesOf).OfType<CertificateFiles>()];
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>Returns the certificates. Those that clients would refuse come last, so that they never hide a good one for the same name.</summary>
+    public IReadOnlyList<ServerCertificate> Load(string? folder, DateTimeOffset now)
+    {
+        var (next, problems) = (new Dictionary<string, (string Digest, ServerCertificate Certificate)>(), new List<string>());
+        foreach (var files in List(folder))
+        {
+            var (path, digest) = (files.Certificate!, TlsFileDigest.Of([files.Certificate!, files.Key ?? files.Certificate!]));
+            if (_known.TryGetValue(path, out var before))
+            {
+                next[path] = before;
+            }
+
+            if (before.Digest != digest && PemFiles.FindProblem(() => next[path] = (digest, NoWorse(ServerCertificate.Load(files), before.Certificate))) is { } problem)
+            {
+                problems.Add(problem);
+            }
+        }
+
+        (_known, Problems) = (next, problems);
+        return [.. next.Values.Select(entry => entry.Certificate).OrderBy(one => FaultOf(one) is not null)];
+
+        string? FaultOf(ServerCertificate one) => CertificateFitness.FindFault(one.Certificate, CertificateUse.Server, now);
+
+        ServerCertificate NoWorse(ServerCertificate loaded, ServerCertificate? old) => old is not null && FaultOf(old) is null && FaultOf(loaded) is { } fault
+            ? throw new CertificateFileException($"The certificate in '{loaded.Origin}' {fault}.")
+            : loaded;
+    }
+
+    private static CertificateFiles? FilesOf(string path)
+    {
+        if (Directory.Exists(path))
+        {
+            return Usual.Where(names => File.Exists(Path.Combine(path, names.Certificate)))
+                .Select(names => new CertificateFiles { Certificate = Path.Combine(path, names.Certificate), Key = Path.Combine(path, names.Key) })
+                .FirstOrDefault();
+        }
+
+        return Path.GetExtension(path) is ".pem" or ".crt"
+            ? new CertificateFiles { Certificate = path, Key = Array.Find([Path.ChangeExtension(path, ".key"), path + ".key"], File.Exists) }
+            : null;
+    }
+}

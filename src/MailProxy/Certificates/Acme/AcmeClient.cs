@@ -1,0 +1,108 @@
+using System.Buffers.Text;
+using System.Net.Http.Headers;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+
+namespace MailProxy.Certificates.Acme;
+
+/// <summary>Sends the signed requests of one account to an ACME server (RFC 8555 6). Errors are <see cref="AcmeException"/>s.</summary>
+/// <param name="account">A P-256 key.</param>
+internal sealed class AcmeClient(AcmeOptions options, ECDsa account) : IDisposable
+{
+    // A server may refuse any nonce, and then sends a new one (RFC 8555 6.5).
+    private const int NonceAttempts = 10;
+
+    private const int LargestAnswer = 1024 * 1024;
+
+    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, SslOptions = TlsOf(options) })
+    {
+        Timeout = TimeSpan.FromSeconds(30),
+        MaxResponseContentBufferSize = LargestAnswer,
+        DefaultRequestHeaders = { UserAgent = { new ProductInfoHeaderValue("MailProxy", null) } },
+    };
+
+    private JsonNode _directory = null!;
+    private string? _nonce;
+    private string? _accountUrl;
+
+    /// <summary>The account key's thumbprint (RFC 7638), which is part of the answer to each challenge.</summary>
+    public string Thumbprint => Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(PublicKey().ToJsonString())));
+
+    /// <summary>Creates the account, or finds it if the server knows its key.</summary>
+    public async Task SignInAsync(CancellationToken stop)
+    {
+        _directory = (await SendAsync(new HttpRequestMessage(HttpMethod.Get, options.Server), stop)).Require().Json;
+        var contacts = options.Email.Length == 0 ? [] : new JsonArray($"mailto:{options.Email}");
+        _accountUrl = (await PostAsync(UrlOf("newAccount"), new JsonObject { ["termsOfServiceAgreed"] = true, ["contact"] = contacts }, stop)).Location;
+    }
+
+    /// <param name="name">An entry of the server's directory, such as <c>newOrder</c>.</param>
+    public string UrlOf(string name) => AcmeAnswer.Text(_directory, name);
+
+    /// <param name="payload">Null to read the resource (RFC 8555 6.3).</param>
+    public async Task<AcmeAnswer> PostAsync(string url, JsonObject? payload, CancellationToken stop)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            if (_nonce is null)
+            {
+                (await SendAsync(new HttpRequestMessage(HttpMethod.Head, UrlOf("newNonce")), stop)).Require();
+            }
+
+            var content = new StringContent(Sign(url, payload), new MediaTypeHeaderValue("application/jose+json"));
+            var answer = await SendAsync(new HttpRequestMessage(HttpMethod.Post, url) { Content = content }, stop);
+            if (answer.IsSuccess || !answer.Body.Contains("urn:ietf:params:acme:error:badNonce", StringComparison.Ordinal) || attempt == NonceAttempts)
+            {
+                return answer.Require();
+            }
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private static SslClientAuthenticationOptions TlsOf(AcmeOptions options)
+    {
+        var policy = options.Authorities.Length == 0
+            ? null
+            : new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        policy?.CustomTrustStore.AddRange(PemFiles.LoadCertificates(options.Authorities));
+        return new SslClientAuthenticationOptions { CertificateChainPolicy = policy };
+    }
+
+    private static string Encode(JsonNode? json) => json is null ? "" : Base64Url.EncodeToString(Encoding.UTF8.GetBytes(json.ToJsonString()));
+
+    // The properties are in the order that the thumbprint needs.
+    private JsonObject PublicKey()
+    {
+        var point = account.ExportParameters(includePrivateParameters: false).Q;
+        return new JsonObject { ["crv"] = "P-256", ["kty"] = "EC", ["x"] = Base64Url.EncodeToString(point.X), ["y"] = Base64Url.EncodeToString(point.Y) };
+    }
+
+    private string Sign(string url, JsonObject? payload)
+    {
+        var header = new JsonObject { ["alg"] = "ES256", ["nonce"] = _nonce, ["url"] = url, [_accountUrl is null ? "jwk" : "kid"] = _accountUrl ?? (JsonNode)PublicKey() };
+        var (head, body) = (Encode(header), Encode(payload));
+        var signature = account.SignData(Encoding.ASCII.GetBytes($"{head}.{body}"), HashAlgorithmName.SHA256);
+        return new JsonObject { ["protected"] = head, ["payload"] = body, ["signature"] = Base64Url.EncodeToString(signature) }.ToJsonString();
+    }
+
+    private async Task<AcmeAnswer> SendAsync(HttpRequestMessage request, CancellationToken stop)
+    {
+        using (request)
+        {
+            try
+            {
+                using var response = await _http.SendAsync(request, stop);
+                _nonce = response.Headers.TryGetValues("Replay-Nonce", out var nonces) ? nonces.First() : null;
+                var wait = response.Headers.RetryAfter is { } after ? after.Delta ?? after.Date - response.Headers.Date : null;
+                return new AcmeAnswer(response.StatusCode, await response.Content.ReadAsStringAsync(stop), response.Headers.Location?.OriginalString, wait);
+            }
+            catch (Exception exception) when (exception is HttpRequestException or TaskCanceledException && !stop.IsCancellationRequested)
+            {
+                throw new AcmeException($"{request.RequestUri?.Host} does not answer: {exception.GetBaseException().Message}");
+            }
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using System.Formats.Asn1;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using MailProxy.Http;
+using MailProxy.Setup;
+
+namespace MailProxy.Certificates.Acme;
+
+/// <summary>Answers the CA's challenges, whichever proxy has made the order.</summary>
+internal sealed class AcmeResponder : IAsyncDisposable
+{
+    // RFC 8737 6.1.
+    private const string AcmeIdentifier = "1.3.6.1.5.5.7.1.31";
+
+    // Everybody can connect, so Consul is asked at most four times a second.
+    private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(250);
+
+    private readonly AcmeStorage _storage;
+    private readonly TimeProvider _time;
+    private readonly ChallengeListener _listener;
+    private readonly Lock _gate = new();
+    private Task<IReadOnlyList<AcmeChallenge>>? _next;
+
+    public AcmeResponder(AcmeOptions options, AcmeStorage storage, ILoggerFactory loggers, TimeProvider time)
+    {
+        (_storage, _time) = (storage, time);
+        _listener = options.Challenge == AcmeOptions.ByHttp
+            ? ChallengeListener.ForHttp(options.EndPoint!, AnswerAsync, loggers)
+            : ChallengeListener.ForTls(options.EndPoint!, CertificateAsync, loggers);
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken) => _listener.StartAsync(cancellationToken);
+
+    public ValueTask DisposeAsync() => _listener.DisposeAsync();
+
+    private async Task<string?> AnswerAsync(string token) => (await ChallengesAsync()).FirstOrDefault(challenge => challenge.Token == token)?.Answer;
+
+    private async Task<SslStreamCertificateContext?> CertificateAsync(string name)
+    {
+        if ((await ChallengesAsync()).FirstOrDefault(challenge => challenge.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) is not { } open)
+        {
+            return null;
+        }
+
+        var digest = new AsnWriter(AsnEncodingRules.DER);
+        digest.WriteOctetString(SHA256.HashData(Encoding.ASCII.GetBytes(open.Answer)));
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var proof = new X509Extension(AcmeIdentifier, digest.Encode(), critical: true);
+        return SslStreamCertificateContext.Create(SelfSigned.Create(key, [open.Name], _time.GetUtcNow(), TimeSpan.FromDays(1), proof), null, offline: true);
+    }
+
+    // Each caller gets a reading that begins after its call, so it never misses a challenge that was just published.
+    private Task<IReadOnlyList<AcmeChallenge>> ChallengesAsync()
+    {
+        lock (_gate)
+        {
+            return _next ??= Task.Run(ReadAsync);
+        }
+    }
+
+    private async Task<IReadOnlyList<AcmeChallenge>> ReadAsync()
+    {
+        await Task.Delay(Gathering, _time);
+        lock (_gate)
+        {
+            _next = null;
+        }
+
+        try
+        {
+            return (await _storage.ReadAsync(CancellationToken.None)).State.Challenges;
+        }
+        catch (Exception exception) when (exception is ConsulException or AcmeException or ObjectDisposedException)
+        {
+            // The renewal has the same problem, and reports it.
+            return [];
+        }
+    }
+}

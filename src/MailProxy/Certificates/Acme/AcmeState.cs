@@ -1,0 +1,47 @@
+using System.Security.Cryptography.X509Certificates;
+
+namespace MailProxy.Certificates.Acme;
+
+/// <summary>What the proxies know together about one certificate.</summary>
+internal sealed record AcmeState
+{
+    /// <summary>The key of the account at the CA, as PEM; null before the first order.</summary>
+    public string? AccountKey { get; init; }
+
+    /// <summary>The certificate, its intermediates and its key, as PEM; null before the first order has succeeded.</summary>
+    public string? Pem { get; init; }
+
+    /// <summary>No proxy begins an order before this time, because another one is ordering, or because the last order failed.</summary>
+    public DateTimeOffset NotBefore { get; init; }
+
+    /// <summary>The proxy that is ordering; null if none is.</summary>
+    public string? Orderer { get; init; }
+
+    public IReadOnlyList<AcmeChallenge> Challenges { get; init; } = [];
+
+    /// <summary>The number of orders that have failed in a row.</summary>
+    public int Failures { get; init; }
+
+    /// <summary>Why the last order failed; null if it succeeded.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>Returns null if there is no certificate yet.</summary>
+    /// <exception cref="System.Security.Cryptography.CryptographicException">The text has no certificate that fits its key.</exception>
+    public ServerCertificate? Load()
+    {
+        if (Pem is null)
+        {
+            return null;
+        }
+
+        X509Certificate2Collection all = [];
+        all.ImportFromPem(Pem);
+        return new ServerCertificate(X509Certificate2.CreateFromPem(Pem, Pem), [.. all.Skip(1)], "Acme");
+    }
+
+    // A record's own text would show the keys.
+    public override string ToString() => "***";
+}
+
+/// <param name="Answer">The key authorization (RFC 8555 8.1).</param>
+internal sealed record AcmeChallenge(string Name, string Token, string Answer);

@@ -1,0 +1,96 @@
+using System.Security.Cryptography;
+using MailProxy.Routing.Consul.Client;
+using MailProxy.Routing.Disk;
+
+namespace MailProxy.Certificates.Acme;
+
+/// <summary>Keeps the <see cref="AcmeState"/> encrypted: in Consul for all proxies, and in a file for this one. Without Consul, there is only the file.</summary>
+internal sealed class AcmeStorage : IDisposable
+{
+    // The stored form is: a version (1 octet), the nonce, the tag, and the state as JSON, encrypted by AES-256-GCM.
+    private const byte Version = 1;
+    private const int NonceOctets = 12;
+    private const int TagOctets = 16;
+    private const int HeadOctets = 1 + NonceOctets + TagOctets;
+
+    private readonly ConsulClient? _consul;
+    private readonly string _key;
+    private readonly string _file;
+    private readonly byte[] _secret;
+
+    public AcmeStorage(ProxyConfig config, IReadOnlyList<string> names, TimeProvider time)
+    {
+        // Proxies with other names or another CA have another state, so they never replace each other's certificate.
+        var wanted = Encoding.UTF8.GetBytes(string.Join('\n', [config.Acme.Server, config.Acme.KeyType, .. names.Order(StringComparer.Ordinal)]));
+        var id = Convert.ToHexStringLower(SHA256.HashData(wanted).AsSpan(0, 8));
+        var (material, problem) = KeyFile.Read(config.Acme.KeyFile);
+        _secret = HKDF.DeriveKey(HashAlgorithmName.SHA256, material ?? throw new IOException(problem), 32, info: wanted);
+        (_key, _file) = ($"{config.Consul.Prefix}/acme/{id}", Path.Combine(config.Acme.Folder, id));
+        _consul = config.Routing.Mode == RoutingMode.Consul ? new ConsulClient(config.Consul, time) : null;
+    }
+
+    /// <summary>Returns this proxy's copy. A copy that is missing or cannot be read counts as an empty state.</summary>
+    public AcmeState ReadCopy()
+    {
+        try
+        {
+            return Open(File.ReadAllBytes(_file)) ?? new AcmeState();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return new AcmeState();
+        }
+    }
+
+    /// <exception cref="IOException">The file cannot be written.</exception>
+    public void WriteCopy(AcmeState state) => ReplacedFile.Write(_file, file => file.Write(Seal(state)));
+
+    /// <summary>Returns the state with its index in Consul. If Consul has none, perhaps because it lost its data, returns the copy and the index 0.</summary>
+    public async Task<(AcmeState State, ulong Index)> ReadAsync(CancellationToken stop) =>
+        _consul is not null && (await _consul.Kv.GetAsync(_key, new ConsulQuery(Consistent: true), stop)).Value is { } stored
+            ? (Open(stored.Value) ?? throw new AcmeException($"Acme:KeyFile does not open {_key} in Consul. All proxies need the same file."), stored.ModifyIndex)
+            : (ReadCopy(), 0);
+
+    /// <summary>Returns the new index, or null if another proxy has written meanwhile.</summary>
+    public async Task<ulong?> WriteAsync(AcmeState state, ulong index, CancellationToken stop)
+    {
+        if (_consul is not null)
+        {
+            return await KvCas.WriteAsync(_consul, _key, Seal(state), index, stop);
+        }
+
+        WriteCopy(state);
+        return 0;
+    }
+
+    public void Dispose() => _consul?.Dispose();
+
+    private byte[] Seal(AcmeState state)
+    {
+        var plain = JsonSerializer.SerializeToUtf8Bytes(state);
+        byte[] stored = [Version, .. RandomNumberGenerator.GetBytes(NonceOctets), .. new byte[TagOctets + plain.Length]];
+        using var cipher = new AesGcm(_secret, TagOctets);
+        cipher.Encrypt(stored.AsSpan(1, NonceOctets), plain, stored.AsSpan(HeadOctets), stored.AsSpan(1 + NonceOctets, TagOctets));
+        return stored;
+    }
+
+    private AcmeState? Open(byte[]? stored)
+    {
+        if (stored is not [Version, ..] || stored.Length <= HeadOctets)
+        {
+            return null;
+        }
+
+        try
+        {
+            var plain = new byte[stored.Length - HeadOctets];
+            using var cipher = new AesGcm(_secret, TagOctets);
+            cipher.Decrypt(stored.AsSpan(1, NonceOctets), stored.AsSpan(HeadOctets), stored.AsSpan(1 + NonceOctets, TagOctets), plain);
+            return JsonSerializer.Deserialize<AcmeState>(plain);
+        }
+        catch (AuthenticationTagMismatchException)
+        {
+            return null;
+        }
+    }
+}

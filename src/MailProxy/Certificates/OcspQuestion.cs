@@ -1,0 +1,87 @@
+using System.Security.Cryptography.X509Certificates;
+using Org.BouncyCastle.Asn1.X509;
+using Org.BouncyCastle.Ocsp;
+using Org.BouncyCastle.Security;
+using BouncyCertificate = Org.BouncyCastle.X509.X509Certificate;
+
+namespace MailProxy.Certificates;
+
+/// <summary>The question to a CA whether it has revoked a certificate, and the check of its answer (RFC 6960).</summary>
+internal sealed class OcspQuestion
+{
+    // The clock of the CA may be a little ahead of ours.
+    private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(5);
+
+    // For an answer that does not say how long it is valid.
+    private static readonly TimeSpan UsualLifetime = TimeSpan.FromHours(2);
+
+    private readonly BouncyCertificate _issuer;
+    private readonly CertificateID _id;
+
+    public OcspQuestion(X509Certificate2 certificate, X509Certificate2 issuer)
+    {
+        _issuer = new BouncyCertificate(issuer.RawData);
+
+        // Responders must know SHA-1 (RFC 5019 2.1.1). The hash only names the issuer.
+        _id = new CertificateID(CertificateID.DigestSha1, _issuer, new BouncyCertificate(certificate.RawData).SerialNumber);
+    }
+
+    public byte[] Encode()
+    {
+        var request = new OcspReqGenerator();
+        request.AddRequest(_id);
+        return request.Generate().GetEncoded();
+    }
+
+    /// <summary>Clients end a handshake with a wrong answer, so only an answer that they will accept has no problem.</summary>
+    public OcspVerdict Judge(byte[] answer, DateTimeOffset now)
+    {
+        try
+        {
+            var response = new OcspResp(answer);
+            return response is { Status: OcspRespStatus.Successful } && response.GetResponseObject() is BasicOcspResp basic
+                ? Judge(basic, now.UtcDateTime)
+                : new OcspVerdict($"it refused the question (status {response.Status})");
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            // The library throws many kinds of exceptions for invalid data.
+            return new OcspVerdict("its answer is not valid OCSP");
+        }
+    }
+
+    private OcspVerdict Judge(BasicOcspResp answer, DateTime now)
+    {
+        // The CA signs the answer itself, or has given a certificate for this to its responder (RFC 6960 4.2.2.2).
+        var responders = answer.GetCerts().Where(responder =>
+            responder.IsValid(now) && responder.GetExtendedKeyUsage()?.Contains(KeyPurposeID.id_kp_OCSPSigning) == true && IsSignedByIssuer(responder));
+        if (!responders.Append(_issuer).Any(signer => answer.Verify(signer.GetPublicKey())))
+        {
+            return new OcspVerdict("its answer is not signed by the certificate's CA");
+        }
+
+        var own = Array.Find(answer.Responses, one => one.GetCertID().SerialNumber.Equals(_id.SerialNumber) && one.GetCertID().MatchesIssuer(_issuer));
+        var end = own?.NextUpdate ?? now + UsualLifetime;
+        return own is null ? new OcspVerdict("its answer is about another certificate")
+            : own.GetCertStatus() is RevokedStatus ? new OcspVerdict("the certificate is revoked", IsRevoked: true)
+            : own.GetCertStatus() is not null ? new OcspVerdict("it does not know the certificate")
+            : own.ThisUpdate > now + ClockSkew || end <= now ? new OcspVerdict("its answer is not valid now, by this machine's clock")
+            : new OcspVerdict(null, new DateTimeOffset(end, TimeSpan.Zero));
+    }
+
+    private bool IsSignedByIssuer(BouncyCertificate responder)
+    {
+        try
+        {
+            return responder.IsSignatureValid(_issuer.GetPublicKey());
+        }
+        catch (GeneralSecurityException)
+        {
+            return false;
+        }
+    }
+}
+
+/// <param name="Problem">Why the answer cannot be sent to clients, as the rest of a sentence; null if it can.</param>
+/// <param name="End">The end of a good answer's validity.</param>
+internal sealed record OcspVerdict(string? Problem, DateTimeOffset End = default, bool IsRevoked = false);

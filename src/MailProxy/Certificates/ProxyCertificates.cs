@@ -1,0 +1,51 @@
+using MailProxy.Certificates.Acme;
+
+namespace MailProxy.Certificates;
+
+/// <summary>The certificates that a proxy shows to clients and to stores, and all that keeps them up to date.</summary>
+internal sealed class ProxyCertificates : IAsyncDisposable
+{
+    private readonly AcmeRenewal? _acme;
+    private readonly OcspRefresh? _ocsp;
+
+    /// <summary>Reads the files, and contacts no server.</summary>
+    /// <exception cref="IOException">A file is invalid.</exception>
+    public ProxyCertificates(ProxyConfig config, ILoggerFactory loggers, ILogger logger, TimeProvider time)
+    {
+        _acme = config.Acme.IsOn ? new AcmeRenewal(config, loggers, time) : null;
+        Server = config.HasCertificates ? new ServerTlsFiles(config.Tls, _acme?.First, logger, time) : null;
+        Stores = new StoreTlsFiles(config.Stores.Tls, logger, time);
+        _ocsp = Server is null ? null : new OcspRefresh(Server.Tls, logger, time);
+    }
+
+    /// <summary>Null if the proxy has no certificate for clients.</summary>
+    public ServerTlsFiles? Server { get; }
+
+    public StoreTlsFiles Stores { get; }
+
+    /// <summary>Problems with CAs, for <c>/readyz?verbose</c>. An entry is null if there is no problem.</summary>
+    public IEnumerable<string?> Notices => [_acme?.Notice, _ocsp?.Notice];
+
+    /// <exception cref="IOException">The port for ACME's challenges cannot be opened.</exception>
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        await (_acme?.StartAsync(Server!.Provide, cancellationToken) ?? Task.CompletedTask);
+        _ocsp?.Start();
+    }
+
+    /// <summary>Reads the files again, and repeats a failed order at once.</summary>
+    public void Reload()
+    {
+        Server?.Reload();
+        Stores.Reload();
+        _acme?.TryNow();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await (_acme?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await (_ocsp?.DisposeAsync() ?? ValueTask.CompletedTask);
+        Server?.Dispose();
+        Stores.Dispose();
+    }
+}

@@ -1,0 +1,114 @@
+using MailProxy.Http;
+
+namespace MailProxy.Configuration;
+
+public sealed class AcmeOptions
+{
+    internal const string ByHttp = "http-01";
+    internal const string ByTls = "tls-alpn-01";
+
+    // The limit of Let's Encrypt.
+    private const int MostNames = 100;
+
+    [Description("URL of the CA's ACME directory, e.g. https://acme-v02.api.letsencrypt.org/directory. Empty: no ACME.")]
+    public string Server { get; set; } = "";
+
+    [Description("Accept the CA's terms of service. Must be true.")]
+    public bool AcceptTerms { get; set; }
+
+    [Description("Mail address at which the CA can reach you. Empty: none.")]
+    public string Email { get; set; } = "";
+
+    [Description("Host names in the certificate, without wildcards. Empty: Node:HostName. Proxies with the same names share one certificate.")]
+    public List<string> Names { get; set; } = [];
+
+    [Description("How the CA checks that the names are yours. http-01: it connects to port 80. tls-alpn-01: it connects to port 443.")]
+    [AllowedValues(ByHttp, ByTls)]
+    public string Challenge { get; set; } = ByHttp;
+
+    [Description("Address for the CA's connections, as ip:port. Empty: port 80 or 443 of all addresses.")]
+    public string Listen { get; set; } = "";
+
+    [Description("Type of the certificate's key. All mail programs support rsa. With ecdsa, a handshake costs the proxy less CPU time.")]
+    [AllowedValues("rsa", "ecdsa")]
+    public string KeyType { get; set; } = "rsa";
+
+    [Description("File with 32 or more random bytes, the same on all proxies. It encrypts the private keys in Consul and in Folder.")]
+    public string KeyFile { get; set; } = "";
+
+    [Description("Folder for this proxy's encrypted copy of the certificate. With the copy, the proxy can start while Consul is down.")]
+    public string Folder { get; set; } = "/var/lib/mailproxy/acme";
+
+    [Description("PEM file with the CA of the ACME server's own certificate. Empty: the system's CAs.")]
+    public string Authorities { get; set; } = "";
+
+    internal bool IsOn => Server.Length > 0;
+
+    internal IPEndPoint? EndPoint => Listen.Length > 0
+        ? HttpOptions.ParseEndPoint(Listen)
+        : new IPEndPoint(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, Challenge == ByHttp ? 80 : 443);
+
+    /// <summary>The names in lower case. The first one is the certificate's main name.</summary>
+    internal string[] NamesOr(string hostName) => [.. Names.DefaultIfEmpty(hostName).Select(name => name.TrimEnd('.').ToLowerInvariant()).Distinct()];
+
+    /// <param name="usersHttp">The setting <c>Http:Listen</c>.</param>
+    internal IEnumerable<string> Validate(string path, string hostName, string? usersHttp) =>
+        IsOn ? Problems(hostName, usersHttp).Select(problem => $"{path}:{problem}") : [];
+
+    private IEnumerable<string> Problems(string hostName, string? usersHttp)
+    {
+        if (!Uri.TryCreate(Server, UriKind.Absolute, out var server) || server.Scheme != Uri.UriSchemeHttps)
+        {
+            yield return $"{nameof(Server)}: '{Server}' is not a URL with https.";
+        }
+
+        if (!AcceptTerms)
+        {
+            yield return $"{nameof(AcceptTerms)}: read the CA's terms of service, then set this to true.";
+        }
+
+        foreach (var name in NamesOr(hostName).Where(name => Uri.CheckHostName(name) != UriHostNameType.Dns || !Ascii.IsValid(name)))
+        {
+            yield return $"{nameof(Names)}: '{name}' is not a host name in ASCII. For wildcards, get the certificate by another program, and use Tls:Folder.";
+        }
+
+        if (Names.Count > MostNames)
+        {
+            yield return $"{nameof(Names)}: a certificate can have at most {MostNames} names.";
+        }
+
+        if (Challenge is not (ByHttp or ByTls))
+        {
+            yield return $"{nameof(Challenge)}: '{Challenge}' is not {ByHttp} or {ByTls}.";
+        }
+
+        if (KeyType is not ("rsa" or "ecdsa"))
+        {
+            yield return $"{nameof(KeyType)}: '{KeyType}' is not rsa or ecdsa.";
+        }
+
+        if (EndPoint is not { } endPoint)
+        {
+            yield return $"{nameof(Listen)}: '{Listen}' is not an address; write ip:port.";
+        }
+        else if (HttpOptions.ParseEndPoint(usersHttp ?? "") is { } users && users.Port == endPoint.Port && (Listen.Length == 0 || users.Equals(endPoint)))
+        {
+            yield return $"{nameof(Listen)}: Http:Listen has the port {users.Port} too. Use the other Challenge.";
+        }
+
+        if ((KeyFile.Length == 0 ? "name a file with random bytes: openssl rand -out acme.key 32" : Directory.KeyFile.Read(KeyFile).Problem) is { } problem)
+        {
+            yield return $"{nameof(KeyFile)}: {problem}";
+        }
+
+        if (Folder.Length == 0)
+        {
+            yield return $"{nameof(Folder)}: name a folder that the proxy may write.";
+        }
+
+        if (Authorities.Length > 0 && PemFiles.FindProblem(Authorities) is { } unreadable)
+        {
+            yield return $"{nameof(Authorities)}: {unreadable}";
+        }
+    }
+}

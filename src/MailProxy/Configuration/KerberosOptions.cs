@@ -1,0 +1,41 @@
+using MailProxy.Proxy.Login.Authenticate;
+
+namespace MailProxy.Configuration;
+
+public sealed class KerberosOptions
+{
+    [Description("Keytab with the keys of imap/HOST, pop/HOST, smtp/HOST and sieve/HOST, and no others. HOST is the name to which mail programs connect.")]
+    public string KeytabFile { get; set; } = "";
+
+    [Description(
+        "Realms whose people may log in. With EXAMPLE.ORG, alice@EXAMPLE.ORG is the user alice@example.org. For another mail domain, write "
+        + "AD.EXAMPLE.ORG=example.org.")]
+    public List<string> Realms { get; set; } = [];
+
+    internal IEnumerable<string> Validate(string path)
+    {
+        if ((KeytabFile.Length == 0 ? "GSSAPI needs a keytab; name its file." : KerberosAcceptor.Problem ?? KeytabProblem()) is { } problem)
+        {
+            yield return $"{path}:{nameof(KeytabFile)}: {problem}";
+        }
+
+        if (Realms.Count == 0 || Realms.Exists(realm => realm.Split('=', 2, StringSplitOptions.TrimEntries).Any(name => Uri.CheckHostName(name) != UriHostNameType.Dns)))
+        {
+            yield return $"{path}:{nameof(Realms)}: list the realms of your users, like EXAMPLE.ORG or AD.EXAMPLE.ORG=example.org.";
+        }
+    }
+
+    private string? KeytabProblem()
+    {
+        try
+        {
+            // A keytab begins with the number 5 and its version.
+            using var file = File.OpenRead(KeytabFile);
+            return file.ReadByte() == 5 && file.ReadByte() is 1 or 2 ? null : $"'{KeytabFile}' is not a keytab. Make one with ktadd of kadmin, or with ktpass.";
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return $"'{KeytabFile}' cannot be read: {exception.Message}";
+        }
+    }
+}

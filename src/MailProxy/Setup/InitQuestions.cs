@@ -1,0 +1,105 @@
+namespace MailProxy.Setup;
+
+/// <summary>The questions of <c>mailproxy init</c>. Each has an option, and is asked only if the option is missing.</summary>
+internal sealed class InitQuestions
+{
+    private readonly Option<string?> _hostName = new("--host-name") { Description = "The name to which mail programs connect, like mail.example.org." };
+    private readonly Option<string?> _store = new("--store") { Description = "The mail server behind the proxy: dovecot, cyrus or reference." };
+    private readonly Option<string?> _storeAddress = new("--store-address") { Description = "The name or IP address of that mail server." };
+    private readonly Option<string?> _users = new("--users") { Description = "Who may log in: file (a list at the proxy), or the URL of an auth_http service." };
+    private readonly Option<string?> _certificate = new("--certificate") { Description = "The proxy's certificate: self-signed, acme, or a PEM file." };
+    private readonly Option<FileInfo?> _key = new("--key") { Description = "The key of that PEM file. Default: in the file, or privkey.pem or NAME.key beside it." };
+    private readonly Option<string?> _listen = new("--listen") { Description = "The IP address of the proxy's ports. Default: all IPv4 addresses." };
+    private readonly Option<FileInfo?> _authorities = new("--store-authorities") { Description = "A PEM file with the CA of the mail server's certificate." };
+    private readonly Option<bool> _trust = new("--trust-store") { Description = "Trust the self-signed certificate that the mail server shows now." };
+    private readonly Option<string?> _acmeServer = new("--acme-server") { Description = "The ACME server's URL. With it, you accept the CA's terms." };
+
+    public void AddTo(Command command)
+    {
+        foreach (var option in new Option[] { _hostName, _store, _storeAddress, _users, _certificate, _key, _acmeServer, _listen, _authorities, _trust })
+        {
+            command.Options.Add(option);
+        }
+    }
+
+    /// <summary>Asks a question whose answer is yes or no. Without an answer, it is no.</summary>
+    public static bool Confirm(string question)
+    {
+        Terminal.Error.Write($"{question} [y/N] ");
+        return Console.ReadLine()?.Trim().ToUpperInvariant() is "Y" or "YES";
+    }
+
+    /// <exception cref="IOException">An answer is wrong or missing, and nobody is at the keyboard to correct it.</exception>
+    public InitAnswers Ask(ParseResult parsed)
+    {
+        var hostName = Ask(parsed, _hostName, "1. To which name do mail programs connect? For example mail.example.org", null, HostProblem);
+        var store = Enum.Parse<StoreKind>(
+            Ask(parsed, _store, "2. Which mail server is behind the proxy: dovecot, cyrus or reference (part of MailProxy)?", "dovecot", StoreProblem), true);
+        var address = Ask(parsed, _storeAddress, "3. What is its name or IP address?", store == StoreKind.Reference ? "localhost" : null, HostProblem);
+        var users = Ask(parsed, _users, "4. Who may log in: the users in a file, or ask an auth_http service (its URL)?", InitAnswers.UsersFile, UsersProblem);
+        var certificate = Ask(
+            parsed, _certificate, "5. Which certificate do mail programs get: self-signed, acme, or a PEM file (its path)?", InitAnswers.SelfSigned,
+            text => text is InitAnswers.SelfSigned or InitAnswers.Acme ? null : PemFiles.FindProblem(text));
+        var isFile = certificate is not (InitAnswers.SelfSigned or InitAnswers.Acme);
+        return new InitAnswers(hostName, store, address, users, isFile ? Path.GetFullPath(certificate) : certificate)
+        {
+            Key = parsed.GetValue(_key)?.FullName ?? (isFile ? KeyBeside(Path.GetFullPath(certificate)) : null),
+            AcmeServer = certificate == InitAnswers.Acme
+                ? Ask(parsed, _acmeServer, "Which ACME server? By naming it, you accept its terms.", "https://acme-v02.api.letsencrypt.org/directory", _ => null)
+                : null,
+            ListenAddress = parsed.GetValue(_listen),
+            StoreAuthorities = parsed.GetValue(_authorities)?.FullName,
+            TrustsStore = parsed.GetValue(_trust),
+        };
+    }
+
+    private static string Ask(ParseResult parsed, Option<string?> option, string question, string? usual, Func<string, string?> problemOf)
+    {
+        if (parsed.GetValue(option) is { } given)
+        {
+            return problemOf(given) is { } problem ? throw new IOException($"{option.Name}: {problem}") : given;
+        }
+
+        while (true)
+        {
+            Terminal.Error.Write(usual is null ? $"{question}\n> " : $"{question}\n[{usual}] > ");
+            var line = Console.ReadLine()?.Trim();
+            if (Console.IsInputRedirected || line is null)
+            {
+                Terminal.Error.WriteLine(line);
+            }
+
+            var answer = string.IsNullOrEmpty(line) ? usual : line;
+            if ((answer is null ? "this question needs an answer." : problemOf(answer)) is not { } problem)
+            {
+                return answer!;
+            }
+
+            if (Console.IsInputRedirected || line is null)
+            {
+                throw new IOException($"{option.Name}: {problem} Nothing was written.");
+            }
+
+            Terminal.Error.WriteLine($"Sorry, {problem}");
+        }
+    }
+
+    private static string? HostProblem(string text) =>
+        Uri.CheckHostName(text) == UriHostNameType.Unknown || text.Contains('[', StringComparison.Ordinal) ? $"'{text}' is neither a host name nor an IP address."
+        : Ascii.IsValid(text) ? null
+        : $"write '{text}' in ASCII, as it is in the DNS (xn--...).";
+
+    private static string? StoreProblem(string text) =>
+        Enum.GetNames<StoreKind>().Contains(text, StringComparer.OrdinalIgnoreCase) ? null : $"'{text}' is not dovecot, cyrus or reference.";
+
+    private static string? UsersProblem(string text) =>
+        text == InitAnswers.UsersFile || (Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https")
+            ? null
+            : $"'{text}' is neither the word file nor a URL. For LDAP or SQL, take file now, and change the section Directory afterwards.";
+
+    // certbot calls the key privkey.pem. Most other programs give it the certificate's name.
+    private static string? KeyBeside(string certificate) => File.ReadAllText(certificate).Contains("PRIVATE KEY", StringComparison.Ordinal)
+        ? null
+        : Array.Find([Path.ChangeExtension(certificate, ".key"), Path.Combine(Path.GetDirectoryName(certificate)!, "privkey.pem")], File.Exists)
+            ?? throw new IOException($"{certificate} has no private key, and there is none beside it. Name the key's file by --key.");
+}

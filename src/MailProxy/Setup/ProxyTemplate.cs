@@ -1,0 +1,78 @@
+namespace MailProxy.Setup;
+
+/// <summary>The text of a first proxy.json, with comments for the operator who changes it later.</summary>
+internal static class ProxyTemplate
+{
+    // The proxy listens for a protocol only if the store has one of the services for it.
+    private static readonly (string Protocol, int Port, string Tls, string[] Services)[] Listeners =
+    [
+        ("imap", 143, "starttls", ["imap", "imaps"]),
+        ("imap", 993, "implicit", ["imap", "imaps"]),
+        ("pop3", 110, "starttls", ["pop3", "pop3s"]),
+        ("pop3", 995, "implicit", ["pop3", "pop3s"]),
+        ("sieve", 4190, "starttls", ["sieve"]),
+        ("submission", 587, "starttls", ["lmtp"]),
+        ("submission", 465, "implicit", ["lmtp"]),
+        ("mx", 25, "starttls", ["lmtp"]),
+    ];
+
+    public static string Text(InitAnswers answers, StoreSetup store)
+    {
+        var address = answers.ListenAddress is { } own ? $"\"Address\": {Quoted(own)}, " : "";
+        var listeners = Listeners.Where(listener => listener.Services.Any(store.Ports.ContainsKey))
+            .Select(listener => $$"""{ "Protocol": "{{listener.Protocol}}", {{address}}"Port": {{listener.Port}}, "Tls": "{{listener.Tls}}" }""");
+        var ports = string.Join(", ", store.Ports.Select(port => $"\"{port.Key}\": {port.Value}"));
+        var directory = answers.Users == InitAnswers.UsersFile
+            ? """{ "Provider": "file", "File": { "Path": "users.json" } }"""
+            : $$"""{ "Provider": "http", "HttpAuth": { "Urls": [ {{Quoted(answers.Users)}} ] } }""";
+        return $$"""
+            // One proxy in front of one store, written by mailproxy init. {{FirstSetup.Manual}}/settings.md lists all settings.
+            // After a change, run: systemctl reload mailproxy-proxy
+            {
+              "$schema": "{{FirstSetup.Schemas}}/proxy.schema.json",
+              "Node": { "Name": "proxy-1", "HostName": {{Quoted(answers.HostName)}} },
+
+              "Listeners": [
+                {{string.Join(",\n    ", listeners)}}
+              ],
+
+              // The certificate that mail programs get: {{FirstSetup.Manual}}/tls.md
+              {{TlsOf(answers)}},
+
+              // Who may log in. For LDAP, SQL and OAuth: {{FirstSetup.Manual}}/directory.md
+              "Directory": {{directory}},
+
+              // "static": the stores are listed here, and no Consul is needed.
+              "Routing": {
+                "Mode": "static",
+                "Stores": [
+                  { "Id": "{{store.Id}}", "Address": {{Quoted(answers.StoreAddress)}}, "Ports": { {{ports}} }, "Tls": "{{store.Tls}}" }
+                ]
+              },
+
+              // How the proxy logs in at the store: {{FirstSetup.Manual}}/stores.md
+              "Stores": {{store.Section}},
+
+              // For the web console and for commands such as "mailproxy user why", on this machine only.
+              "Admin": { "Port": 8083, "TokenFile": "admin.token" },
+
+              "Log": { "Format": "console" }
+            }
+
+            """;
+    }
+
+    private static string TlsOf(InitAnswers answers) => answers.Certificate switch
+    {
+        InitAnswers.SelfSigned => """ "Tls": { "Certificate": "tls.crt", "Key": "tls.key" } """.Trim(),
+        InitAnswers.Acme => $$""" "Acme": { "Server": {{Quoted(answers.AcmeServer!)}}, "AcceptTerms": true, "KeyFile": "acme.key" } """.Trim(),
+        _ => $$""" "Tls": { "Certificate": {{Quoted(answers.Certificate)}}, "Key": {{Quoted(answers.Key ?? answers.Certificate)}} } """.Trim(),
+    };
+
+    private static string Quoted(string text) => OperatorCommand.JsonLine(text);
+}
+
+/// <summary>How the proxy reaches its first store.</summary>
+/// <param name="Ports">By the names of their services, as in the configuration.</param>
+/// <param name="Section">The section <c>Stores</c> of the configuration, as JSON.</param>
+internal sealed record StoreSetup(string Id, IReadOnlyDictionary<string, int> Ports, string Tls, string Section);

@@ -1,0 +1,85 @@
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+
+namespace MailProxy.Setup;
+
+/// <summary>What a mail server shows from outside: its open ports and its certificate.</summary>
+/// <param name="Ports">The standard ports that are open, by the names of their services.</param>
+/// <param name="Certificate">The certificate of its IMAP service; null if it showed none.</param>
+internal sealed record StoreSurvey(IReadOnlyDictionary<string, int> Ports, X509Certificate2? Certificate, SslPolicyErrors Errors)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    // A greeting is one line, and so is the answer to STARTTLS.
+    private const int LongestLine = 4_096;
+
+    private static readonly Dictionary<string, int> Standard = new() { ["imap"] = 143, ["imaps"] = 993, ["pop3"] = 110, ["pop3s"] = 995, ["sieve"] = 4190 };
+
+    public static async Task<StoreSurvey> TakeAsync(string host, CancellationToken stop)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(Patience);
+        var found = await Task.WhenAll(Standard.Select(service => LookAsync(host, service.Key, service.Value, limit.Token)));
+        var shown = Array.Find(found, port => port.Certificate is not null);
+        return new StoreSurvey(
+            found.Where(port => port.IsOpen).ToDictionary(port => port.Service, port => Standard[port.Service]), shown?.Certificate, shown?.Errors ?? default);
+    }
+
+    private static async Task<Port> LookAsync(string host, string service, int port, CancellationToken limit)
+    {
+        var found = new Port(service);
+        try
+        {
+            using var client = new TcpClient();
+            await client.ConnectAsync(host, port, limit);
+            found.IsOpen = true;
+            if (service == "imaps" || (service == "imap" && await StartTlsAsync(client.GetStream(), limit)))
+            {
+                await using var tls = new SslStream(client.GetStream());
+                await tls.AuthenticateAsClientAsync(new() { TargetHost = host, RemoteCertificateValidationCallback = found.Keep }, limit);
+            }
+        }
+        catch (Exception exception) when (exception is SocketException or IOException or AuthenticationException or OperationCanceledException)
+        {
+            // What was found until here is the result.
+        }
+
+        return found;
+    }
+
+    private static async Task<bool> StartTlsAsync(NetworkStream stream, CancellationToken limit)
+    {
+        await ReadLineAsync(stream, limit);
+        await stream.WriteAsync("a STARTTLS\r\n"u8.ToArray(), limit);
+        return (await ReadLineAsync(stream, limit)).StartsWith("a OK", StringComparison.OrdinalIgnoreCase);
+    }
+
+    private static async Task<string> ReadLineAsync(NetworkStream stream, CancellationToken limit)
+    {
+        var (line, length) = (new byte[LongestLine], 0);
+        do
+        {
+            await stream.ReadExactlyAsync(line.AsMemory(length, 1), limit);
+        }
+        while (line[length++] != '\n' && length < line.Length);
+        return Encoding.ASCII.GetString(line, 0, length);
+    }
+
+    private sealed class Port(string service)
+    {
+        public string Service => service;
+
+        public bool IsOpen { get; set; }
+
+        public X509Certificate2? Certificate { get; private set; }
+
+        public SslPolicyErrors Errors { get; private set; }
+
+        public bool Keep(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+        {
+            (Certificate, Errors) = (certificate is null ? null : X509CertificateLoader.LoadCertificate(certificate.GetRawCertData()), errors);
+            return errors == SslPolicyErrors.None;
+        }
+    }
+}

@@ -1,0 +1,93 @@
+using System.Diagnostics;
+using MailProxy.Directory.Providers.Sql;
+using MailProxy.Testing;
+using Microsoft.Extensions.Logging.Abstractions;
+using MySqlConnector;
+using Xunit;
+
+namespace MailProxy.Directory.Tests.Providers.Sql;
+
+/// <summary>A real MariaDB server, with a user that may only read. Each test makes a database of its own.</summary>
+public sealed class MariaDbServer : IAsyncLifetime
+{
+    private const string Program = "/usr/sbin/mariadbd";
+    private const string Small = "--no-defaults --innodb-log-file-size=4M --innodb-buffer-pool-size=16M --innodb-flush-log-at-trx-commit=0";
+
+    private readonly TempDirectory _folder = new();
+    private Process? _process;
+    private int _databases;
+
+    public int Port { get; } = HeldPort.Take();
+
+    private string Options => $"{Small} --user={Environment.UserName} --datadir={_folder.File("data")}";
+
+    public async ValueTask InitializeAsync()
+    {
+        if (System.IO.File.Exists(Program))
+        {
+            using var install = Process.Start("sh", ["-c", $"mariadb-install-db {Options} --skip-test-db --auth-root-authentication-method=normal > {_folder.File("log")} 2>&1"]);
+            await install.WaitForExitAsync();
+            await LaunchAsync();
+            await ExecuteAsync("", "CREATE USER mailproxy IDENTIFIED BY 'reader secret'; GRANT SELECT ON *.* TO mailproxy");
+        }
+    }
+
+    public async Task LaunchAsync()
+    {
+        _process = Process.Start("sh", ["-c", $"exec {Program} {Options} --bind-address=127.0.0.1 --port={Port} --socket={_folder.File("socket")} >> {_folder.File("log")} 2>&1"]);
+        while (await Record.ExceptionAsync(() => ExecuteAsync("", "SELECT 1")) is not null)
+        {
+            Assert.False(_process.HasExited, await System.IO.File.ReadAllTextAsync(_folder.File("log")));
+            await Beat.WaitAsync(50);
+        }
+    }
+
+    public async Task KillAsync()
+    {
+        _process!.Kill();
+        await _process.WaitForExitAsync();
+        _process.Dispose();
+        _process = null;
+    }
+
+    /// <summary>Makes a database, runs a script in it, and returns the settings for it. Skips the test if MariaDB is not installed.</summary>
+    public async Task<SqlDirectoryOptions> CreateAsync(string script, string schema = SqlSchema.Own)
+    {
+        Assert.SkipUnless(System.IO.File.Exists(Program), "mariadb-server is not installed");
+        var name = $"mail{Interlocked.Increment(ref _databases)}";
+        await ExecuteAsync("", $"CREATE DATABASE {name} CHARACTER SET utf8mb4");
+        await ExecuteAsync(name, script);
+        await System.IO.File.WriteAllTextAsync(_folder.File(name), "reader secret\n");
+
+        // A busy machine must not make a query time out.
+        return new SqlDirectoryOptions
+        {
+            ConnectionString = $"Host=127.0.0.1;Port={Port};Database={name};Username=mailproxy",
+            PasswordFile = _folder.File(name),
+            Schema = schema,
+            Timeout = TimeSpan.FromSeconds(30),
+        };
+    }
+
+    public static async Task<SqlUserDirectory> OpenAsync(SqlDirectoryOptions options)
+    {
+        Assert.Empty(options.Validate("Sql", SqlDialect.MySql));
+        var directory = SqlUserDirectory.MySql(options, NullLogger<SqlUserDirectory>.Instance, TimeProvider.System);
+        await directory.StartAsync(CancellationToken.None);
+        return directory;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await (_process is null ? Task.CompletedTask : KillAsync());
+        _folder.Dispose();
+    }
+
+    private async Task ExecuteAsync(string database, string script)
+    {
+        await using var connection = new MySqlConnection($"Host=127.0.0.1;Port={Port};Username=root;Database={database};Pooling=false;Default Command Timeout=120");
+        await connection.OpenAsync();
+        await using var command = new MySqlCommand(script, connection);
+        await command.ExecuteNonQueryAsync();
+    }
+}

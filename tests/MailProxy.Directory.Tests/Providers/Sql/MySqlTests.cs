@@ -1,0 +1,64 @@
+using MailProxy.Directory.Providers.Sql;
+using Xunit;
+
+namespace MailProxy.Directory.Tests.Providers.Sql;
+
+public sealed class MySqlTests(MariaDbServer server) : IClassFixture<MariaDbServer>
+{
+    private static readonly string Users = SqlSchema.Migration(SqlDialect.MySql) + SqlSchema.Migration(SqlDialect.MySql) + SqlRig.Users("", "TRUE")
+        + SqliteFile.MayActAs;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_default_schema_and_queries_work_and_names_cannot_inject_sql(bool prepare)
+    {
+        var options = await server.CreateAsync(Users);
+        options.Prepare = prepare;
+        await using var directory = await MariaDbServer.OpenAsync(options);
+        Assert.Null(directory.Unreadiness);
+        await SqlContract.HoldsAsync(directory);
+        await SqlInjection.MeansNothingAsync(directory);
+        Assert.Equal(AuthenticationOutcome.NoSuchUser, await directory.OutcomeAsync("älice@example.org", "secret"));
+    }
+
+    [Fact]
+    public async Task Logins_fail_temporarily_while_the_server_is_away_and_the_next_host_is_tried()
+    {
+        var options = await server.CreateAsync(Users);
+        options.ConnectionString = options.ConnectionString.Replace("Host=", "Host=127.0.0.9,", StringComparison.Ordinal);
+        await using var directory = await MariaDbServer.OpenAsync(options);
+        Assert.Equal(AuthenticationOutcome.Authenticated, await directory.OutcomeAsync("alice@example.org", "secret"));
+        await server.KillAsync();
+        var away = await directory.OutcomeAsync("alice@example.org", "secret");
+        await server.LaunchAsync();
+        Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, away);
+        Assert.Equal(AuthenticationOutcome.Authenticated, await directory.OutcomeAsync("alice@example.org", "secret"));
+    }
+
+    [Fact]
+    public async Task A_wrong_password_and_a_wrong_schema_are_named_without_secrets()
+    {
+        var options = await server.CreateAsync(Users, "mailcow");
+        await using (var directory = await MariaDbServer.OpenAsync(options))
+        {
+            Assert.Contains("UserQuery does not fit the tables; check the setting Schema", directory.Unreadiness, StringComparison.Ordinal);
+        }
+
+        await System.IO.File.WriteAllTextAsync(options.PasswordFile, "hunter2", TestContext.Current.CancellationToken);
+        await using var refused = await MariaDbServer.OpenAsync(options);
+        Assert.Equal($"MySQL at 127.0.0.1:{server.Port}: refuses the user or the password (error 1045)", refused.Unreadiness);
+    }
+
+    [Theory]
+    [InlineData("host=db dbname=mail user=mailproxy password=hunter2", "not separated by semicolons")]
+    [InlineData("Host=db;hunter2=x", "unknown option")]
+    [InlineData("Host=db;Database=mail;Port=hunter2", "wrong form")]
+    [InlineData("Host=db;Password=hunter2", "names no Database")]
+    public void A_wrong_connection_string_is_explained_without_its_values(string text, string expected)
+    {
+        var error = Assert.Single(new SqlDirectoryOptions { ConnectionString = text }.Validate("Sql", SqlDialect.MySql));
+        Assert.Contains(expected, error, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", error, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,161 @@
+using MailProxy.Directory.Providers.Sql;
+using Xunit;
+
+namespace MailProxy.Directory.Tests.Providers.Sql;
+
+/// <summary>
+/// The queries for other products. The tables have the columns that matter, with those products' names, types and defaults. In each, alice is a normal user,
+/// off is disabled, bob may not send, team is an alias of both, and all other mail for example.net goes to alice.
+/// </summary>
+public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<MariaDbServer>
+{
+    private const string Text = "VARCHAR(255) NOT NULL DEFAULT ''";
+    private const string On = "TINYINT(1) NOT NULL DEFAULT 1";
+    private const string Off = "TINYINT(1) NOT NULL DEFAULT 0";
+    private const string No = "ENUM('n','y') NOT NULL DEFAULT 'n'";
+
+    // openssl passwd -6 -salt mailproxy secret
+    private const string Crypt = "$6$mailproxy$ZebYMfogy83M6fBQTYr95B8blfcE5kzUduOdlot1eS5GJH6ZN1Ao2uymET5y1kxdcgnFC5ABuip7jKLd10NqG.";
+
+    private const string Domains = $"""
+        CREATE TABLE domain (domain {Text} PRIMARY KEY, backupmx {Off}, active {On});
+        CREATE TABLE alias_domain (alias_domain {Text} PRIMARY KEY, target_domain {Text}, active {On});
+        INSERT INTO domain VALUES ('example.org', 0, 1), ('example.net', 0, 1), ('other.example', 0, 1), ('backup.example', 1, 1), ('closed.example', 0, 0);
+        INSERT INTO alias_domain VALUES ('other.example', 'example.org', 1);
+
+        """;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Postfixadmin(bool isOld)
+    {
+        await using var directory = await OpenAsync("postfixadmin", Domains + $"""
+            CREATE TABLE mailbox (username {Text} PRIMARY KEY, password {Text}, quota BIGINT NOT NULL DEFAULT 0, active {On}, smtp_active {On})
+              COLLATE latin1_general_ci;
+            CREATE TABLE alias (address {Text} PRIMARY KEY, goto TEXT NOT NULL, active {On}) COLLATE latin1_general_ci;
+            INSERT INTO mailbox VALUES ('alice@example.org', '{Crypt}', 0, 1, 1), ('bob@example.org', '{Crypt}', 0, 1, 0), ('off@example.org', '{Crypt}', 0, 0, 1);
+            INSERT INTO alias VALUES ('alice@example.org', 'alice@example.org,alice#example.org@autoreply.example.org', 1), ('off@example.org', 'off@example.org', 0),
+              ('team@example.org', 'alice@example.org,bob@example.org,off@example.org', 1), ('@example.net', 'alice@example.org', 1);
+            {(isOld ? "ALTER TABLE mailbox DROP smtp_active" : "")}
+            """);
+        await HoldsAsync(directory, limitsSending: !isOld);
+        Assert.Equal("alice bob", await RecipientsAsync(directory, "team@other.example"));
+
+        // These letters are not in Latin-1.
+        Assert.Equal(AuthenticationOutcome.NoSuchUser, await directory.OutcomeAsync("алиса@example.org", "secret"));
+        Assert.Equal("NoSuchUser", await RecipientsAsync(directory, "алиса@example.org"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Mailcow(bool isOld)
+    {
+        await using var directory = await OpenAsync("mailcow", Domains + $$"""
+            CREATE TABLE mailbox (username {{Text}} PRIMARY KEY, password {{Text}}, domain {{Text}}, active {{On}}, attributes JSON, kind VARCHAR(100) NOT NULL DEFAULT '',
+              authsource ENUM('mailcow', 'keycloak', 'generic-oidc', 'ldap') DEFAULT 'mailcow');
+            CREATE TABLE app_passwd (name {{Text}}, mailbox {{Text}}, password {{Text}}, active {{On}}, pop3_access {{On}}, imap_access {{On}}, smtp_access {{On}},
+              sieve_access {{On}}, dav_access {{On}}, eas_access {{On}});
+            CREATE TABLE alias (address {{Text}} UNIQUE, goto TEXT NOT NULL, domain VARCHAR(255) NOT NULL DEFAULT 'example.org', active {{On}});
+            CREATE TABLE spamalias (address {{Text}}, goto TEXT NOT NULL, validity INT, permanent {{Off}});
+            INSERT INTO mailbox (username, password, domain, active, attributes, authsource) VALUES
+              ('alice@example.org', '{SHA512-CRYPT}{{Crypt}}', 'example.org', 1, '{"imap_access": "1"}', 'mailcow'),
+              ('bob@example.org', '{SHA512-CRYPT}{{Crypt}}', 'example.org', 1, '{"smtp_access": "0"}', NULL),
+              ('off@example.org', '{SHA512-CRYPT}{{Crypt}}', 'example.org', 0, '{}', 'mailcow'),
+              ('gets@example.org', '{SHA512-CRYPT}{{Crypt}}', 'example.org', 2, '{}', 'mailcow'),
+              ('ldap@example.org', '{SHA512-CRYPT}{{Crypt}}', 'example.org', 1, '{}', 'ldap');
+            INSERT INTO app_passwd (name, mailbox, password, active, pop3_access) VALUES
+              ('phone', 'alice@example.org', '{PLAIN}phone', 1, 0), ('lost', 'alice@example.org', '{PLAIN}lost', 0, 1);
+            INSERT INTO alias (address, goto) SELECT username, username FROM mailbox;
+            INSERT INTO alias (address, goto) VALUES
+              ('team@example.org', 'alice@example.org,bob@example.org'), ('@example.net', 'alice@example.org'), ('spam@example.org', 'spam@localhost');
+            INSERT INTO spamalias VALUES ('new@example.org', 'bob@example.org', 2147483647, 0), ('old@example.org', 'bob@example.org', 1, 0),
+              ('kept@example.org', 'bob@example.org', 1, 1);
+            {{(isOld ? "ALTER TABLE mailbox DROP authsource; ALTER TABLE spamalias DROP permanent" : "")}}
+            """);
+        await HoldsAsync(directory);
+        Assert.Equal(AuthenticationOutcome.Authenticated, await directory.OutcomeAsync("alice@example.org", "phone"));
+        Assert.Equal(AuthenticationOutcome.WrongPassword, await directory.OutcomeAsync("alice@example.org", "phone", "pop3"));
+        Assert.Equal(AuthenticationOutcome.WrongPassword, await directory.OutcomeAsync("alice@example.org", "lost"));
+        Assert.Equal(AuthenticationOutcome.Disabled, await directory.OutcomeAsync("gets@example.org", "secret"));
+        Assert.Equal(isOld, await directory.OutcomeAsync("ldap@example.org", "secret") == AuthenticationOutcome.Authenticated);
+        foreach (var (name, expected) in new[] { ("gets", "gets"), ("new", "bob"), ("old", "NoSuchUser"), ("spam", "NoSuchUser"), ("kept", isOld ? "NoSuchUser" : "bob") })
+        {
+            Assert.Equal(expected, await RecipientsAsync(directory, $"{name}@example.org"));
+        }
+    }
+
+    [Fact]
+    public async Task IRedMail()
+    {
+        await using var directory = await OpenAsync("iredmail", Domains + $"""
+            CREATE TABLE mailbox (username {Text} PRIMARY KEY, password {Text}, domain {Text}, active {On}, enablesmtpsecured {On}, quota BIGINT NOT NULL DEFAULT 0,
+              allow_nets TEXT, enableimapsecured {On}, enablepop3secured {On}, enablesievesecured {On}, enablemanagesievesecured {On}, enabledeliver {On});
+            CREATE TABLE forwardings (address {Text}, forwarding {Text}, domain {Text}, active {On}, UNIQUE (address, forwarding));
+            INSERT INTO mailbox (username, password, domain, active, enablesmtpsecured) VALUES ('alice@example.org', '{Crypt}', 'example.org', 1, 1),
+              ('bob@example.org', '{Crypt}', 'example.org', 1, 0), ('off@example.org', '{Crypt}', 'example.org', 0, 1);
+            INSERT INTO forwardings SELECT username, username, domain, 1 FROM mailbox;
+            INSERT INTO forwardings VALUES ('team@example.org', 'alice@example.org', 'example.org', 1), ('team@example.org', 'bob@example.org', 'example.org', 1),
+              ('example.net', 'alice@example.org', 'example.net', 1);
+            """);
+        await HoldsAsync(directory);
+    }
+
+    [Fact]
+    public async Task IspConfig()
+    {
+        await using var directory = await OpenAsync("ispconfig", $"""
+            CREATE TABLE mail_domain (domain {Text}, active {No}) CHARACTER SET utf8mb3;
+            CREATE TABLE mail_user (email {Text}, login {Text}, password {Text}, postfix {No}, disablesmtp {No}, cc TEXT, quota BIGINT NOT NULL DEFAULT 0,
+              forward_in_lda {No}, disableimap {No}, disablepop3 {No}, disablesieve {No}, disabledeliver {No}) CHARACTER SET utf8mb3;
+            CREATE TABLE mail_forwarding (source {Text}, destination TEXT, type ENUM('alias', 'aliasdomain', 'forward', 'catchall') NOT NULL, active {No})
+              CHARACTER SET utf8mb3;
+            INSERT INTO mail_domain VALUES ('example.org', 'y'), ('example.net', 'y'), ('other.example', 'y'), ('closed.example', 'n');
+            INSERT INTO mail_user (email, login, password, postfix, disablesmtp, cc) VALUES ('alice@example.org', 'al@example.org', '{Crypt}', 'y', 'n', ''),
+              ('bob@example.org', 'bob@example.org', '{Crypt}', 'y', 'y', NULL), ('off@closed.example', 'off@example.org', '{Crypt}', 'n', 'n', ''),
+              ('boss@example.org', 'boss@example.org', '{Crypt}', 'y', 'n', 'bob@example.org');
+            INSERT INTO mail_forwarding VALUES ('team@example.org', 'alice@example.org, bob@example.org', 'forward', 'y'),
+              ('@example.net', 'alice@example.org', 'catchall', 'y'), ('@other.example', '@example.org', 'aliasdomain', 'y');
+            """);
+        await HoldsAsync(directory);
+        Assert.Equal("alice@example.org", (await directory.LogInAsync("al@example.org", "secret")).User?.Name);
+        Assert.Equal("bob boss", await RecipientsAsync(directory, "boss@example.org"));
+        Assert.Equal(AuthenticationOutcome.NoSuchUser, await directory.OutcomeAsync("a\U0001F600@example.org", "secret"));
+    }
+
+    private static async Task HoldsAsync(SqlUserDirectory directory, bool limitsSending = true)
+    {
+        Assert.Null(directory.Unreadiness);
+        foreach (var protocol in new[] { "imap", "pop3", "submission", "sieve", "http" })
+        {
+            Assert.Equal(AuthenticationOutcome.Authenticated, await directory.OutcomeAsync("Alice@example.org", "secret", protocol));
+            var expected = protocol == "submission" && limitsSending ? AuthenticationOutcome.WrongPassword : AuthenticationOutcome.Authenticated;
+            Assert.Equal(expected, await directory.OutcomeAsync("bob@example.org", "secret", protocol));
+        }
+
+        Assert.Equal(AuthenticationOutcome.WrongPassword, await directory.OutcomeAsync("alice@example.org", "wrong"));
+        Assert.Equal(AuthenticationOutcome.Disabled, await directory.OutcomeAsync("off@example.org", "secret"));
+        Assert.Equal(AuthenticationOutcome.NoSuchUser, await directory.OutcomeAsync("team@example.org", "secret"));
+        (string, string)[] addresses =
+        [
+            ("alice@example.org", "alice"), ("bob+shop@example.org", "bob"), ("team@example.org", "alice bob"), ("anybody@example.net", "alice"),
+            ("bob@other.example", "bob"), ("nobody@other.example", "NoSuchUser"), ("nobody@example.org", "NoSuchUser"), ("off@example.org", "NoSuchUser"),
+            ("a@backup.example", "NotOurDomain"), ("a@closed.example", "NotOurDomain"),
+        ];
+        foreach (var (address, expected) in addresses)
+        {
+            Assert.Equal((address, expected), (address, await RecipientsAsync(directory, address)));
+        }
+    }
+
+    private static async Task<string> RecipientsAsync(SqlUserDirectory directory, string address)
+    {
+        var found = await directory.LookUpAsync(address, CancellationToken.None);
+        return found.Outcome == LookupOutcome.Found
+            ? string.Join(' ', found.Users.Select(user => user.Name.Split('@')[0]).Concat(found.Elsewhere).Order())
+            : found.Outcome.ToString();
+    }
+
+    private async Task<SqlUserDirectory> OpenAsync(string schema, string script) => await MariaDbServer.OpenAsync(await server.CreateAsync(script, schema));
+}

@@ -1,0 +1,35 @@
+using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
+
+namespace MailProxy.EndToEnd.Tests.Certificates;
+
+/// <summary>A folder in which the program openssl makes certificates and connects to a proxy.</summary>
+internal sealed class OpenSslFolder : IDisposable
+{
+    // issue FILE KEY-TYPE NAME [CA] [OPTION...] writes FILE.key, and FILE.crt with its CA. Without a CA, it makes one.
+    private const string Functions = """
+        issue() {
+          local file=$1 key="-newkey rsa:2048" name=$3 signer=
+          [ $2 = rsa ] || key="-newkey ec -pkeyopt ec_paramgen_curve:P-256"
+          [ -z "${4:-}" ] || signer="-CA $4.crt -CAkey $4.key -addext basicConstraints=CA:FALSE -addext subjectAltName=DNS:$name"
+          openssl req -x509 -nodes -days 90 $key -subj "/CN=$name" $signer -keyout $file.key -out $file.crt "${@:5}" 2> /dev/null
+          [ -z "${4:-}" ] || cat $4.crt >> $file.crt
+        }
+
+        """;
+
+    public TempDirectory Folder { get; } = new();
+
+    public string File(string name) => Folder.File(name);
+
+    public async Task<string> RunAsync(string commands)
+    {
+        ForeignProgram.Require("openssl");
+        return (await ForeignProgram.RunAsync("bash", ["-ec", $"{Functions}cd {Folder.Path}\n{commands}"])).Expect(0).Output;
+    }
+
+    /// <summary>Returns all that <c>openssl s_client</c> prints, whether the handshake succeeds or not.</summary>
+    public Task<string> ConnectAsync(int port, string options) => RunAsync($"openssl s_client -connect 127.0.0.1:{port} {options} < /dev/null 2>&1 || true");
+
+    public void Dispose() => Folder.Dispose();
+}

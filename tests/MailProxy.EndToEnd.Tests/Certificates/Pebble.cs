@@ -1,0 +1,45 @@
+using System.Diagnostics;
+using System.Text.Json;
+using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
+
+namespace MailProxy.EndToEnd.Tests.Certificates;
+
+/// <summary>The test CA of Let's Encrypt, with a DNS server that knows every name as 127.0.0.1. It refuses a fifth of all nonces.</summary>
+internal sealed class Pebble : WatchedProcess
+{
+    private Pebble(ProcessStartInfo start, int port)
+        : base(start) => Url = $"https://localhost:{port}/dir";
+
+    public string Url { get; }
+
+    /// <summary>Writes <c>ca.crt</c>, the CA of its own certificate.</summary>
+    /// <param name="challengePort">The port to which it connects instead of 80 and 443.</param>
+    /// <param name="seconds">The lifetime of the certificates that it issues.</param>
+    public static async Task<Pebble> StartAsync(OpenSslFolder files, int challengePort, int seconds = 7_776_000)
+    {
+        ForeignProgram.Require("pebble", "pebble-challtestsrv");
+        var (port, dns) = (HeldPort.Take(), HeldPort.Take());
+        await files.RunAsync("issue ca ec CA; issue pebble ec localhost ca");
+        var settings = new
+        {
+            listenAddress = $"127.0.0.1:{port}",
+            certificate = "pebble.crt",
+            privateKey = "pebble.key",
+            httpPort = challengePort,
+            tlsPort = challengePort,
+            certificateValidityPeriod = seconds,
+        };
+        await File.WriteAllTextAsync(files.File("pebble.json"), JsonSerializer.Serialize(new { pebble = settings }));
+        var script = $"""
+            pebble-challtestsrv -dns01 127.0.0.1:{dns} -management 127.0.0.1:{HeldPort.Take()} -defaultIPv6 '' -http01 '' -https01 '' -tlsalpn01 '' &
+            PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=20 pebble -strict -config pebble.json -dnsserver 127.0.0.1:{dns} &
+            for port in {dns} {port}; do until (exec 3<>/dev/tcp/127.0.0.1/$port) 2>/dev/null; do sleep 0.1; done; done
+            echo Both listen.
+            wait
+            """;
+        var pebble = new Pebble(new ProcessStartInfo("bash", ["-c", script]) { WorkingDirectory = files.Folder.Path }, port);
+        await pebble.SeeAsync("Both listen.");
+        return pebble;
+    }
+}

@@ -1,0 +1,33 @@
+using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.EndToEnd.Tests.Shipped;
+using Xunit;
+
+namespace MailProxy.EndToEnd.Tests.Package;
+
+/// <summary>The Debian package of the program under test. It is packed once for all tests.</summary>
+internal static class BuiltPackage
+{
+    private static readonly Lazy<Task<string>> Packing = new(PackAsync);
+
+    /// <summary>The folder that deploy/program/build has made. Without one, the test is skipped.</summary>
+    public static string Program
+    {
+        get
+        {
+            Assert.SkipWhen(MailProxyProcess.Packed is null, "needs the packed program: run tests/run without options, or set TESTED_PROGRAM");
+            return MailProxyProcess.Packed;
+        }
+    }
+
+    public static Task<string> FileAsync()
+    {
+        _ = Program;
+        ForeignProgram.Require("dpkg-deb");
+        return Packing.Value;
+    }
+
+    // The fastest compression. That of a release makes a smaller file.
+    private static async Task<string> PackAsync() => (await ForeignProgram.RunAsync(
+        ShippedFile.Path("deploy", "deb", "build"), ["--program", Program, "--output", Path.Combine(Program, "package")],
+        environment: new Dictionary<string, string> { ["DPKG_DEB_COMPRESSOR_TYPE"] = "zstd", ["DPKG_DEB_COMPRESSOR_LEVEL"] = "1" })).Expect(0).Output.Trim();
+}

@@ -1,0 +1,69 @@
+using System.Diagnostics;
+using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.EndToEnd.Tests.Shipped;
+using MailProxy.Testing;
+using Xunit;
+
+namespace MailProxy.EndToEnd.Tests.Package;
+
+/// <summary>A throwaway Debian with a real systemd and without .NET (tests/machine). The package's file is /mnt/mailproxy.deb.</summary>
+internal sealed class Machine : WatchedProcess
+{
+    private readonly TempDirectory _folder;
+
+    private Machine(ProcessStartInfo start, TempDirectory folder)
+        : base(start) => _folder = folder;
+
+    /// <summary>The process id of its systemd, outside the machine.</summary>
+    public string Init { get; private set; } = "";
+
+    /// <summary>Boots a machine on which the package is not installed yet.</summary>
+    /// <param name="options">For systemd-nspawn. Without <c>--private-network</c>, the machine has the network of the tests.</param>
+    public static async Task<Machine> StartAsync(params string[] options)
+    {
+        ForeignProgram.Require("systemd-nspawn", "nsenter", "findmnt", "pgrep");
+        var folder = new TempDirectory();
+        var mounts = await ForeignProgram.RunAsync(
+            "unshare", ["--mount", "--pid", "--fork", "sh", "-c", $"mount -t tmpfs tmpfs {folder.Path} && grep -q overlay /proc/filesystems && test -w /sys/fs/cgroup"]);
+        if (mounts.ExitCode != 0)
+        {
+            folder.Dispose();
+            Assert.Skip("a machine with systemd needs root, overlayfs, and control groups that may be written");
+        }
+
+        var root = Environment.GetEnvironmentVariable("TESTED_ROOT") ?? "/";
+        string[] arguments = [root, folder.Path, $"--bind-ro={await BuiltPackage.FileAsync()}:/mnt/mailproxy.deb", .. options];
+        var machine = new Machine(new ProcessStartInfo(ShippedFile.Path("tests", "machine"), arguments) { RedirectStandardInput = true }, folder);
+        machine.Init = (await machine.SeeAsync("Its init is process")).Split(' ')[^1].TrimEnd('.');
+        await machine.RunAsync("systemctl set-environment MAILPROXY__Rehearsal=0s");
+        return machine;
+    }
+
+    /// <summary>Runs commands as root, and returns all that they print. Each of them must succeed.</summary>
+    public async Task<string> RunAsync(string commands)
+    {
+        var result = await TryAsync(commands);
+        if (result.ExitCode != 0)
+        {
+            Assert.Fail($"{commands}\n{result.All}\n{(await TryAsync("journalctl --no-pager --lines 40")).Output}");
+        }
+
+        return result.Output.Trim();
+    }
+
+    public Task<ProgramResult> TryAsync(string commands) => ForeignProgram.RunAsync(
+        "nsenter",
+        ["--all", "--target", Init, "env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "bash", "-ec", $"cd; exec 2>&1\n{commands}"],
+        patience: TimeSpan.FromMinutes(5));
+
+    /// <summary>Repeats a command until it succeeds.</summary>
+    public Task WaitAsync(string command) => RunAsync($"for try in $(seq 1200); do if {command}; then exit 0; fi; sleep 0.1; done; exit 1");
+
+    public override async ValueTask DisposeAsync()
+    {
+        EndInput();
+        await ExitAsync();
+        await base.DisposeAsync();
+        _folder.Dispose();
+    }
+}
