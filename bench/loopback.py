@@ -29,6 +29,12 @@ def certificate(folder: pathlib.Path, algorithm: str) -> dict[str, str]:
     return files
 
 
+def compile_load(folder: pathlib.Path):
+    """Compiles the yardstick's fake store and its load into a folder."""
+    for name, libraries in (("fakestore", []), ("loadgen", ["-lssl", "-lcrypto"])):
+        subprocess.run(["gcc", "-O2", "-w", "-o", folder / name, ROOT / f"bench/{name}.c", *libraries], check=True)
+
+
 def free_port(port: int = 0) -> int:
     """A port (any, or this very one) that nobody else is given while this process lives, as tests/MailProxy.Testing/HeldPort.cs has it.
 
@@ -114,19 +120,24 @@ def store(protocol=_Store):
 
 
 class Node:
-    """`COMMAND proxy --config config/bench.json`, from exec on; ends with the block."""
+    """`COMMAND proxy --config config/bench.json`, from exec on; ends with the block. With is_given, the node gets its socket as from systemd."""
 
-    def __init__(self, command, environment, store_port, listener, settings=()):
+    def __init__(self, command, environment, store_port, listener, settings=(), is_given=False):
         self.port = free_port()
         overrides = [f"Listeners:{number}:Port={self.port if number == listener else 0}" for number in range(LISTENERS)]
         service = "submission" if listener == SUBMISSION else "imap"
         overrides += [f"Routing:Stores:0:Ports:{service}={store_port}", *settings]
         arguments = [part for override in overrides for part in ("--set", override)]
         self._words = tempfile.TemporaryFile(mode="w+")
+        given = []
+        if is_given:
+            self._socket = socket.create_server(("127.0.0.1", self.port), backlog=4096)
+            given = [self._socket.fileno()]
+            command = ["bash", "-c", f'LISTEN_PID=$$ LISTEN_FDS=1 exec "$@" 3<&{given[0]}', "bash", *command]
         self.started = time.monotonic()
         self._process = subprocess.Popen(
             [*command, "proxy", "--config", str(ROOT / "config/bench.json"), *arguments],
-            env=os.environ | environment, stdout=self._words, stderr=subprocess.STDOUT)
+            env=os.environ | environment, stdout=self._words, stderr=subprocess.STDOUT, pass_fds=given)
 
     def __enter__(self):
         return self

@@ -68,8 +68,13 @@ public sealed class AcmeTests(DevClusterFixture cluster) : IClassFixture<DevClus
             Assert.NotEqual(before, await CertificateAsync(proxy.Port));
         }
 
-        await using var again = await SmallProxy.StartWithAsync(configuration, settings);
-        Assert.Contains("Pebble Intermediate", await CertificateAsync(again.Port), StringComparison.Ordinal);
+        // The CA is gone. A new name must not take the old certificate away.
+        foreach (var names in new[] { "Acme:Names:0=mail.example.org", "Acme:Names:0=new.example.org" })
+        {
+            await using var again = await SmallProxy.StartWithAsync(configuration, [.. settings, names]);
+            await again.Process.SeeAsync("ACME: ordering");
+            Assert.Contains("Pebble Intermediate", await CertificateAsync(again.Port), StringComparison.Ordinal);
+        }
     }
 
     private string[] Settings(Pebble pebble) =>

@@ -31,11 +31,14 @@ public sealed class PackageLifeTests
         Assert.Equal(before, await node.RunAsync("systemctl show -P MainPID mailproxy-store"));
 
         await node.RunAsync("dpkg --remove mailproxy; test ! -e /opt/mailproxy");
-        Assert.Equal("", await node.RunAsync("pgrep -u mailproxy || true; find /etc/systemd -name 'mailproxy*'"));
+        Assert.Equal("", await node.RunAsync("pgrep -u mailproxy || true"));
+        await node.RunAsync("dpkg --install /mnt/mailproxy.deb");
         Assert.Equal(configuration, await node.RunAsync("cat /etc/mailproxy/proxy.json"));
+        await (await node.LogInAsync()).DisposeAsync();
 
         Assert.Contains("The mail in /var/lib/mailproxy was kept", await node.RunAsync("dpkg --purge mailproxy"), StringComparison.Ordinal);
         await node.RunAsync("test ! -e /etc/mailproxy; grep -rq 'Subject: kept' /var/lib/mailproxy/messages");
+        Assert.Equal("", await node.RunAsync("pgrep -u mailproxy || true; find /etc/systemd -name 'mailproxy*'"));
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class SystemdTests
             await node.RunAsync("""sed -i 's/"Format": "console"/"Format": "json"/' /etc/mailproxy/proxy.json; systemctl reload mailproxy-proxy""");
             await machine.WaitAsync($"{Status} | grep -q 'these changes need a restart: Log:Format'");
             (await machine.TryAsync("sed -i s/Format/Formt/ /etc/mailproxy/proxy.json; systemctl reload mailproxy-proxy")).Expect(1);
-            await node.RunAsync("sed -i s/Formt/Format/ /etc/mailproxy/proxy.json");
+            await node.RunAsync("sed -i s/Formt/Format/ /etc/mailproxy/proxy.json; systemctl reload mailproxy-proxy");
             await session.SendLineAsync("b NOOP");
             await session.ExpectUntilAsync("b OK *");
         }

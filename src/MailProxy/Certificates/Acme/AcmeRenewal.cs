@@ -42,7 +42,9 @@ internal sealed class AcmeRenewal : IAsyncDisposable
         _responder = new AcmeResponder(config.Acme, _storage, loggers, time);
         var copy = _storage.ReadCopy();
         (_pem, _current) = (copy.Pem, copy.Load());
-        First = _current ?? Placeholder();
+
+        // After an operator has added a name, the old certificate serves until the new one is there.
+        First = _current ?? _storage.ReadLatestCertificate() ?? Placeholder();
     }
 
     /// <summary>The certificate to begin with: the copy from the last run, or else a self-signed one.</summary>

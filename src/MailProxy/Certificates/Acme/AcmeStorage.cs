@@ -24,23 +24,18 @@ internal sealed class AcmeStorage : IDisposable
         var wanted = Encoding.UTF8.GetBytes(string.Join('\n', [config.Acme.Server, config.Acme.KeyType, .. names.Order(StringComparer.Ordinal)]));
         var id = Convert.ToHexStringLower(SHA256.HashData(wanted).AsSpan(0, 8));
         var (material, problem) = KeyFile.Read(config.Acme.KeyFile);
-        _secret = HKDF.DeriveKey(HashAlgorithmName.SHA256, material ?? throw new IOException(problem), 32, info: wanted);
+        _secret = HKDF.DeriveKey(HashAlgorithmName.SHA256, material ?? throw new IOException(problem), 32, info: "MailProxy ACME"u8.ToArray());
         (_key, _file) = ($"{config.Consul.Prefix}/acme/{id}", Path.Combine(config.Acme.Folder, id));
         _consul = config.Routing.Mode == RoutingMode.Consul ? new ConsulClient(config.Consul, time) : null;
     }
 
     /// <summary>Returns this proxy's copy. A copy that is missing or cannot be read counts as an empty state.</summary>
-    public AcmeState ReadCopy()
-    {
-        try
-        {
-            return Open(File.ReadAllBytes(_file)) ?? new AcmeState();
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            return new AcmeState();
-        }
-    }
+    public AcmeState ReadCopy() => Read(_file);
+
+    /// <summary>Returns the newest certificate in the folder, even if it is for other names or from another CA; null if there is none.</summary>
+    public ServerCertificate? ReadLatestCertificate() => System.IO.Directory.Exists(Path.GetDirectoryName(_file))
+        ? System.IO.Directory.GetFiles(Path.GetDirectoryName(_file)!).Select(file => Read(file).Load()).MaxBy(one => one?.Certificate.NotBefore)
+        : null;
 
     /// <exception cref="IOException">The file cannot be written.</exception>
     public void WriteCopy(AcmeState state) => ReplacedFile.Write(_file, file => file.Write(Seal(state)));
@@ -64,6 +59,18 @@ internal sealed class AcmeStorage : IDisposable
     }
 
     public void Dispose() => _consul?.Dispose();
+
+    private AcmeState Read(string file)
+    {
+        try
+        {
+            return Open(File.ReadAllBytes(file)) ?? new AcmeState();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return new AcmeState();
+        }
+    }
 
     private byte[] Seal(AcmeState state)
     {

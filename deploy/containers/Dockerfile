@@ -1,0 +1,22 @@
+# The image of a proxy or a reference store. It is made of the tarball:
+#
+#   deploy/tarball/build
+#   docker build --file deploy/containers/Dockerfile --tag mailproxy dist
+ARG BASE=debian:12-slim
+FROM ${BASE}
+
+RUN apt-get update \
+  && apt-get install --yes --no-install-recommends ca-certificates libssl3 libldap-2.5-0 libgssapi-krb5-2 \
+  && rm -rf /var/lib/apt/lists/* \
+  && useradd --uid 10001 --user-group --home-dir /var/lib/mailproxy --shell /usr/sbin/nologin mailproxy \
+  && install -d -o mailproxy -g mailproxy -m 700 /var/lib/mailproxy \
+  && ln -s /opt/mailproxy/mailproxy /usr/local/bin/mailproxy
+
+# The folder must have one tarball only.
+ADD mailproxy-*-linux-*.tar.gz /opt/
+
+USER 10001:10001
+ENV MAILPROXY_CONFIG=/etc/mailproxy/proxy.json DOTNET_EnableDiagnostics=0
+EXPOSE 25 110 143 465 587 993 995 4190 8081
+ENTRYPOINT ["mailproxy"]
+CMD ["proxy"]

@@ -1,0 +1,134 @@
+# Three proxies behind a load balancer. deploy/README.md says what to change, and which secrets they need.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: mailproxy
+data:
+  proxy.json: |
+    {
+      "Node": { "Name": "${POD_NAME}", "HostName": "mail.example.org", "Address": "${POD_IP}" },
+      "Listeners": [
+        { "Protocol": "imap", "Port": 143, "Tls": "starttls" },
+        { "Protocol": "imap", "Port": 993, "Tls": "implicit" },
+        { "Protocol": "submission", "Port": 587, "Tls": "starttls" }
+      ],
+      "Tls": { "Certificate": "tls/tls.crt", "Key": "tls/tls.key" },
+      "Directory": { "Provider": "file", "File": { "Path": "secrets/users.json" } },
+      "Consul": { "Address": "${HOST_IP}:8500" },
+      "Routing": { "LastGood": { "File": "/var/lib/mailproxy/routing.json" } },
+      "Stores": { "Login": "master", "MasterUser": "mailproxy", "MasterPasswordFile": "secrets/master.password" },
+      "Http": { "Admin": "0.0.0.0:8081" },
+      "Drain": { "Deadline": "2m" },
+      "Log": { "Format": "json" }
+    }
+---
+# A proxy keeps its name and its copy of the routes over restarts. Stores with several servers need both (docs/shared-storage.md).
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: mailproxy
+spec:
+  serviceName: mailproxy
+  replicas: 3
+  podManagementPolicy: Parallel
+  minReadySeconds: 10
+  selector:
+    matchLabels: {app: mailproxy}
+  template:
+    metadata:
+      labels: {app: mailproxy}
+    spec:
+      # More than preStop and Drain:Deadline together.
+      terminationGracePeriodSeconds: 150
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        fsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
+        sysctls:
+          - {name: net.ipv4.ip_unprivileged_port_start, value: "0"}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: mailproxy}
+      containers:
+        - name: proxy
+          image: mailproxy
+          env:
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            - {name: HOST_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
+          ports:
+            - {name: imap, containerPort: 143}
+            - {name: imaps, containerPort: 993}
+            - {name: submission, containerPort: 587}
+            - {name: health, containerPort: 8081}
+          readinessProbe:
+            httpGet: {path: /readyz, port: health}
+            periodSeconds: 2
+          livenessProbe:
+            httpGet: {path: /livez, port: health}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          lifecycle:
+            # The pod leaves the service when it begins to stop, but balancers need some seconds to hear of that.
+            preStop:
+              exec:
+                command: [sleep, "10"]
+          resources:
+            requests: {cpu: 250m, memory: 256Mi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: files, mountPath: /etc/mailproxy, readOnly: true}
+            - {name: state, mountPath: /var/lib/mailproxy}
+            - {name: temporary, mountPath: /tmp}
+      volumes:
+        # Without subPath, Kubernetes updates the files, and the proxy reads them again by itself.
+        - name: files
+          projected:
+            defaultMode: 0440
+            sources:
+              - configMap: {name: mailproxy}
+              - secret:
+                  name: mailproxy-tls
+                  items: [{key: tls.crt, path: tls/tls.crt}, {key: tls.key, path: tls/tls.key}]
+              - secret:
+                  name: mailproxy
+                  items: [{key: users.json, path: secrets/users.json}, {key: master.password, path: secrets/master.password}]
+        - {name: temporary, emptyDir: {}}
+  volumeClaimTemplates:
+    - metadata: {name: state}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 1Gi}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: mailproxy
+spec:
+  type: LoadBalancer
+  # The proxies see the clients' own addresses, which they need to slow down password guessers.
+  externalTrafficPolicy: Local
+  selector: {app: mailproxy}
+  ports:
+    - {name: imap, port: 143}
+    - {name: imaps, port: 993}
+    - {name: submission, port: 587}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: mailproxy
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: mailproxy}

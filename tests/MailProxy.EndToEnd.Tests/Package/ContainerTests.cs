@@ -1,0 +1,46 @@
+using MailProxy.EndToEnd.Tests.Certificates;
+using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.EndToEnd.Tests.Shipped;
+using Xunit;
+
+namespace MailProxy.EndToEnd.Tests.Package;
+
+/// <summary>The files for container platforms, each held against that platform's own schema. tests/bare-debian builds the image.</summary>
+public sealed class ContainerTests : IDisposable
+{
+    private readonly OpenSslFolder _files = new();
+
+    public void Dispose() => _files.Dispose();
+
+    [Fact]
+    public async Task The_kubernetes_manifests_have_only_known_fields_and_their_configuration_is_valid()
+    {
+        Assert.SkipUnless(System.IO.Directory.Exists("/usr/lib/python3/dist-packages/kubernetes"), "python3-kubernetes is not installed");
+        var check = $"/usr/bin/python3 {ShippedFile.Path("tests", "MailProxy.EndToEnd.Tests", "Package", "check-kubernetes.py")}";
+        var output = await _files.RunAsync($"""
+            sed s/preStop/preStart/ {Shipped("kubernetes.yaml")} | {check} 2>&1 || true
+            {check} < {Shipped("kubernetes.yaml")} > proxy.json
+            mkdir tls secrets; issue tls/tls ec mail.example.org; echo secret > secrets/master.password
+            cp {ShippedFile.Path("config", "users.example.json")} secrets/users.json
+            POD_NAME=mailproxy-0 POD_IP=192.0.2.11 HOST_IP=192.0.2.1 {string.Join(' ', MailProxyProcess.Command)} check proxy.json
+            """);
+        Assert.Matches("(?s)preStart is unknown.*a valid proxy configuration", output);
+    }
+
+    [Theory]
+    [InlineData("docker-compose", "compose.yaml", "docker-compose --file $1 config --quiet", "stop_grace_period")]
+    [InlineData("nomad", "mailproxy.nomad.hcl", "NOMAD_ADDR=unix://$PWD/none nomad job validate $1", "kill_timeout")]
+    public async Task The_platforms_own_program_accepts_the_file_and_finds_a_typing_error(string program, string file, string command, string word)
+    {
+        ForeignProgram.Require(program);
+        var output = await _files.RunAsync($$"""
+            check() { {{command}}; }
+            check {{Shipped(file)}}
+            sed s/{{word}}/{{word}}x/ {{Shipped(file)}} > {{file}}
+            check {{file}} 2>&1 || echo refused
+            """);
+        Assert.Matches($"(?s){word}x.*refused", output);
+    }
+
+    private static string Shipped(string name) => ShippedFile.Path("deploy", "containers", name);
+}
