@@ -36,7 +36,7 @@ internal sealed class StoreConnections : IDisposable
         _transport = transport;
         _clear = Create((address, stop) => ConnectAsync(address, null, stop));
         _encrypted = Create((address, stop) =>
-            ConnectAsync(address, _options.GetValue(settings.Tls(address.Host), static tls => ClientTls.Options(tls.Authorities, tls.ClientCertificate)), stop));
+            ConnectAsync(address, _options.GetValue(settings.Tls(address.Host), static t => ClientTls.Options(t.Authorities, t.ClientCertificate)), stop));
     }
 
     public HttpMessageInvoker For(StoreNode store, HttpContext context) => store.Tls != StoreTlsMode.None ? _encrypted

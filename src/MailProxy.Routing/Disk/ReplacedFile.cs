@@ -1,7 +1,8 @@
 namespace MailProxy.Routing.Disk;
 
 /// <summary>
-/// Replaces a file as a whole, so that a crash leaves either the old or the new content. Only the owner may read the file, because it has user names or keys in it.
+/// Replaces a file as a whole, so that a crash leaves either the old or the new content. Only the owner may read the file, because it has user names
+/// or keys in it.
 /// </summary>
 public static class ReplacedFile
 {

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace MailProxy.Transport.Linux;
 
 /// <summary>

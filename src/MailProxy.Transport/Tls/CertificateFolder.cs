@@ -41,7 +41,8 @@ internal sealed class CertificateFolder
                 next[path] = before;
             }
 
-            if (before.Digest != digest && PemFiles.FindProblem(() => next[path] = (digest, NoWorse(ServerCertificate.Load(files), before.Certificate))) is { } problem)
+            if (before.Digest != digest
+                && PemFiles.FindProblem(() => next[path] = (digest, NoWorse(ServerCertificate.Load(files), before.Certificate))) is { } problem)
             {
                 problems.Add(problem);
             }

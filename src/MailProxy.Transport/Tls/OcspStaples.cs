@@ -11,5 +11,6 @@ public sealed class OcspStaples
     public void Remove(string thumbprint) => _byThumbprint.TryRemove(thumbprint, out _);
 
     /// <summary>Returns the answer for a certificate, or null if there is none that is still valid.</summary>
-    public byte[]? Find(string thumbprint, DateTimeOffset now) => _byThumbprint.TryGetValue(thumbprint, out var staple) && now < staple.End ? staple.Answer : null;
+    public byte[]? Find(string thumbprint, DateTimeOffset now) =>
+        _byThumbprint.TryGetValue(thumbprint, out var staple) && now < staple.End ? staple.Answer : null;
 }

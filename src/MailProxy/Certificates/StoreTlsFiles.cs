@@ -33,7 +33,8 @@ internal sealed class StoreTlsFiles : IDisposable
     public void Dispose() => _files.Dispose();
 
     private FollowedFile<StoreTlsIdentity> Follow(StoreTlsOptions options) =>
-        new([.. new[] { options.Authorities, options.ClientCertificate, options.ClientKey }.Where(file => file.Length > 0)], _ => Load(options), _logger, _time);
+        new([.. new[] { options.Authorities, options.ClientCertificate, options.ClientKey }.Where(file => file.Length > 0)],
+            _ => Load(options), _logger, _time);
 
     private StoreTlsIdentity Load(StoreTlsOptions options)
     {

@@ -19,7 +19,8 @@ public sealed class KerberosOptions
             yield return $"{path}:{nameof(KeytabFile)}: {problem}";
         }
 
-        if (Realms.Count == 0 || Realms.Exists(realm => realm.Split('=', 2, StringSplitOptions.TrimEntries).Any(name => Uri.CheckHostName(name) != UriHostNameType.Dns)))
+        if (Realms.Count == 0
+            || Realms.Exists(realm => realm.Split('=', 2, StringSplitOptions.TrimEntries).Any(name => Uri.CheckHostName(name) != UriHostNameType.Dns)))
         {
             yield return $"{path}:{nameof(Realms)}: list the realms of your users, like EXAMPLE.ORG or AD.EXAMPLE.ORG=example.org.";
         }

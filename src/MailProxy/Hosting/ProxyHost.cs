@@ -300,7 +300,8 @@ internal sealed class ProxyHost : INode
         await _tls.StartAsync(cancellationToken);
 
         // At sockets from systemd, clients are waiting already.
-        var warmup = ProxyWarmup.RunAsync(_config, _given.EndPoints.Any() ? TimeSpan.Zero : _config.Rehearsal, _tls.Server?.Tls, _logger, _time, cancellationToken);
+        var rehearsal = _given.EndPoints.Any() ? TimeSpan.Zero : _config.Rehearsal;
+        var warmup = ProxyWarmup.RunAsync(_config, rehearsal, _tls.Server?.Tls, _logger, _time, cancellationToken);
         await (_shared?.StartAsync() ?? Task.CompletedTask);
         await _directory.StartAsync(cancellationToken);
         TakePart();

@@ -6,8 +6,8 @@ namespace MailProxy.Setup;
 /// <summary>Writes all files of a first proxy, and tells the operator the next commands.</summary>
 internal sealed class FirstSetup(InitAnswers answers, SetupFolder folder)
 {
-    public const string Manual = "/usr/share/mailproxy/docs";
-    public const string Schemas = "/usr/share/mailproxy/config";
+    public const string SharedFolder = "/usr/share/mailproxy/";
+    public const string Schemas = SharedFolder + "config";
 
     private const string Account = "mailproxy";
 
@@ -82,11 +82,11 @@ internal sealed class FirstSetup(InitAnswers answers, SetupFolder folder)
         {
             using var test = Process.Start(new ProcessStartInfo("test", ["-r", answers.Certificate, "-a", "-r", key]) { UserName = Account })!;
             await test.WaitForExitAsync(stop);
-            return test.ExitCode == 0 ? null : $"the user {Account} cannot read {answers.Certificate} and {key}. {Manual}/tls.md says how to allow it.";
+            return test.ExitCode == 0 ? null : $"the user {Account} cannot read {answers.Certificate} and {key}. {SharedFolder}docs/tls.md says how to allow it.";
         }
         catch (Win32Exception)
         {
-            return $"there is no user {Account}, as whom the service runs. {Manual}/install.md says how to make it.";
+            return $"there is no user {Account}, as whom the service runs. {SharedFolder}docs/install.md says how to make it.";
         }
     }
 

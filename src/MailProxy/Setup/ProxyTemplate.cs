@@ -26,7 +26,7 @@ internal static class ProxyTemplate
             ? """{ "Provider": "file", "File": { "Path": "users.json" } }"""
             : $$"""{ "Provider": "http", "HttpAuth": { "Urls": [ {{Quoted(answers.Users)}} ] } }""";
         return $$"""
-            // One proxy in front of one store, written by mailproxy init. {{FirstSetup.Manual}}/settings.md lists all settings.
+            // One proxy in front of one store, written by mailproxy init. {{FirstSetup.SharedFolder}}docs/settings.md lists all settings.
             // After a change, run: systemctl reload mailproxy-proxy
             {
               "$schema": "{{FirstSetup.Schemas}}/proxy.schema.json",
@@ -36,10 +36,10 @@ internal static class ProxyTemplate
                 {{string.Join(",\n    ", listeners)}}
               ],
 
-              // The certificate that mail programs get: {{FirstSetup.Manual}}/tls.md
+              // The certificate that mail programs get: {{FirstSetup.SharedFolder}}docs/tls.md
               {{TlsOf(answers)}},
 
-              // Who may log in. For LDAP, SQL and OAuth: {{FirstSetup.Manual}}/directory.md
+              // Who may log in. For LDAP, SQL and OAuth: {{FirstSetup.SharedFolder}}docs/directory.md
               "Directory": {{directory}},
 
               // "static": the stores are listed here, and no Consul is needed.
@@ -50,7 +50,7 @@ internal static class ProxyTemplate
                 ]
               },
 
-              // How the proxy logs in at the store: {{FirstSetup.Manual}}/stores.md
+              // How the proxy logs in at the store: {{FirstSetup.SharedFolder}}docs/stores.md
               "Stores": {{store.Section}},
 
               // For the web console and for commands such as "mailproxy user why", on this machine only.

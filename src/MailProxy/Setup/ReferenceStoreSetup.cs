@@ -25,7 +25,7 @@ internal static class ReferenceStoreSetup
 
         var (listen, offset) = answers.IsStoreLocal ? (isNumber ? address : "127.0.0.1", LocalOffset) : ("0.0.0.0", 0);
         folder.Add(SetupFolder.Store, $$"""
-            // A reference store, written by mailproxy init. {{FirstSetup.Manual}}/settings.md lists all settings.
+            // A reference store, written by mailproxy init. {{FirstSetup.SharedFolder}}docs/settings.md lists all settings.
             {
               "$schema": "{{FirstSetup.Schemas}}/store.schema.json",
               "Node": { "Name": "store-1", "HostName": "{{address}}" },

@@ -39,7 +39,8 @@ internal static class SelfSigned
     }
 
     /// <summary>The certificate is valid from the day before, because the clocks of other machines may be slow.</summary>
-    public static X509Certificate2 Create(AsymmetricAlgorithm key, IReadOnlyList<string> names, DateTimeOffset now, TimeSpan lifetime, X509Extension? more = null)
+    public static X509Certificate2 Create(
+        AsymmetricAlgorithm key, IReadOnlyList<string> names, DateTimeOffset now, TimeSpan lifetime, X509Extension? more = null)
     {
         var request = Request(key, names);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, critical: true));

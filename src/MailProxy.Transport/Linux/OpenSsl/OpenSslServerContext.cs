@@ -60,7 +60,8 @@ internal sealed unsafe class OpenSslServerContext
     public SafeSslContext Pick(string? serverName) => _certificates.Pick(serverName);
 
     /// <summary>Returns the OCSP answer for OpenSSL's pointer to one of the certificates, or null if there is none.</summary>
-    public byte[]? StapleOf(nint certificate) => _thumbprints.TryGetValue(certificate, out var thumbprint) ? _staples?.Find(thumbprint, _time.GetUtcNow()) : null;
+    public byte[]? StapleOf(nint certificate) =>
+        _thumbprints.TryGetValue(certificate, out var thumbprint) ? _staples?.Find(thumbprint, _time.GetUtcNow()) : null;
 
     private static void ApplyClientPolicy(SafeSslContext context, TlsServerSettings settings)
     {

@@ -165,7 +165,8 @@ internal sealed class AcmeRenewal : IAsyncDisposable
         try
         {
             using var client = new AcmeClient(_config.Acme, account);
-            done = done with { Pem = await new AcmeOrder(client, _config.Acme, _names, _time).RunAsync(PublishAsync, limit.Token), Failures = 0, Problem = null };
+            var pem = await new AcmeOrder(client, _config.Acme, _names, _time).RunAsync(PublishAsync, limit.Token);
+            done = done with { Pem = pem, Failures = 0, Problem = null };
 
             // The certificate is kept first, because Consul may fail now, and CAs limit the number of certificates.
             Take(done);
