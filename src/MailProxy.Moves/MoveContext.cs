@@ -73,6 +73,17 @@ internal sealed class MoveContext(MoveConnections connections, TimeProvider time
         ? node
         : throw new MoveException($"{store} is draining, so it takes no users. Set it online first: mailproxy stores online {store}. Nothing was changed.");
 
+    /// <exception cref="MoveException">The operator has drained the server, so it takes no users.</exception>
+    public async Task RequireUndrainedAsync(string store, string server, CancellationToken stop)
+    {
+        using var cluster = new ClusterAdmin(connections.Consul, time);
+        var servers = (await cluster.Servers.ListAsync(stop)).Where(listing => listing.Store == store).SelectMany(listing => listing.Servers);
+        if (servers.FirstOrDefault(known => known.Name == server) is { State: "draining" or "drained" } found)
+        {
+            throw new MoveException($"{server} is {found.State} and takes no users. Run 'mailproxy servers online {store} {server}' first.");
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         Clients.Dispose();

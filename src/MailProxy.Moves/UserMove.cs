@@ -47,6 +47,7 @@ internal sealed class UserMove(MoveContext context, MoveReport report)
         if (request.Settings.Server is { } server)
         {
             request = request with { Settings = request.Settings with { Server = RequireServer(route, request.To!, server) } };
+            await context.RequireUndrainedAsync(request.To!, request.Settings.Server, stop);
         }
         else if (route.StoreId == request.To && route.Outcome == RouteOutcome.Routed)
         {

@@ -33,7 +33,7 @@ internal sealed class RedisLink : IAsyncDisposable
             BacklogPolicy = BacklogPolicy.FailFast,
             ConnectRetry = 1,
             ConnectTimeout = 1000,
-            AsyncTimeout = 1000,
+            AsyncTimeout = Math.Max(1000, (int)_timeout.TotalMilliseconds),
             SyncTimeout = 1000,
             KeepAlive = 5,
             HeartbeatInterval = TimeSpan.FromMilliseconds(500),

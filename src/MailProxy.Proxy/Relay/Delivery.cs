@@ -44,6 +44,17 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     public void NoteRefusal(LmtpConnection connection, SmtpReply reply) =>
         RefusalText = reply.Code < 300 ? null : $"{node.Id} ({connection.Connection.Endpoint}) said {reply.Code} {reply.Lines[^1]}";
 
+    /// <summary>
+    /// Refuses a mailbox whose name the store cannot read. If only its domain is not ASCII, the operator can correct the directory, so the mail must not
+    /// bounce. The proxy cannot convert the domain itself: logins use the directory's form, and the store would keep two mailboxes.
+    /// </summary>
+    public void RefuseUtf8()
+    {
+        var isRepairable = !isSmarthost && Ascii.IsValid(mailbox.AsSpan(0, mailbox.LastIndexOf('@') + 1)) && mailbox.Contains('@', StringComparison.Ordinal);
+        Reply = RelayReply.Of(isRepairable ? ProxyFailure.StoreTemporaryFailure : ProxyFailure.StoreLacksUtf8);
+        RefusalText = isRepairable ? $"{node.Id} does not offer SMTPUTF8: write the user's domain in ASCII (xn--) in the directory and at the store" : null;
+    }
+
     public void Settle(RelayReply verdict, DeliveryOutcome outcome) => (Verdict, Outcome) = (verdict, outcome);
 
     /// <summary>Returns the command RCPT for a store, with only those parameters that the store supports.</summary>

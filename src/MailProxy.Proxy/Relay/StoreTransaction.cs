@@ -183,7 +183,8 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     {
         foreach (var delivery in deliveries.Where(static delivery => !Ascii.IsValid(delivery.Mailbox)))
         {
-            (delivery.Transaction, delivery.Reply) = (this, RelayReply.Of(ProxyFailure.StoreLacksUtf8));
+            delivery.Transaction = this;
+            delivery.RefuseUtf8();
         }
 
         return [.. deliveries.Where(static delivery => delivery.Reply is null)];

@@ -25,6 +25,9 @@ internal sealed class RedisServer : IAsyncDisposable
 
     public string KeyFile => _folder.File("shared.key");
 
+    /// <summary>True if it runs and asks for no password.</summary>
+    public bool ServesAnybody => _process is not null && _more.Length == 0;
+
     /// <summary>A file beside the key.</summary>
     public string File(string name) => _folder.File(name);
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Text;
@@ -233,27 +232,19 @@ public sealed class RedisThrottleTests
     public async Task A_frozen_server_delays_only_the_running_logins()
     {
         await using var server = await RedisServer.StartNewAsync();
-        await using var node = await SharedNode.StartAsync(server);
+        await using var node = await SharedNode.StartAsync(server, milliseconds: 100);
         node.Provider.Answer = In;
-        Assert.Equal(In, await node.AskAsync("right"));
         server.Freeze();
         try
         {
-            var clock = Stopwatch.StartNew();
             var together = await Task.WhenAll(Enumerable.Range(0, 50).Select(number => node.AskAsync("right", $"user{number}")));
             Assert.All(together, outcome => Assert.Equal(In, outcome));
+            Assert.Contains(node.Log.Entries, entry => entry.Text.Contains("no answer within 100 ms", StringComparison.Ordinal));
 
-            // 100 ms, and some more because of other work on the machine. Without the limit it would take at least a second.
-            Assert.True(clock.Elapsed < TimeSpan.FromMilliseconds(900), $"{clock.Elapsed}");
-            clock.Restart();
-            foreach (var number in Enumerable.Range(0, 50))
-            {
-                Assert.Equal(In, await node.AskAsync("right", $"later{number}"));
-            }
-
-            // None of these waited: fifty times the limit would be five seconds.
-            Assert.True(clock.Elapsed < TimeSpan.FromMilliseconds(900), $"{clock.Elapsed}");
-            Assert.Contains("no answer within 100 ms", node.Counts.Notice, StringComparison.Ordinal);
+            var later = node.Counts.Sessions.EnterAsync(1, "alice@example.org", null, 1, 0).AsTask();
+            Assert.True(later.IsCompleted);
+            Assert.Null(await later);
+            Assert.Equal(In, await node.AskAsync("right", "later"));
         }
         finally
         {

@@ -15,11 +15,12 @@ internal sealed class SharedNode : IAsyncDisposable
 {
     private readonly LoggerFactory _loggers;
 
-    private SharedNode(RedisServer server, ThrottleOptions options, string passwordFile, string user)
+    private SharedNode(RedisServer server, ThrottleOptions options, string passwordFile, string user, TimeSpan timeout)
     {
         _loggers = new LoggerFactory([new RecordingProvider(Log)]);
         var shared = new RedisOptions { Servers = [$"127.0.0.1:{server.Port}"], KeyFile = server.KeyFile, PasswordFile = passwordFile, User = user };
         Assert.Empty(shared.Validate("Shared"));
+        shared.Timeout = timeout;
         Counts = RedisCounts.Create(shared, _loggers, TimeProvider.System)!;
         Directory = new ThrottledDirectory(Provider, options, Log, TimeProvider.System, new Random(1), Counts.GuardFor(options));
     }
@@ -43,10 +44,13 @@ internal sealed class SharedNode : IAsyncDisposable
             LongestWait = TimeSpan.FromMilliseconds(1)
         };
 
-    public static async Task<SharedNode> StartAsync(RedisServer server, ThrottleOptions? options = null, string passwordFile = "", string user = "")
+    /// <param name="milliseconds">How long a login waits for Redis. The default is so long that a busy machine does not look like a broken server.</param>
+    public static async Task<SharedNode> StartAsync(
+        RedisServer server, ThrottleOptions? options = null, string passwordFile = "", string user = "", int milliseconds = 30_000)
     {
-        var node = new SharedNode(server, options ?? Impatient, passwordFile, user);
+        var node = new SharedNode(server, options ?? Impatient, passwordFile, user, TimeSpan.FromMilliseconds(milliseconds));
         await node.Counts.StartAsync();
+        await (server.ServesAnybody ? node.UntilAsync(together: true) : Task.CompletedTask);
         return node;
     }
 

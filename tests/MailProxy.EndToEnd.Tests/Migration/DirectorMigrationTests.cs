@@ -52,6 +52,20 @@ public sealed class DirectorMigrationTests
         var (first, second) = (MigrationRig.UsersAt(rig.Stores[0], ours), MigrationRig.UsersAt(rig.Stores[1], ours));
         Assert.Empty(first.Intersect(second));
         Assert.Equal(MigrationRig.Users.Order(StringComparer.Ordinal), first.Union(second).Order(StringComparer.Ordinal));
+
+        // What operators did with "doveadm director move".
+        await MoveAsync(rig, "127.0.0.2", 0, "lives at mail-127-0-0-2 of mail now");
+        await using var drain = MailProxyProcess.Start("servers", "drain", "mail", "127.0.0.3", "--config", rig.Folder.File("proxy.json"));
+        await drain.SeeAsync("mail-127-0-0-3");
+        await MoveAsync(rig, "127.0.0.3", 1, "takes no users");
+    }
+
+    private static async Task MoveAsync(MigrationRig rig, string server, int exitCode, string words)
+    {
+        await using var command = MailProxyProcess.Start(
+            "user", "move", MigrationRig.Users[0], "mail", "--server", server, "--config", rig.Folder.File("proxy.json"));
+        Assert.Equal(exitCode, await command.ExitAsync());
+        await command.SeeAsync(words);
     }
 
     // Until a user's group has its place, the server may still change.

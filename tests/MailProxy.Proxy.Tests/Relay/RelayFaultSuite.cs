@@ -82,6 +82,25 @@ public abstract class RelayFaultSuite(RigTransport on)
     }
 
     [Theory]
+    [InlineData("alice@b\u00FCcher.example", "451 *")]
+    [InlineData("j\u00F6@example.org", "550 5.6.7 *")]
+    public async Task Mail_waits_if_the_store_could_read_the_users_name_with_the_domain_in_ascii(string user, string reply)
+    {
+        await using var rig = new ProxyRig(on);
+        rig.Users = new GroupDirectory("alice@xn--bcher-kva.example", [(user, "store-1")]);
+        await using var store = await rig.StoreAsync("store-1", 24);
+        var client = await rig.ConnectAsync(MailProtocol.Mx);
+        await HelloAsync(client);
+        await client.SendLineAsync("RCPT TO:<alice@xn--bcher-kva.example>");
+        var proxy = await store.AcceptOneAsync();
+        await proxy.SendLineAsync("220 store LMTP");
+        await proxy.ExpectAsync("LHLO *");
+        await proxy.SendLineAsync("250 store");
+        await client.ExpectAsync(reply);
+        Assert.Equal(reply[0] == '4', rig.Log.Entries.Any(entry => entry.Text.Contains("domain in ASCII", StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData("220", "LHLO *")]
     [InlineData("LHLO", "MAIL *")]
     public async Task A_store_that_hangs_is_a_timeout_at_rcpt(string until, string next)

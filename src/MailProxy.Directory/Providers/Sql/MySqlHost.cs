@@ -61,7 +61,7 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
 
             try
             {
-                return await ConnectAndQueryAsync(query, arguments, given.Token);
+                return await ConnectAndQueryAsync(query, arguments, mayRepeat: true, given.Token);
             }
             finally
             {
@@ -74,8 +74,7 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
         }
     }
 
-    // The pool tests a connection before it gives it out, so a restart of the server makes no query fail afterwards.
-    private async Task<SqlAnswer> ConnectAndQueryAsync(SqlQuery query, SqlArguments arguments, CancellationToken cancellationToken)
+    private async Task<SqlAnswer> ConnectAndQueryAsync(SqlQuery query, SqlArguments arguments, bool mayRepeat, CancellationToken cancellationToken)
     {
         await using var connection = new MySqlConnection(_connectionString);
         connection.ProvidePasswordCallback = options.PasswordFile.Length == 0 ? null : _ => PasswordFile.Read(options.PasswordFile);
@@ -91,6 +90,19 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
                 ? nobody with { Rows = rows with { Values = [] } }
                 : nobody;
         }
+        catch (Exception) when (mayRepeat && !cancellationToken.IsCancellationRequested)
+        {
+            if (connection.State == System.Data.ConnectionState.Open)
+            {
+                throw;
+            }
+
+            // The server has closed the connection, for example at its restart. The pool does not test connections that were used a moment ago.
+            await MySqlConnection.ClearPoolAsync(connection, cancellationToken);
+            await connection.CloseAsync();
+        }
+
+        return await ConnectAndQueryAsync(query, arguments, mayRepeat: false, cancellationToken);
     }
 
     // The text of the query comes from the settings. Values that users write are parameters. The connection's own time limit ends the query.

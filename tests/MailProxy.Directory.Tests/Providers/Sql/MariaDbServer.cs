@@ -11,7 +11,7 @@ namespace MailProxy.Directory.Tests.Providers.Sql;
 public sealed class MariaDbServer : IAsyncLifetime
 {
     private const string Program = "/usr/sbin/mariadbd";
-    private const string Small = "--no-defaults --innodb-log-file-size=4M --innodb-buffer-pool-size=16M --innodb-flush-log-at-trx-commit=0";
+    private const string Small = "--no-defaults --innodb-log-file-size=4M --innodb-buffer-pool-size=16M --innodb-flush-log-at-trx-commit=2";
 
     private readonly TempDirectory _folder = new();
     private Process? _process;
@@ -49,6 +49,9 @@ public sealed class MariaDbServer : IAsyncLifetime
         _process.Dispose();
         _process = null;
     }
+
+    /// <summary>Closes the reader's connections, as the server does after its <c>wait_timeout</c>.</summary>
+    public Task CloseConnectionsAsync() => ExecuteAsync("", "KILL CONNECTION USER mailproxy");
 
     /// <summary>Makes a database, runs a script in it, and returns the settings for it. Skips the test if MariaDB is not installed.</summary>
     public async Task<SqlDirectoryOptions> CreateAsync(string script, string schema = SqlSchema.Own)

@@ -37,6 +37,18 @@ public sealed class MySqlTests(MariaDbServer server) : IClassFixture<MariaDbServ
     }
 
     [Fact]
+    public async Task No_login_fails_after_the_server_has_closed_idle_connections()
+    {
+        await using var directory = await MariaDbServer.OpenAsync(await server.CreateAsync(Users));
+        for (var round = 0; round < 2; round++)
+        {
+            var results = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => directory.LogInAsync("alice@example.org", "secret")));
+            Assert.All(results, result => Assert.True(result.Outcome == AuthenticationOutcome.Authenticated, result.Detail));
+            await server.CloseConnectionsAsync();
+        }
+    }
+
+    [Fact]
     public async Task A_wrong_password_and_a_wrong_schema_are_named_without_secrets()
     {
         var options = await server.CreateAsync(Users, "mailcow");
