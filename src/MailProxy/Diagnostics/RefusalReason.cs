@@ -11,7 +11,10 @@ internal static class RefusalReason
         "credentials_expired" => (WhyCause.Expired, $"The password has expired ({login.Detail})"),
         "throttled" => (WhyCause.WrongPassword, "Too many wrong passwords, but logins are no longer limited"),
         "too_many_sessions" => (WhyCause.Refused, $"Too many sessions were open ({login.Detail})"),
-        "store_refused_login" => (WhyCause.Refused, $"The store refuses the proxy's own login; correct Stores:Login or the store's settings ({login.Detail})"),
+        "store_refused_login" => (
+            WhyCause.Refused,
+            "The store refuses the proxy's own login. If Stores:Login is password, the user's password may be another one at the store; "
+            + $"otherwise correct Stores:Login or the store's settings ({login.Detail})"),
         "client_tls_failed" => (WhyCause.ClientTls, $"TLS with the mail program fails; it may not accept the proxy's certificate ({login.Detail})"),
         "tls_required" => (WhyCause.ClientTls, "The mail program logs in without TLS, which is refused"),
 

@@ -49,6 +49,7 @@ internal sealed class FirstSetup(InitAnswers answers, SetupFolder folder)
         {
             // The service has the right to use low ports, even if the operator does not.
             return exception.InnerException is SocketException { SocketErrorCode: SocketError.AccessDenied } ? null
+                : exception.InnerException is SocketException { SocketErrorCode: SocketError.AddressNotAvailable } ? exception.Message
                 : $"{exception.Message} If that is your mail server, give it one IP address of this machine, and the proxy another (--listen).";
         }
     }

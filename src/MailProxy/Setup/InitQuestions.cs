@@ -16,6 +16,7 @@ internal sealed class InitQuestions
 
     public void AddTo(Command command)
     {
+        _store.CompletionSources.Add("dovecot", "cyrus", "reference");
         foreach (var option in new Option[] { _hostName, _store, _storeAddress, _users, _certificate, _key, _acmeServer, _listen, _authorities, _trust })
         {
             command.Options.Add(option);
@@ -32,6 +33,11 @@ internal sealed class InitQuestions
     /// <exception cref="IOException">An answer is wrong or missing, and nobody is at the keyboard to correct it.</exception>
     public InitAnswers Ask(ParseResult parsed)
     {
+        if (parsed.GetValue(_listen) is { } listen && !IPAddress.TryParse(listen, out _))
+        {
+            throw new IOException($"{_listen.Name}: '{listen}' is not an IP address.");
+        }
+
         var hostName = Ask(parsed, _hostName, "1. To which name do mail programs connect? For example mail.example.org", null, HostProblem);
         var store = Enum.Parse<StoreKind>(
             Ask(parsed, _store, "2. Which mail server is behind the proxy: dovecot, cyrus or reference (part of MailProxy)?", "dovecot", StoreProblem), true);
@@ -80,7 +86,7 @@ internal sealed class InitQuestions
                 throw new IOException($"{option.Name}: {problem} Nothing was written.");
             }
 
-            Terminal.Error.WriteLine($"Sorry, {problem}");
+            Terminal.Error.WriteLine($"That does not work: {problem}");
         }
     }
 

@@ -16,7 +16,7 @@ public sealed class StoreProcessTests
         using var folder = new TempDirectory();
         var portBase = PortBase.Find();
         await using var cluster = MailProxyProcess.Start("dev", "--port-base", portBase.ToString(CultureInfo.InvariantCulture), "--data", folder.File("d"));
-        await cluster.SeeAsync("A mail cluster is running");
+        await cluster.SeeAsync("store-2: process");
         var stores = Regex.Matches(cluster.Output, @"store-\d: process (\d+)").Select(match => int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture)).ToList();
         using var first = Process.GetProcessById(stores[0]);
         using var second = Process.GetProcessById(stores[1]);
