@@ -52,7 +52,8 @@ public sealed class InitTests : IDisposable
     [InlineData("--host-name 'a\",\"b'", "", "is neither a host name nor an IP address")]
     [InlineData(Flags + " --store dovecot --users ldap", "", "For LDAP or SQL, take file now")]
     [InlineData(Flags + " --certificate none.pem", "", "--certificate: There is no file")]
-    [InlineData(Flags + " --listen everywhere", "", "Nothing was written, because the configuration would have errors")]
+    [InlineData(Flags + " --listen everywhere", "", "--listen: 'everywhere' is not an IP address")]
+    [InlineData(Flags + " --certificate acme --acme-server nonsense", "", "Nothing was written, because the configuration would have errors")]
     public async Task A_wrong_answer_is_explained_and_nothing_is_written(string options, string typed, string expected)
     {
         var output = await _files.RunAsync($"printf '{typed}' | {Program} init --folder etc {options} 2>&1 || echo \"refused with $?\"; test ! -e etc");
