@@ -84,8 +84,22 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
         Signal(Killing);
     }
 
-    /// <summary>SIGSTOP for all its processes.</summary>
-    public void Freeze() => Signal(Freezing);
+    /// <summary>
+    /// SIGSTOP for all its processes but the one that writes the log. That one gives each line its time, so a session that had ended just before would seem to
+    /// last until the thaw.
+    /// </summary>
+    public void Freeze()
+    {
+        Signal(Freezing);
+        lock (_lock)
+        {
+            if (_process is not null)
+            {
+                using var thaw = Process.Start("pkill", ["-CONT", "-g", _process.Id.ToString(CultureInfo.InvariantCulture), "-f", "^dovecot/log"]);
+                thaw.WaitForExit();
+            }
+        }
+    }
 
     /// <summary>From now on its fence takes so many seconds, as when a machine is switched off. It may wake up meanwhile.</summary>
     public void SlowFence(int seconds) => File.WriteAllText(options.Path("delay"), string.Create(CultureInfo.InvariantCulture, $"{seconds}\n"));
@@ -117,8 +131,10 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
             {
                 await process.SeeAsync("starting up for");
             }
-            catch (InvalidOperationException) when (process.Output.Contains(ServerFence.Refusal, StringComparison.Ordinal))
+            catch (InvalidOperationException) when (process.Output.Contains(ServerFence.Refusal, StringComparison.Ordinal) || FencesSince(began).Any())
             {
+                // It was fenced before its start, or killed by the fence during its start.
+                File.Delete(options.Path("pid"));
                 await Beat.WaitAsync(100);
                 continue;
             }
@@ -133,12 +149,13 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
             File.Delete(options.Path("pid"));
             lock (_lock)
             {
-                var ends = ServerFence.TimesIn(options.Folder).Select(ChaosClock.OfUnixTime).Where(time => time > began).Append(_killed ?? ChaosClock.Now);
-                _runs.Add(new ChaosRun(process.Output, ends.Min()));
+                _runs.Add(new ChaosRun(process.Output, FencesSince(began).Append(_killed ?? ChaosClock.Now).Min()));
                 _process = null;
             }
         }
     }
+
+    private IEnumerable<double> FencesSince(double began) => ServerFence.TimesIn(options.Folder).Select(ChaosClock.OfUnixTime).Where(time => time > began);
 
     private void Signal(int number)
     {
