@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using MailProxy.Store.Access;
-using MailProxy.Store.Engine.Files;
+using MailProxy.Store.Engine;
 using MailProxy.Store.Http;
 using MailProxy.Store.Moves;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -14,8 +14,8 @@ public static class MoveNodeProgram
     /// <summary>Writes <c>port N</c> when it is ready.</summary>
     public static async Task RunAsync(string data, string id, int port)
     {
-        await using var engine = await FileStoreEngine.OpenAsync(
-            new FileStoreOptions { Data = data }, new NoAnalyzer(), NullLogger.Instance, TimeProvider.System, CancellationToken.None);
+        await using var engine = await StoreEngine.OpenAsync(
+            new StoreOptions { Data = data }, new NoAnalyzer(), NullLogger.Instance, TimeProvider.System, CancellationToken.None);
         await using var moves = new StoreMoves(engine, new MoveOptions(), id, () => new HttpClient(), NullLogger.Instance, TimeProvider.System);
         await using var server = new StoreHttpServer(
             new IPEndPoint(IPAddress.Loopback, port), id, engine, new StoreAccess(new AccessOptions { AllowClearText = true }), null,

@@ -1,15 +1,12 @@
 using System.Globalization;
 using System.Text;
 using MailProxy.Store.Engine;
-using MailProxy.Store.Engine.Files;
 using MailProxy.Store.KillTarget;
 using Microsoft.Extensions.Logging.Abstractions;
 
 // Arguments: data folder, first number, count, and optionally the free space that new mail must leave. Delivers that many numbered messages in parallel,
-// changes
-// other mailboxes meanwhile, and writes the number of each acknowledged message as a line. The test kills it at some point. On a full disk, each change is
-// tried
-// again until there is room.
+// changes other mailboxes meanwhile, and writes the number of each acknowledged message as a line. The test kills it at some point. On a full disk, each change
+// is tried again until there is room.
 //
 // Or "node", data folder, id, port: a store with its HTTP listener, for moves. Ends when its standard input is closed.
 if (args[0] == "node")
@@ -18,10 +15,17 @@ if (args[0] == "node")
     return;
 }
 
+// Or "mixed", data folder, engine, connection string, schema, first number: see MixedWork.
+if (args[0] == "mixed")
+{
+    await MixedWork.RunAsync(MixedWork.OptionsOf(args[1], Enum.Parse<EngineKind>(args[2]), args[3], args[4]), int.Parse(args[5], CultureInfo.InvariantCulture));
+    return;
+}
+
 var data = args[0];
 var first = int.Parse(args[1], CultureInfo.InvariantCulture);
 var count = int.Parse(args[2], CultureInfo.InvariantCulture);
-var minFree = args.Length > 3 ? long.Parse(args[3], CultureInfo.InvariantCulture) : new FileStoreOptions().MinFreeOctets;
+var minFree = args.Length > 3 ? long.Parse(args[3], CultureInfo.InvariantCulture) : new StoreOptions().MinFreeOctets;
 
 await using var engine = await OpenAsync();
 await using var acknowledged = Console.OpenStandardOutput();
@@ -36,15 +40,15 @@ await churning;
 Tell("done");
 
 // If there is no room to open the store, try again.
-async Task<FileStoreEngine> OpenAsync()
+async Task<StoreEngine> OpenAsync()
 {
     using var beat = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
     while (true)
     {
         try
         {
-            return await FileStoreEngine.OpenAsync(
-                new FileStoreOptions { Data = data, MinFreeOctets = minFree }, new NoAnalyzer(), NullLogger.Instance, TimeProvider.System,
+            return await StoreEngine.OpenAsync(
+                new StoreOptions { Data = data, MinFreeOctets = minFree }, new NoAnalyzer(), NullLogger.Instance, TimeProvider.System,
                 CancellationToken.None);
         }
         catch (StoreUnusableException full) when (full.Message.Contains("No space left", StringComparison.Ordinal))

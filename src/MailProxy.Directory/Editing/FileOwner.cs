@@ -1,7 +1,7 @@
 namespace MailProxy.Directory.Editing;
 
 /// <summary>The user and group that own a file. .NET has no API for them, so this type calls Linux itself.</summary>
-internal readonly record struct FileOwner(uint User, uint Group)
+public readonly record struct FileOwner(uint User, uint Group)
 {
     // Constants of the system call statx(2), which are the same on all architectures.
     private const int CurrentFolder = -100;

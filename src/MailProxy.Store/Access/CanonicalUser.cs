@@ -14,4 +14,8 @@ internal static class CanonicalUser
     }
 
     public static bool TryParse(string name, out string user) => TryParse(Encoding.UTF8.GetBytes(name), out user);
+
+    /// <exception cref="StoreFaultException">The name is invalid.</exception>
+    public static string Require(string name) =>
+        TryParse(name, out var user) ? user : throw new StoreFaultException(StoreFaultKind.Limit, "A user's name has the form local@domain.");
 }

@@ -49,7 +49,7 @@ public interface IStoreEngine : IAsyncDisposable
 public sealed record DeliveryId(byte[] Digest, string Attempt);
 
 /// <summary>Thrown if the store cannot start. The exception's message tells the operator what to do.</summary>
-public sealed class StoreUnusableException : Exception
+public class StoreUnusableException : Exception
 {
     public StoreUnusableException()
         : this("The store cannot be used.")
@@ -66,3 +66,6 @@ public sealed class StoreUnusableException : Exception
     {
     }
 }
+
+/// <summary>Thrown if the store cannot start, because another process or node uses its mail.</summary>
+internal sealed class StoreBusyException(string message, Exception? cause = null) : StoreUnusableException(message, cause!);

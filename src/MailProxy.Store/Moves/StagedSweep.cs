@@ -1,5 +1,3 @@
-using MailProxy.Store.Engine.Files;
-
 namespace MailProxy.Store.Moves;
 
 /// <summary>
@@ -10,7 +8,7 @@ namespace MailProxy.Store.Moves;
 /// <param name="options">Contains the time for which an interrupted copy is kept.</param>
 /// <param name="isPulling">Returns true if this user's mail is being copied here.</param>
 /// <param name="newClient">Makes an HTTP client for other stores.</param>
-internal sealed class StagedSweep(FileStoreEngine engine, MoveOptions options, Func<string, bool> isPulling, Func<HttpClient> newClient, ILogger logger)
+internal sealed class StagedSweep(StoreEngine engine, MoveOptions options, Func<string, bool> isPulling, Func<HttpClient> newClient, ILogger logger)
 {
     /// <summary>The time between two searches for old copies.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromHours(1);

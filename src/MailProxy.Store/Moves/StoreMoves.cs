@@ -1,4 +1,3 @@
-using MailProxy.Store.Engine.Files;
 using MailProxy.Store.Moves.Api;
 
 namespace MailProxy.Store.Moves;
@@ -9,7 +8,7 @@ namespace MailProxy.Store.Moves;
 /// </summary>
 /// <param name="engine">Stores the mail. The caller must dispose the engine.</param>
 /// <param name="newClient">Makes the HTTP client for one pull, with the current certificate of this store.</param>
-public sealed class StoreMoves(FileStoreEngine engine, MoveOptions options, string storeId, Func<HttpClient> newClient, ILogger logger, TimeProvider time) :
+public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string storeId, Func<HttpClient> newClient, ILogger logger, TimeProvider time) :
     IAsyncDisposable
 {
     // The maximum number of pulls that are remembered, so that their progress can be read after they have ended.
@@ -25,7 +24,7 @@ public sealed class StoreMoves(FileStoreEngine engine, MoveOptions options, stri
     private ITimer? _timer;
     private Task _sweeping = Task.CompletedTask;
 
-    internal FileStoreEngine Engine => engine;
+    internal StoreEngine Engine => engine;
 
     internal string StoreId => storeId;
 

@@ -1,5 +1,3 @@
-using MailProxy.Store.Engine.Files;
-
 namespace MailProxy.Store.Moves;
 
 /// <summary>
@@ -12,13 +10,13 @@ namespace MailProxy.Store.Moves;
 /// <param name="connections">The number of messages that are fetched at the same time.</param>
 /// <param name="deliveriesSince">Only deliveries from this time on are copied: the value of <see cref="DeliveriesSince"/> after the previous pull, or 0 for the
 /// first pull.</param>
-internal sealed class UserPull(FileStoreEngine engine, PullSource source, StagedCopy staged, PullCounts counts, int connections, long deliveriesSince)
+internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy staged, PullCounts counts, int connections, long deliveriesSince)
 {
     // The number of attempts to fetch a message. A second attempt helps after a broken connection or a single read error.
     private const int Attempts = 2;
 
     // Limits for the data that a faulty source store may send: the length of its id, and the number of a user's mailbox names. MaxNames is ten times the
-    // default of FileStoreOptions.MaxMailboxes.
+    // default of StoreOptions.MaxMailboxes.
     private const int MaxStoreId = 255;
     private const int MaxNames = 100_000;
 
@@ -233,11 +231,11 @@ internal sealed class UserPull(FileStoreEngine engine, PullSource source, Staged
     }
 
     // Fetches a message. Returns null if the source store has expunged the message meanwhile.
-    private async Task<FileMessageDraft?> FetchAsync(ExportedName mailbox, ExportedMessage message, CancellationToken cancellationToken)
+    private async Task<MessageDraft?> FetchAsync(ExportedName mailbox, ExportedMessage message, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
         {
-            var draft = (FileMessageDraft)await engine.BeginMessageAsync(cancellationToken);
+            var draft = (MessageDraft)await engine.BeginMessageAsync(cancellationToken);
             try
             {
                 using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

@@ -33,7 +33,8 @@ internal static class MailProxyCommand
             InitCommand.Create(),
             DevCommand.Create(),
             NodeCommand.Create<ProxyConfig>("proxy", "Run one proxy node.", ProxyHost.StartAsync),
-            NodeCommand.Create<StoreConfig>("store", "Run one reference store node.", StoreHost.StartAsync),
+            NodeCommand.Create<StoreConfig>(
+                "store", "Run one reference store node, or work on its mail.", StoreHost.StartAsync, StoreConvertCommand.Create(), StoreImportCommand.Create()),
             CheckCommand.Create(),
             RouteCommand.Create(),
             new Command("user", "Commands about one user, for example why the user cannot log in.")

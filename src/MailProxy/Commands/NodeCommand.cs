@@ -3,12 +3,14 @@ namespace MailProxy.Commands;
 /// <summary><c>mailproxy proxy --config FILE</c> and <c>mailproxy store --config FILE</c>: run one node.</summary>
 internal static class NodeCommand
 {
-    public static Command Create<TConfig>(string name, string description, Func<TConfig, ConfigSource<TConfig>, CancellationToken, Task<INode>> start)
+    public static Command Create<TConfig>(
+        string name, string description, Func<TConfig, ConfigSource<TConfig>, CancellationToken, Task<INode>> start, params Command[] subcommands)
         where TConfig : class, INodeConfig, new()
     {
         var arguments = ConfigArguments.OfNode();
         var command = new Command(name, description);
         arguments.AddTo(command);
+        Array.ForEach(subcommands, command.Subcommands.Add);
 
         // The stores of 'dev' must not outlive it, however it ends.
         var endWithInput = new Option<bool>("--end-with-input") { Description = "Stop when standard input ends.", Hidden = true };

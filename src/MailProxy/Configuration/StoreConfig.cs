@@ -1,4 +1,4 @@
-using MailProxy.Store.Engine.Files;
+using MailProxy.Store.Engine;
 using MailProxy.Store.Moves;
 
 namespace MailProxy.Configuration;
@@ -25,7 +25,7 @@ public sealed class StoreConfig : INodeConfig
 
     [Description("Where the mail is kept, and the limits for messages and mailboxes.")]
     [Required, RestartOnly]
-    public FileStoreOptions Store { get; set; } = new();
+    public StoreOptions Store { get; set; } = new();
 
     [Description("Addresses at which proxies connect. At least one.")]
     [Required, RestartOnly]

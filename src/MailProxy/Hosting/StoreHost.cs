@@ -1,5 +1,5 @@
 using MailProxy.Routing.Consul.Registration;
-using MailProxy.Store.Engine.Files;
+using MailProxy.Store.Engine;
 using MailProxy.Store.Http;
 using MailProxy.Store.Imap;
 using MailProxy.Store.Lmtp;
@@ -31,7 +31,7 @@ internal sealed class StoreHost : INode
     private ServerTlsFiles? _tls;
     private CertificateWatch? _certificates;
     private StoreTokenVerifier? _tokens;
-    private FileStoreEngine? _engine;
+    private StoreEngine? _engine;
     private StoreMoves? _moves;
     private StoreRegistration? _registration;
     private bool _isStopped;
@@ -44,7 +44,8 @@ internal sealed class StoreHost : INode
 
     public Task Failed => Task.WhenAny(_registration!.NameTaken, _engine!.MustRestart);
 
-    public string Status => string.Join("; ", new[] { $"{_servers.Sum(server => server.Count)} sessions", _reload?.Notice, _certificates?.Notice }.OfType<string>());
+    public string Status =>
+        string.Join("; ", new[] { $"{_servers.Sum(server => server.Count)} sessions", _reload?.Notice, _certificates?.Notice }.OfType<string>());
 
     /// <summary>Starts a store from its configuration file. The store reads the file again when it changes.</summary>
     public static async Task<INode> StartAsync(StoreConfig config, ConfigSource<StoreConfig> source, CancellationToken cancellationToken) =>
@@ -144,7 +145,7 @@ internal sealed class StoreHost : INode
             OpenFiles.CheckStore(_logger);
         }
 
-        _engine = await FileStoreEngine.OpenAsync(_config.Store, new MimeKitMessageAnalyzer(), _logger, _time, cancellationToken);
+        _engine = await StoreEngine.OpenAsync(_config.Store, new MimeKitMessageAnalyzer(), _logger, _time, cancellationToken);
         _tokens = StoreTokenFile.Verifier(_config.Access, _config.Node.Name, _logger, _time);
         var access = new StoreAccess(_config.Access, _tokens);
         _moves = new StoreMoves(

@@ -1,4 +1,4 @@
-using MailProxy.Store.Engine.Files;
+using MailProxy.Store.Engine;
 using MailProxy.Store.Imap;
 using MailProxy.Store.Lmtp;
 using MailProxy.Store.Mime;
@@ -10,10 +10,10 @@ namespace MailProxy.Warmup;
 internal sealed class StoreWarmup : WarmupRunner
 {
     private readonly DirectoryInfo _folder;
-    private readonly FileStoreEngine _engine;
+    private readonly StoreEngine _engine;
     private readonly IMailTransport _transport;
 
-    private StoreWarmup(DirectoryInfo folder, FileStoreEngine engine, TransportKind transport, TimeProvider time)
+    private StoreWarmup(DirectoryInfo folder, StoreEngine engine, TransportKind transport, TimeProvider time)
     {
         (_folder, _engine) = (folder, engine);
         _transport = TransportFactory.Create(transport, time, NullLogger.Instance);
@@ -39,9 +39,9 @@ internal sealed class StoreWarmup : WarmupRunner
         var folder = System.IO.Directory.CreateTempSubdirectory("mailproxy-rehearsal-");
         try
         {
-            var options = new FileStoreOptions { Data = Path.Combine(folder.FullName, "mail") };
+            var options = new StoreOptions { Data = Path.Combine(folder.FullName, "mail") };
             return new StoreWarmup(
-                folder, await FileStoreEngine.OpenAsync(options, new MimeKitMessageAnalyzer(), NullLogger.Instance, time, CancellationToken.None), transport,
+                folder, await StoreEngine.OpenAsync(options, new MimeKitMessageAnalyzer(), NullLogger.Instance, time, CancellationToken.None), transport,
                 time);
         }
         catch

@@ -27,7 +27,8 @@ public sealed class PackageLifeTests
 
         // The installed package seems to be a later one, whose layout this package does not know.
         var before = await node.RunAsync("echo 99 > /usr/share/mailproxy/store-layout; systemctl show -P MainPID mailproxy-store");
-        Assert.Contains("keeps mail in layout 99", (await node.Machine.TryAsync("dpkg --install /mnt/mailproxy.deb")).Expect(1).Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "keeps mail in layout 99", (await node.Machine.TryAsync("dpkg --install /mnt/mailproxy.deb")).Expect(1).Output, StringComparison.Ordinal);
         Assert.Equal(before, await node.RunAsync("systemctl show -P MainPID mailproxy-store"));
 
         await node.RunAsync("dpkg --remove mailproxy; test ! -e /opt/mailproxy");
@@ -37,7 +38,7 @@ public sealed class PackageLifeTests
         await (await node.LogInAsync()).DisposeAsync();
 
         Assert.Contains("The mail in /var/lib/mailproxy was kept", await node.RunAsync("dpkg --purge mailproxy"), StringComparison.Ordinal);
-        await node.RunAsync("test ! -e /etc/mailproxy; grep -rq 'Subject: kept' /var/lib/mailproxy/messages");
+        await node.RunAsync("test ! -e /etc/mailproxy; grep -rq 'Subject: kept' /var/lib/mailproxy/heap");
         Assert.Equal("", await node.RunAsync("pgrep -u mailproxy || true; find /etc/systemd -name 'mailproxy*'"));
     }
 
@@ -56,7 +57,8 @@ public sealed class PackageLifeTests
         var manual = await machine.RunAsync(
             "dpkg-deb --fsys-tarfile /mnt/mailproxy.deb | tar -xO ./usr/share/man/man1/mailproxy.1.gz | zcat | MANWIDTH=200 man --warnings -l -");
         Assert.DoesNotContain("warning:", manual, StringComparison.Ordinal);
-        Assert.All(["mailproxy user why", "mailproxy proxies drain", "--deadline", "--trust-store"], text => Assert.Contains(text, manual, StringComparison.Ordinal));
+        Assert.All(
+            ["mailproxy user why", "mailproxy proxies drain", "--deadline", "--trust-store"], text => Assert.Contains(text, manual, StringComparison.Ordinal));
 
         foreach (var (typed, completed) in new[] { ("pro", "proxies proxy"), ("user w", "why"), ("proxies drain a --de", "--deadline --detach") })
         {

@@ -1,11 +1,12 @@
-using System.Runtime.InteropServices;
 using MailProxy.Store.Engine;
+using MailProxy.Store.Engine.Blobs;
+using MailProxy.Store.Engine.Disk;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
-public sealed class DeliveryTests
+public abstract class DeliveryTests(EngineKind engine) : EngineTests(engine)
 {
     [Fact]
     public async Task A_delivered_message_is_in_the_inbox_as_it_was_sent()
@@ -53,51 +54,31 @@ public sealed class DeliveryTests
     }
 
     [Fact]
-    public async Task Content_is_written_once_and_linked_for_each_recipient()
+    public async Task Content_for_several_recipients_is_stored_once()
     {
         await using var store = await TestStore.OpenAsync();
-        string content = new('x', 100_000);
-        await store.DeliverAsync(content, Alice, Bob, Carol, Alice);
+        await store.DeliverAsync("Subject: x\r\n" + new string('x', 100_000), Alice, Bob, Carol, Alice);
 
-        Assert.Equal(content.Length, store.Engine.Counters.OctetsWritten);
-        Assert.Equal(1, store.Engine.Counters.FileSyncs);
-        Assert.Equal(3, store.MessageFiles().Length);
-        Assert.Empty(store.DraftFiles());
-        Assert.All(store.MessageFiles(), file => Assert.Equal(3ul, LinkCount.Of(file)));
-        await using var inbox = await store.MailboxAsync(Alice);
-        Assert.Single(inbox.Snapshot.Messages);
-    }
-
-    [Fact]
-    public async Task A_small_message_is_written_directly_to_its_final_place()
-    {
-        await using var store = await TestStore.OpenAsync();
-        await store.DeliverAsync("one", Alice);
-        await store.DeliverAsync("two", Alice, Bob);
-        Assert.Equal([1ul, 2ul, 2ul], store.MessageFiles().Order(StringComparer.Ordinal).Select(LinkCount.Of));
-        Assert.Equal(6, store.Engine.Counters.OctetsWritten);
-        Assert.Equal(3, store.Engine.Counters.Links);
-        await store.ReopenAsync();
-        await using var inbox = await store.MailboxAsync(Alice);
-        Assert.Equal("one", await ContentAsync(inbox, 1));
-        Assert.Equal("two", await ContentAsync(inbox, 2));
+        var files = store.Engine.Counters.Files;
+        Assert.InRange(files[DiskCount.OctetsWritten] + files[DiskCount.IndexOctets], 100_000, 150_000);
+        Assert.Equal(3, store.StoredLinks());
     }
 
     [Theory]
     [InlineData(10, 0)]
     [InlineData(16_384, 0)]
     [InlineData(16_385, 1)]
-    [InlineData(100_000, 1)]
+    [InlineData(300_000, 1)]
     public async Task A_draft_that_is_not_delivered_leaves_nothing(int octets, int files)
     {
         await using var store = await TestStore.OpenAsync();
         await using (await store.DraftAsync(new string('x', octets)))
         {
-            Assert.Equal(files, store.DraftFiles().Length);
+            Assert.Equal(HasFiles || octets > Piece.MaxOctets ? files : 0, store.DraftFiles().Length);
         }
 
         Assert.Empty(store.DraftFiles());
-        Assert.Empty(store.MessageFiles());
+        Assert.Equal(0, store.StoredLinks());
     }
 
     [Fact]
@@ -109,7 +90,7 @@ public sealed class DeliveryTests
 
         await using var inbox = await store.MailboxAsync(Alice);
         Assert.Empty(inbox.Snapshot.Messages);
-        Assert.Empty(store.MessageFiles());
+        Assert.Equal(0, store.StoredLinks());
     }
 
     [Fact]
@@ -120,10 +101,10 @@ public sealed class DeliveryTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
             () => store.Engine.DeliverAsync(draft, [Alice, Bob], new CancellationToken(canceled: true)).AsTask());
 
-        // The file is already in its final place, and is deleted with the draft.
-        Assert.Single(store.MessageFiles());
+        // A file is already in its final place, and is deleted with the draft.
+        Assert.Equal(HasFiles ? 1 : 0, store.StoredLinks());
         await draft.DisposeAsync();
-        Assert.Empty(store.MessageFiles());
+        Assert.Equal(0, store.StoredLinks());
         await using var inbox = await store.MailboxAsync(Alice);
         Assert.Empty(inbox.Snapshot.Messages);
     }
@@ -146,11 +127,12 @@ public sealed class DeliveryTests
     [InlineData(16 * 1024 - 1)]
     [InlineData(16 * 1024)]
     [InlineData(16 * 1024 + 1)]
-    [InlineData(100_000)]
+    [InlineData(Piece.MaxOctets)]
+    [InlineData(1_000_000)]
     public async Task Content_is_the_same_however_it_is_written(int piece)
     {
         await using var store = await TestStore.OpenAsync();
-        var content = new byte[piece == 1 ? 300 : 100_001];
+        var content = new byte[piece == 1 ? 300 : 5_000_001];
         new Random(piece).NextBytes(content);
         await using (var draft = await store.Engine.BeginMessageAsync(Stop))
         {
@@ -164,7 +146,16 @@ public sealed class DeliveryTests
             await store.Engine.DeliverAsync(draft, [Alice], Stop);
         }
 
-        Assert.Equal(content, await File.ReadAllBytesAsync(Assert.Single(store.MessageFiles()), Stop));
+        await using var inbox = await store.MailboxAsync(Alice);
+        await using var stored = await inbox.OpenContentAsync(1, Stop);
+        var read = new byte[stored!.Length];
+        for (var end = read.Length; end > 0; end -= 100_003)
+        {
+            stored.Position = Math.Max(0, end - 100_003);
+            await stored.ReadExactlyAsync(read.AsMemory((int)stored.Position, end - (int)stored.Position), Stop);
+        }
+
+        Assert.True(content.AsSpan().SequenceEqual(read));
     }
 
     [Fact]
@@ -221,17 +212,11 @@ public sealed class DeliveryTests
         }
     }
 
-    private static class LinkCount
-    {
-        public static ulong Of(string path)
-        {
-            // struct stat of Linux on x64 and arm64 begins with st_dev (8), st_ino (8); st_nlink is 8 octets at 16 on x64, 4 octets at 20 on arm64.
-            var stat = new byte[256];
-            Assert.Equal(0, LStat(System.Text.Encoding.UTF8.GetBytes(path + '\0'), stat));
-            return RuntimeInformation.ProcessArchitecture == Architecture.X64 ? BitConverter.ToUInt64(stat, 16) : BitConverter.ToUInt32(stat, 20);
-        }
+    public sealed class Hashed() : DeliveryTests(EngineKind.Hashed);
 
-        [DllImport("libc", EntryPoint = "lstat")]
-        private static extern int LStat(byte[] path, byte[] stat);
-    }
+    public sealed class Heap() : DeliveryTests(EngineKind.Heap);
+
+    public sealed class Database() : DeliveryTests(EngineKind.Database);
+
+    public sealed class Maildir() : DeliveryTests(EngineKind.Maildir);
 }

@@ -1,18 +1,15 @@
 using MailProxy.Store.Engine;
-using MailProxy.Store.Engine.Files;
-using MailProxy.Store.Engine.Files.Commit;
-using MailProxy.Store.Engine.Files.Database;
-using MailProxy.Store.Engine.Files.Disk;
-using MailProxy.Store.Engine.Files.Moves;
-using MailProxy.Store.Engine.Files.Recovery;
-using MailProxy.Store.Engine.Files.Repeats;
+using MailProxy.Store.Engine.Commit;
+using MailProxy.Store.Engine.Contents;
+using MailProxy.Store.Engine.Database;
+using MailProxy.Store.Engine.Disk;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
-public sealed class FaultTests
+public sealed class FaultTests() : EngineTests(EngineKind.Hashed)
 {
     [Fact]
     public async Task New_mail_is_refused_when_the_disk_is_nearly_full()
@@ -102,9 +99,9 @@ public sealed class FaultTests
         await Assert.ThrowsAsync<StoreFaultException>(() => lost);
 
         var kept = await parts.Committer.SubmitAsync(group => CommitterParts.Keep(group, source), Stop);
+        Assert.Equal(1, parts.Counters.Groups);
         await parts.Sweeper.DrainAsync();
         Assert.True(File.Exists(parts.Folders.LinkPath(kept)));
-        Assert.Equal(1, parts.Counters.Groups);
     }
 
     [Fact]
@@ -135,62 +132,45 @@ public sealed class FaultTests
         await engine.DisposeAsync();
     }
 
-    /// <summary>A committer with its real parts, without an engine.</summary>
+    /// <summary>The parts of a store that have to do with its committer.</summary>
     private sealed class CommitterParts : IAsyncDisposable
     {
-        private int _files;
+        private readonly StoreEngine _engine;
 
-        public CommitterParts()
+        public CommitterParts() => _engine = StoreEngine.Open(
+            new StoreOptions { Data = Directory.CreateTempSubdirectory("mailproxy-store-").FullName, Engine = EngineKind.Hashed }, new SizeAnalyzer(),
+            isCopy: false, NullLogger.Instance, TimeProvider.System);
+
+        public StoreFolders Folders => _engine.Parts.Base.Folders;
+
+        public StoreDatabase Database => _engine.Parts.Database;
+
+        public Sweeper Sweeper => _engine.Parts.Sweeper;
+
+        public Committer Committer => _engine.Parts.Committer;
+
+        public StoreCounters Counters => _engine.Counters;
+
+        /// <summary>Returns a draft that has a file in tmp.</summary>
+        public MessageDraft NewFile()
         {
-            Folders = new StoreFolders(Directory.CreateTempSubdirectory("mailproxy-store-").FullName);
-            Folders.Create();
-            Database = StoreDatabase.Open(Folders.Database);
-            Sweeper = new Sweeper(Database, Folders, NullLogger.Instance);
-            DeferredSync = new DeferredSync(Database, null, Counters, NullLogger.Instance, TimeProvider.System);
-            var sequences = new StoreSequences(Database, TimeProvider.System);
-            var room = new DiskRoom(Folders, 0, NullLogger.Instance, TimeProvider.System);
-            var gate = new MoveGate(Database, TimeProvider.System);
-            var deliveries = new RecentDeliveries(Database, TimeSpan.FromDays(1), TimeProvider.System);
-            Committer = new Committer(
-                () => new CommitGroup(Database, Folders, sequences, Counters, gate, deliveries, DeferredSync), Counters, Sweeper,
-                new FullDiskRecovery(Database, sequences, room, NullLogger.Instance, TimeProvider.System), NullLogger.Instance);
-        }
-
-        public StoreFolders Folders { get; }
-
-        public StoreDatabase Database { get; }
-
-        public Sweeper Sweeper { get; }
-
-        public DeferredSync DeferredSync { get; }
-
-        public Committer Committer { get; }
-
-        public StoreCounters Counters { get; } = new();
-
-        public string NewFile()
-        {
-            var path = Path.Combine(Folders.Drafts, $"{_files++}");
-            File.WriteAllText(path, "content");
-            return path;
+            var draft = _engine.Parts.Contents.NewDraft();
+            draft.CopyFrom(new MemoryStream(new byte[20_000]), 20_000);
+            return draft;
         }
 
         /// <summary>Makes a link, and a mailbox so that there is something to write.</summary>
-        public static ulong Keep(CommitGroup group, string source)
+        public static ulong Keep(CommitGroup group, MessageDraft source)
         {
             var link = group.AddLink(source);
             group.NewMailbox();
             return link;
         }
 
-        public ValueTask DisposeAsync()
+        public async ValueTask DisposeAsync()
         {
-            Committer.Dispose();
-            DeferredSync.Dispose();
-            Sweeper.Dispose();
-            Database.Dispose();
+            await _engine.DisposeAsync();
             Directory.Delete(Folders.Data, recursive: true);
-            return ValueTask.CompletedTask;
         }
     }
 }

@@ -6,7 +6,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 namespace MailProxy.Store.Tests.Engine;
 
 /// <summary>A store on a disk that is full for a while.</summary>
-public sealed class FullDiskTests
+public abstract class FullDiskTests(EngineKind engine) : EngineTests(engine)
 {
     // Long keywords make each change write much to the database's log.
     private static readonly string[] Long = [.. Enumerable.Range(0, 20).Select(number => new string((char)('a' + number), 200))];
@@ -56,7 +56,7 @@ public sealed class FullDiskTests
 
         await store.ReopenAsync();
         await store.Engine.DrainGarbageAsync();
-        Assert.Equal(contents.Length, store.MessageFiles().Length);
+        Assert.Equal(contents.Length, store.StoredLinks());
     }
 
     [Fact]
@@ -129,4 +129,8 @@ public sealed class FullDiskTests
     }
 
     private static string Row(MessageEntry message) => $"{message.Uid} {message.ModSeq} {message.Flags} {string.Join(' ', message.Keywords)}";
+
+    public sealed class Hashed() : FullDiskTests(EngineKind.Hashed);
+
+    public sealed class Heap() : FullDiskTests(EngineKind.Heap);
 }

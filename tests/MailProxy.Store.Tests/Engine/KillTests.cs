@@ -22,20 +22,22 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public async Task After_kill_9_acknowledged_mail_is_there_once_and_complete()
     {
-        await using var store = await TestStore.OpenAsync();
+        await using var store = await TestStore.OpenAsync(options => options.Engine = EngineKind.Hashed);
         var random = new Random(20260203);
         await KillAgainAndAgainAsync(store, [0, random.Next(1, 100), random.Next(100, Messages), random.Next(100, Messages), int.MaxValue]);
     }
 
     /// <summary>The same while another file fills the disk from time to time.</summary>
-    [Fact]
-    public async Task After_kill_9_on_a_disk_that_is_full_at_times_acknowledged_mail_is_there()
+    [Theory]
+    [InlineData(EngineKind.Hashed)]
+    [InlineData(EngineKind.Heap)]
+    public async Task After_kill_9_on_a_disk_that_is_full_at_times_acknowledged_mail_is_there(EngineKind engine)
     {
         await using var disk = await SmallDisk.MountAsync(160);
         await using var store = await TestStore.OpenAsync(options =>
         {
             Directory.Delete(options.Data);
-            (options.Data, options.MinFreeOctets) = (Path.Combine(disk.Folder, "data"), MinFreeOctets);
+            (options.Data, options.MinFreeOctets, options.Engine) = (Path.Combine(disk.Folder, "data"), MinFreeOctets, engine);
         });
         using var done = new CancellationTokenSource();
         var filling = Task.Run(async () =>
@@ -165,7 +167,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
         }
 
         await store.Engine.DrainGarbageAsync();
-        Assert.Equal(entries, store.MessageFiles().Length);
+        Assert.Equal(entries, store.StoredLinks());
         Assert.Empty(store.DraftFiles());
     }
 

@@ -1,11 +1,11 @@
 using MailProxy.Store.Engine;
-using MailProxy.Store.Engine.Files.Disk;
+using MailProxy.Store.Engine.Disk;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
-public sealed class LayoutTests
+public sealed class LayoutTests() : EngineTests(EngineKind.Hashed)
 {
     [Theory]
     [InlineData(0, "00000000")]

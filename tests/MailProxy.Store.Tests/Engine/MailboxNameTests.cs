@@ -1,11 +1,11 @@
 using MailProxy.Store.Engine;
-using MailProxy.Store.Engine.Files.State;
+using MailProxy.Store.Engine.State;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
-public sealed class MailboxNameTests
+public abstract class MailboxNameTests(EngineKind engine) : EngineTests(engine)
 {
     [Fact]
     public async Task A_new_user_has_the_initial_mailboxes_and_is_subscribed_to_them()
@@ -176,7 +176,7 @@ public sealed class MailboxNameTests
         var names = await NamesAsync(mail);
         Assert.Contains("INBOX", names);
         Assert.Contains("INBOX/child", names);
-        Assert.Equal(3, store.MessageFiles().Length);
+        Assert.Equal(3, store.StoredLinks());
     }
 
     [Fact]
@@ -198,7 +198,7 @@ public sealed class MailboxNameTests
         Assert.Equal(MailboxOutcome.NotFound, await mail.DeleteAsync("gone", Stop));
         Assert.Equal(MailboxOutcome.NotPermitted, await mail.DeleteAsync("Inbox", Stop));
         await store.Engine.DrainGarbageAsync();
-        Assert.Empty(store.MessageFiles());
+        Assert.Equal(0, store.StoredLinks());
 
         await mail.CreateAsync("gone", SpecialUse.None, Stop);
         await using var again = await store.MailboxAsync(Alice, "gone");
@@ -222,7 +222,7 @@ public sealed class MailboxNameTests
         Assert.Null(await mail.OpenAsync("a", Stop));
         Assert.Equal(MailboxOutcome.NotPermitted, await mail.DeleteAsync("a", Stop));
         await store.ReopenAsync();
-        Assert.Empty(store.MessageFiles());
+        Assert.Equal(0, store.StoredLinks());
         mail = await store.Engine.OpenUserAsync(Alice, Stop);
         Assert.Null(await mail.OpenAsync("a", Stop));
         Assert.Equal(MailboxOutcome.Done, await mail.CreateAsync("a", SpecialUse.None, Stop));
@@ -252,4 +252,12 @@ public sealed class MailboxNameTests
     }
 
     private static async Task<IReadOnlyList<string>> NamesAsync(IUserMail mail) => [.. (await mail.ListAsync(Stop)).Select(info => info.Name)];
+
+    public sealed class Hashed() : MailboxNameTests(EngineKind.Hashed);
+
+    public sealed class Heap() : MailboxNameTests(EngineKind.Heap);
+
+    public sealed class Database() : MailboxNameTests(EngineKind.Database);
+
+    public sealed class Maildir() : MailboxNameTests(EngineKind.Maildir);
 }

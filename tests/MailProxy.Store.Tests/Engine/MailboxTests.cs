@@ -1,10 +1,11 @@
 using MailProxy.Store.Engine;
+using MailProxy.Store.Engine.Database;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
-public sealed class MailboxTests
+public abstract class MailboxTests(EngineKind engine) : EngineTests(engine)
 {
     [Fact]
     public async Task An_appended_message_keeps_its_flags_and_date()
@@ -123,13 +124,13 @@ public sealed class MailboxTests
         await store.AppendAsync(archive, "already there");
         var first = await store.AppendAsync(inbox, "first\r\n", MessageFlags.Flagged, "k");
         var second = await store.AppendAsync(inbox, "second");
-        var written = store.Engine.Counters.OctetsWritten;
+        var blobs = store.Rows(StoreTable.Blobs);
 
         var result = await inbox.CopyAsync([second, first, 99, first], "Archive", Stop);
 
         Assert.Equal(archive.Snapshot.UidValidity, result!.UidValidity);
         Assert.Equal([(first, 2u), (second, 3u)], result.Uids);
-        Assert.Equal(written, store.Engine.Counters.OctetsWritten);
+        Assert.Equal(blobs, store.Rows(StoreTable.Blobs));
         var copy = archive.Snapshot.Messages[1];
         Assert.Equal(MessageFlags.Flagged, copy.Flags);
         Assert.Equal(["k"], copy.Keywords);
@@ -138,19 +139,18 @@ public sealed class MailboxTests
 
         await inbox.ExpungeAsync([first, second], Stop);
         await store.Engine.DrainGarbageAsync();
-        Assert.Equal(3, store.MessageFiles().Length);
+        Assert.Equal(3, store.StoredLinks());
         Assert.Equal("first\r\n", await ContentAsync(archive, 2));
         Assert.Equal("first"u8.ToArray(), (await archive.ReadStructureAsync(2, Stop))!.Envelope);
         Assert.Null(await inbox.CopyAsync([first], "Nowhere", Stop));
     }
 
     [Fact]
-    public async Task A_move_keeps_the_messages_file()
+    public async Task A_move_keeps_the_messages_link()
     {
         await using var store = await TestStore.OpenAsync();
         await using var inbox = await store.MailboxAsync(Alice);
         var uid = await store.AppendAsync(inbox, "moving", MessageFlags.Seen);
-        var file = Assert.Single(store.MessageFiles());
         var before = inbox.Snapshot.HighestModSeq;
 
         var result = await inbox.MoveAsync([uid], "Trash", Stop);
@@ -158,7 +158,7 @@ public sealed class MailboxTests
         Assert.Equal([(uid, 1u)], result!.Uids);
         Assert.Empty(inbox.Snapshot.Messages);
         Assert.True(inbox.Snapshot.HighestModSeq > before);
-        Assert.Equal(file, Assert.Single(store.MessageFiles()));
+        Assert.Equal((1, 1), (store.StoredLinks(), store.Engine.Counters.Links));
         await using var trash = await store.MailboxAsync(Alice, "Trash");
         Assert.Equal(MessageFlags.Seen, Assert.Single(trash.Snapshot.Messages).Flags);
         Assert.Equal("moving", await ContentAsync(trash, 1));
@@ -193,7 +193,7 @@ public sealed class MailboxTests
             Assert.Null(await inbox.OpenContentAsync(3, Stop));
             Assert.Null(await inbox.ReadStructureAsync(3, Stop));
             await store.Engine.DrainGarbageAsync();
-            Assert.Single(store.MessageFiles());
+            Assert.Equal(1, store.StoredLinks());
         }
 
         await store.ReopenAsync();
@@ -212,11 +212,13 @@ public sealed class MailboxTests
         await using var content = await inbox.OpenContentAsync(uid, Stop);
         await inbox.ExpungeAsync([uid], Stop);
         await store.Engine.DrainGarbageAsync();
-        Assert.Empty(store.MessageFiles());
 
         content!.Seek(6, SeekOrigin.Begin);
         using var reader = new StreamReader(content);
         Assert.Equal("here", await reader.ReadToEndAsync(Stop));
+        await content.DisposeAsync();
+        await store.Engine.DrainGarbageAsync();
+        Assert.Equal((0, 0), (store.StoredLinks(), store.Rows(StoreTable.Blobs)));
     }
 
     [Fact]
@@ -254,4 +256,12 @@ public sealed class MailboxTests
         Assert.Equal([1u, 2u, 3u], Uids(bobs));
         Assert.Equal("3", await ContentAsync(bobs, 3));
     }
+
+    public sealed class Hashed() : MailboxTests(EngineKind.Hashed);
+
+    public sealed class Heap() : MailboxTests(EngineKind.Heap);
+
+    public sealed class Database() : MailboxTests(EngineKind.Database);
+
+    public sealed class Maildir() : MailboxTests(EngineKind.Maildir);
 }

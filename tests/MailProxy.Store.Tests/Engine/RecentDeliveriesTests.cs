@@ -1,16 +1,15 @@
 using System.Security.Cryptography;
 using System.Text;
 using MailProxy.Store.Engine;
-using MailProxy.Store.Engine.Files.Database;
-using MailProxy.Store.Engine.Files.Disk;
-using MailProxy.Store.Engine.Files.Repeats;
+using MailProxy.Store.Engine.Database;
+using MailProxy.Store.Engine.Repeats;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
-public sealed class RecentDeliveriesTests
+public abstract class RecentDeliveriesTests(EngineKind engine) : EngineTests(engine)
 {
     private static readonly byte[] First = SHA256.HashData("first"u8);
 
@@ -106,24 +105,17 @@ public sealed class RecentDeliveriesTests
         await store.AwaitRepeatAsync("a.1", Alice);
         Assert.Empty(await store.DeliverOnceAsync(First, "b.1", Alice));
         Assert.Equal(2, await CountAsync(store, Alice));
-        Assert.Equal(0, await RowsAsync(store));
+        Assert.Equal(0, store.Rows(StoreTable.Taken));
     }
 
     [Fact]
     public async Task Entries_in_the_old_format_expect_no_repeat()
     {
         await using var store = await TestStore.OpenAsync(time: _time);
-        await store.CloseAsync();
-        using (var database = StoreDatabase.Open(new StoreFolders(store.Data).Database))
-        using (var batch = database.NewBatch())
-        {
-            // Eight octets of time and nothing else.
-            var value = BitConverter.GetBytes(_time.GetUtcNow().ToUnixTimeSeconds());
-            batch.Put(StoreTable.Taken, RecentDeliveryKeys.OfDelivery(Alice, First), value);
-            database.Write(batch, durable: true);
-        }
 
-        await store.ReopenAsync();
+        // Eight octets of time and nothing else.
+        var value = BitConverter.GetBytes(_time.GetUtcNow().ToUnixTimeSeconds());
+        store.Engine.Parts.Committer.Commit(group => group.SetRow(StoreTable.Taken, RecentDeliveryKeys.OfDelivery(Alice, First), value));
         Assert.Equal(Convert.ToHexString(First), Convert.ToHexString(Assert.Single(store.Engine.Moves.Export(Alice).Deliveries([], 0).Copies).Digest));
         Assert.Empty(await store.DeliverOnceAsync(First, "a.1", Alice));
         Assert.Equal(1, await CountAsync(store, Alice));
@@ -145,7 +137,7 @@ public sealed class RecentDeliveriesTests
         }
 
         // Two rows for each of the 3 new entries. All old rows have been removed.
-        Assert.Equal(2 * 3, await RowsAsync(store));
+        Assert.Equal(2 * 3, store.Rows(StoreTable.Taken));
     }
 
     [Fact]
@@ -178,20 +170,11 @@ public sealed class RecentDeliveriesTests
         return inbox.Snapshot.Messages.Length;
     }
 
-    private static async Task<int> RowsAsync(TestStore store)
-    {
-        await store.CloseAsync();
-        var rows = 0;
-        using (var database = StoreDatabase.Open(new StoreFolders(store.Data).Database))
-        {
-            database.Scan(StoreTable.Taken, [], (_, _) =>
-            {
-                rows++;
-                return true;
-            });
-        }
+    public sealed class Hashed() : RecentDeliveriesTests(EngineKind.Hashed);
 
-        await store.ReopenAsync();
-        return rows;
-    }
+    public sealed class Heap() : RecentDeliveriesTests(EngineKind.Heap);
+
+    public sealed class Database() : RecentDeliveriesTests(EngineKind.Database);
+
+    public sealed class Maildir() : RecentDeliveriesTests(EngineKind.Maildir);
 }

@@ -1,12 +1,12 @@
 using MailProxy.Store.Engine;
-using MailProxy.Store.Engine.Files.Database;
+using MailProxy.Store.Engine.Database;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
 /// <summary>Which messages are \Recent (RFC 3501 2.3.2).</summary>
-public sealed class RecentTests
+public abstract class RecentTests(EngineKind engine) : EngineTests(engine)
 {
     [Fact]
     public async Task Messages_are_recent_only_once_also_after_a_restart()
@@ -64,4 +64,12 @@ public sealed class RecentTests
         Assert.Equal(counters, StoreRecords.ReadCounters(value));
         Assert.Equal(counters with { FirstRecent = 7 }, StoreRecords.ReadCounters(value.AsSpan(0, 12)));
     }
+
+    public sealed class Hashed() : RecentTests(EngineKind.Hashed);
+
+    public sealed class Heap() : RecentTests(EngineKind.Heap);
+
+    public sealed class Database() : RecentTests(EngineKind.Database);
+
+    public sealed class Maildir() : RecentTests(EngineKind.Maildir);
 }

@@ -1,8 +1,7 @@
 using MailProxy.Store.Engine;
-using MailProxy.Store.Engine.Files;
-using MailProxy.Store.Engine.Files.Database;
-using MailProxy.Store.Engine.Files.Disk;
-using MailProxy.Store.Engine.Files.Recovery;
+using MailProxy.Store.Engine.Database;
+using MailProxy.Store.Engine.Disk;
+using MailProxy.Store.Engine.Hashed;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
@@ -10,7 +9,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
-public sealed class RecoveryTests
+public sealed class RecoveryTests() : EngineTests(EngineKind.Hashed)
 {
     [Fact]
     public async Task Incomplete_messages_are_removed_at_start()
@@ -58,8 +57,8 @@ public sealed class RecoveryTests
         // No number is open any more, so the next start has nothing to check.
         await store.DeliverAsync("again", Alice);
         await store.CloseAsync();
-        using var database = StoreDatabase.Open(new StoreFolders(store.Data).Database);
-        Assert.Equal(4ul, database.GetNumber(StoreKeys.OpenLink));
+        using var database = RocksDatabase.Open(new StoreFolders(store.Data).Database);
+        Assert.Equal(5ul, database.GetNumber(StoreKeys.OpenLink));
         Assert.Equal(5ul, database.GetNumber(StoreKeys.NextLink));
     }
 
@@ -76,9 +75,9 @@ public sealed class RecoveryTests
         // The state on disk when the process dies between the batch of an expunge and the removal of its file.
         await store.CloseAsync();
         var folders = new StoreFolders(store.Data);
-        using (var database = StoreDatabase.Open(folders.Database))
+        using (var database = RocksDatabase.Open(folders.Database))
         {
-            using var batch = database.NewBatch();
+            using var batch = new StoreBatch();
             ulong mailbox = 0;
             database.Scan(StoreTable.Mailboxes, StoreKeys.Name(Alice, "INBOX"), (_, value) =>
             {
@@ -100,7 +99,7 @@ public sealed class RecoveryTests
 
         // After the removal, the garbage table is empty.
         await store.CloseAsync();
-        using var after = StoreDatabase.Open(folders.Database);
+        using var after = RocksDatabase.Open(folders.Database);
         Assert.False(HasAny(after, StoreTable.Garbage));
     }
 
@@ -123,7 +122,7 @@ public sealed class RecoveryTests
         await mail.DeleteAsync("big", Stop);
         await store.CloseAsync();
         Assert.Empty(store.MessageFiles());
-        using var database = StoreDatabase.Open(new StoreFolders(store.Data).Database);
+        using var database = RocksDatabase.Open(new StoreFolders(store.Data).Database);
         Assert.False(HasAny(database, StoreTable.Messages));
         Assert.False(HasAny(database, StoreTable.Structures));
         Assert.False(HasAny(database, StoreTable.Garbage));
@@ -153,7 +152,7 @@ public sealed class RecoveryTests
     public async Task A_folder_in_use_is_refused_in_one_sentence()
     {
         await using var store = await TestStore.OpenAsync();
-        var error = await Assert.ThrowsAsync<StoreUnusableException>(() => OpenAgainAsync(store.Data));
+        var error = await Assert.ThrowsAsync<StoreBusyException>(() => OpenAgainAsync(store.Data));
         Assert.Contains("in use by another process", error.Message, StringComparison.Ordinal);
         Assert.Contains(store.Data, error.Message, StringComparison.Ordinal);
         await store.DeliverAsync("undisturbed", Alice);
@@ -176,9 +175,9 @@ public sealed class RecoveryTests
         await using var store = await TestStore.OpenAsync();
         await store.DeliverAsync("precious", Alice);
         await store.CloseAsync();
-        using (var database = StoreDatabase.Open(new StoreFolders(store.Data).Database))
+        using (var database = RocksDatabase.Open(new StoreFolders(store.Data).Database))
         {
-            using var batch = database.NewBatch();
+            using var batch = new StoreBatch();
             batch.Put(StoreTable.Default, StoreKeys.Layout, BitConverter.GetBytes(StoreLayout.Version + 1));
             batch.Delete(StoreTable.Default, StoreKeys.NextLink);
             database.Write(batch, durable: true);
@@ -205,14 +204,14 @@ public sealed class RecoveryTests
         }
 
         await store.CloseAsync();
-        using var database = StoreDatabase.Open(new StoreFolders(store.Data).Database);
-        Assert.Equal(BitConverter.GetBytes(StoreLayout.Version), database.Get(StoreTable.Default, StoreKeys.Layout));
+        using var database = RocksDatabase.Open(new StoreFolders(store.Data).Database);
+        Assert.Equal(BitConverter.GetBytes(StoreLayout.Hashed), database.Get(StoreTable.Default, StoreKeys.Layout));
     }
 
     private static void WriteLayout(TestStore store, int version)
     {
-        using var database = StoreDatabase.Open(new StoreFolders(store.Data).Database);
-        using var batch = database.NewBatch();
+        using var database = RocksDatabase.Open(new StoreFolders(store.Data).Database);
+        using var batch = new StoreBatch();
         batch.Put(StoreTable.Default, StoreKeys.Layout, BitConverter.GetBytes(version));
         database.Write(batch, durable: true);
     }
@@ -232,17 +231,17 @@ public sealed class RecoveryTests
     [Fact]
     public void All_errors_of_the_options_are_reported_together()
     {
-        var options = new FileStoreOptions { SyncThreads = 0, MaxMailboxes = 2, MaxMessageOctets = 0 };
+        var options = new StoreOptions { SyncThreads = 0, MaxMailboxes = 2, MaxMessageOctets = 0 };
         string[] errors = [.. options.Validate("Stores:0")];
         Assert.Equal(4, errors.Length);
         Assert.All(errors, error => Assert.StartsWith("Stores:0:", error, StringComparison.Ordinal));
-        Assert.Empty(new FileStoreOptions { Data = "x" }.Validate("Store"));
+        Assert.Empty(new StoreOptions { Data = "x" }.Validate("Store"));
     }
 
     private static async Task OpenAgainAsync(string data)
     {
-        await using var engine = await FileStoreEngine.OpenAsync(
-            new FileStoreOptions { Data = data }, new SizeAnalyzer(), NullLogger.Instance, TimeProvider.System, Stop);
+        await using var engine = await StoreEngine.OpenAsync(
+            new StoreOptions { Data = data }, new SizeAnalyzer(), NullLogger.Instance, TimeProvider.System, Stop);
     }
 
     private static bool HasAny(StoreDatabase database, StoreTable table)

@@ -1,15 +1,15 @@
 using System.Buffers.Binary;
 using System.Text;
 using MailProxy.Store.Engine;
-using MailProxy.Store.Engine.Files.Database;
-using MailProxy.Store.Engine.Files.Disk;
+using MailProxy.Store.Engine.Database;
+using MailProxy.Store.Engine.Disk;
 using MailProxy.Store.Mime;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
-public sealed class StructureTests
+public sealed class StructureTests() : EngineTests(EngineKind.Hashed)
 {
     private const string Mail = "Subject: s\r\nFrom: =?koi8-r?B?8NLJ18XU?= <a@b>\r\n\r\nx\r\n";
 
@@ -68,15 +68,15 @@ public sealed class StructureTests
 
     private static void Write(TestStore store, byte[] value)
     {
-        using var database = StoreDatabase.Open(new StoreFolders(store.Data).Database);
-        using var batch = database.NewBatch();
+        using var database = RocksDatabase.Open(new StoreFolders(store.Data).Database);
+        using var batch = new StoreBatch();
         batch.Put(StoreTable.Structures, StoreKeys.Number(0), value);
         database.Write(batch, durable: true);
     }
 
     private static byte[]? Row(TestStore store, ulong link)
     {
-        using var database = StoreDatabase.Open(new StoreFolders(store.Data).Database);
+        using var database = RocksDatabase.Open(new StoreFolders(store.Data).Database);
         return database.Get(StoreTable.Structures, StoreKeys.Number(link));
     }
 }

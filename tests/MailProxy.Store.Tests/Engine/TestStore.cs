@@ -1,25 +1,26 @@
 using System.Text;
 using MailProxy.Store.Engine;
-using MailProxy.Store.Engine.Files;
+using MailProxy.Store.Engine.Database;
 using MailProxy.Store.Mime;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace MailProxy.Store.Tests.Engine;
 
-/// <summary>A file store in a temporary folder.</summary>
+/// <summary>A store in a temporary folder.</summary>
 internal sealed class TestStore : IAsyncDisposable
 {
     public const string Alice = "alice@example.org";
     public const string Bob = "bob@example.org";
     public const string Carol = "carol@example.org";
 
-    private readonly FileStoreOptions _options;
+    private readonly StoreOptions _options;
     private readonly TimeProvider _time;
     private readonly IMessageAnalyzer _analyzer;
-    private FileStoreEngine? _engine;
+    private StoreEngine? _engine;
 
-    private TestStore(FileStoreOptions options, TimeProvider time, IMessageAnalyzer? analyzer = null)
+    private TestStore(StoreOptions options, TimeProvider time, IMessageAnalyzer? analyzer = null)
     {
         _options = options;
         _time = time;
@@ -28,14 +29,24 @@ internal sealed class TestStore : IAsyncDisposable
 
     public string Data => _options.Data;
 
-    public FileStoreEngine Engine => _engine ?? throw new InvalidOperationException("closed");
+    public StoreOptions Options => _options;
+
+    public ILogger Logger { get; set; } = NullLogger.Instance;
+
+    public StoreEngine Engine => _engine ?? throw new InvalidOperationException("closed");
 
     public static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    public static async Task<TestStore> OpenAsync(Action<FileStoreOptions>? configure = null, TimeProvider? time = null, IMessageAnalyzer? analyzer = null)
+    public static async Task<TestStore> OpenAsync(Action<StoreOptions>? configure = null, TimeProvider? time = null, IMessageAnalyzer? analyzer = null)
     {
-        var options = new FileStoreOptions { Data = Directory.CreateTempSubdirectory("mailproxy-store-").FullName };
+        var options = new StoreOptions { Data = Directory.CreateTempSubdirectory("mailproxy-store-").FullName };
+        options.Engine = (TestContext.Current.TestClassInstance as EngineTests)?.Kind ?? EngineKind.Auto;
         configure?.Invoke(options);
+        if (options is { Engine: EngineKind.Database, Database.ConnectionString: "" })
+        {
+            options.Database = await SharedPostgres.NewAsync();
+        }
+
         var store = new TestStore(options, time ?? TimeProvider.System, analyzer);
         await store.ReopenAsync();
         return store;
@@ -53,7 +64,7 @@ internal sealed class TestStore : IAsyncDisposable
     public async Task ReopenAsync()
     {
         await CloseAsync();
-        _engine = await FileStoreEngine.OpenAsync(_options, _analyzer, NullLogger.Instance, _time, Stop);
+        _engine = await StoreEngine.OpenAsync(_options, _analyzer, Logger, _time, Stop);
     }
 
     /// <summary>Opens the same folder with another clock. Close this store first.</summary>
@@ -79,7 +90,7 @@ internal sealed class TestStore : IAsyncDisposable
             File.Copy(file, Path.Combine(copy, Path.GetRelativePath(Data, file)));
         }
 
-        return new TestStore(new FileStoreOptions { Data = copy, RepeatWindow = _options.RepeatWindow }, _time);
+        return new TestStore(new StoreOptions { Data = copy, RepeatWindow = _options.RepeatWindow }, _time);
     }
 
     public async Task<IMessageDraft> DraftAsync(string content)
@@ -142,6 +153,11 @@ internal sealed class TestStore : IAsyncDisposable
     }
 
     public static IReadOnlyList<uint> Uids(IMailbox mailbox) => [.. mailbox.Snapshot.Messages.Select(message => message.Uid)];
+
+    /// <summary>The number of links whose content the store keeps, even if no message has them.</summary>
+    public int StoredLinks() => Engine.Kind is EngineKind.Hashed or EngineKind.Maildir ? MessageFiles().Length : Rows(StoreTable.Pieces);
+
+    public int Rows(StoreTable table) => Engine.Parts.Database.ReadAll(table, [], (_, _) => true).Count;
 
     public string[] MessageFiles() => Directory.GetFiles(Path.Combine(Data, "messages"), "*", SearchOption.AllDirectories);
 

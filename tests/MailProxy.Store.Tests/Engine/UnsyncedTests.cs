@@ -1,8 +1,7 @@
 using MailProxy.Store.Engine;
-using MailProxy.Store.Engine.Files;
-using MailProxy.Store.Engine.Files.Commit;
-using MailProxy.Store.Engine.Files.Database;
-using MailProxy.Store.Engine.Files.Disk;
+using MailProxy.Store.Engine.Database;
+using MailProxy.Store.Engine.Disk;
+using MailProxy.Store.Engine.Hashed;
 using MailProxy.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -12,7 +11,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 namespace MailProxy.Store.Tests.Engine;
 
 /// <summary>Small messages are acknowledged when the database has them. Their files are synced later.</summary>
-public sealed class UnsyncedTests
+public sealed class UnsyncedTests() : EngineTests(EngineKind.Hashed)
 {
     private const string Content = "From: a@example.net\r\n\r\nSmall, and nobody has synced its file.\r\n";
 
@@ -117,12 +116,12 @@ public sealed class UnsyncedTests
         _clock.Advance(TimeSpan.FromMilliseconds(999));
         Assert.Equal(0, store.Engine.Counters.FileSystemSyncs);
         _clock.Advance(TimeSpan.FromMilliseconds(1));
-        await ForSyncsAsync(store.Engine.Counters, 1);
+        await ForSyncsAsync(store.Engine.Counters.Files, 1);
 
         // The timer starts again for the next message.
         await store.DeliverAsync(Content, Alice);
         _clock.Advance(TimeSpan.FromSeconds(1));
-        await ForSyncsAsync(store.Engine.Counters, 2);
+        await ForSyncsAsync(store.Engine.Counters.Files, 2);
         await store.DeliverAsync(Content, Alice);
         await store.CloseAsync();
         Assert.Equal(0, Rows(store));
@@ -134,7 +133,7 @@ public sealed class UnsyncedTests
         await using var store = await OpenAsync();
         string content = new('x', 16 * 1024);
         await Task.WhenAll(Enumerable.Range(0, 512).Select(i => store.DeliverAsync(content, $"user{i % 20}@example.org")));
-        await ForSyncsAsync(store.Engine.Counters, 1);
+        await ForSyncsAsync(store.Engine.Counters.Files, 1);
     }
 
     [Fact]
@@ -146,7 +145,7 @@ public sealed class UnsyncedTests
         await inbox.CopyAsync([1], "INBOX", Stop);
         Assert.Equal(1, store.Engine.Counters.FileSyncs);
         _clock.Advance(TimeSpan.FromSeconds(1));
-        await ForSyncsAsync(store.Engine.Counters, 1);
+        await ForSyncsAsync(store.Engine.Counters.Files, 1);
 
         // After a restart the file is durable, and a copy needs no sync.
         var before = store.Engine.Counters.FileSyncs;
@@ -201,8 +200,8 @@ public sealed class UnsyncedTests
     public async Task After_a_failed_sync_rows_stay_and_later_messages_are_synced_one_by_one()
     {
         using var folder = new TempDirectory();
-        using var database = StoreDatabase.Open(Path.Combine(folder.Path, "db"));
-        var counters = new StoreCounters();
+        using var database = RocksDatabase.Open(Path.Combine(folder.Path, "db"));
+        var counters = new DiskFiles();
         var log = new RecordingLogger();
         using (var deferredSync = new DeferredSync(database, () => throw new IOException("gone bad", 5), counters, log, _clock))
         {
@@ -220,15 +219,15 @@ public sealed class UnsyncedTests
 
         Assert.Contains("Check the disk, then restart", Assert.Single(log.Entries).Text, StringComparison.Ordinal);
         Assert.NotNull(database.Get(StoreTable.Unsynced, StoreKeys.Number(7)));
-        Assert.Equal(0, counters.FileSystemSyncs);
+        Assert.Equal(0, counters[DiskCount.FileSystemSyncs]);
     }
 
     [Fact]
     public async Task Rows_are_limited_until_the_next_sync()
     {
         using var folder = new TempDirectory();
-        using var database = StoreDatabase.Open(Path.Combine(folder.Path, "db"));
-        var counters = new StoreCounters();
+        using var database = RocksDatabase.Open(Path.Combine(folder.Path, "db"));
+        var counters = new DiskFiles();
         using var slow = new ManualResetEventSlim();
         using var deferredSync = new DeferredSync(database, slow.Wait, counters, NullLogger.Instance, _clock);
         Put(database, 1);
@@ -248,8 +247,8 @@ public sealed class UnsyncedTests
     public void Without_a_sync_of_the_file_system_there_are_no_rows()
     {
         using var folder = new TempDirectory();
-        using var database = StoreDatabase.Open(Path.Combine(folder.Path, "db"));
-        using var deferredSync = new DeferredSync(database, null, new StoreCounters(), NullLogger.Instance, _clock);
+        using var database = RocksDatabase.Open(Path.Combine(folder.Path, "db"));
+        using var deferredSync = new DeferredSync(database, null, new DiskFiles(), NullLogger.Instance, _clock);
         Assert.False(deferredSync.HasRoom);
     }
 
@@ -269,22 +268,22 @@ public sealed class UnsyncedTests
 
     private static void Put(StoreDatabase database, ulong link)
     {
-        using var batch = database.NewBatch();
+        using var batch = new StoreBatch();
         batch.Put(StoreTable.Unsynced, StoreKeys.Number(link), "x"u8);
         database.Write(batch, durable: true);
     }
 
     private static int Rows(TestStore closed)
     {
-        using var database = StoreDatabase.Open(new StoreFolders(closed.Data).Database);
+        using var database = RocksDatabase.Open(new StoreFolders(closed.Data).Database);
         var count = 0;
         database.Scan(StoreTable.Unsynced, [], (_, _) => ++count > 0);
         return count;
     }
 
-    private static async Task ForSyncsAsync(StoreCounters counters, int count)
+    private static async Task ForSyncsAsync(DiskFiles counters, int count)
     {
-        while (counters.FileSystemSyncs < count)
+        while (counters[DiskCount.FileSystemSyncs] < count)
         {
             await Beat.WaitAsync(5, Stop);
         }

@@ -1,7 +1,7 @@
 using System.Net;
 using MailProxy.Store.Access;
 using MailProxy.Store.Access.Tokens;
-using MailProxy.Store.Engine.Files;
+using MailProxy.Store.Engine;
 using MailProxy.Store.Imap;
 using MailProxy.Store.Mime;
 using MailProxy.Store.Tests.Serving;
@@ -25,7 +25,7 @@ internal sealed class ImapTestServer : IAsyncDisposable
     private readonly ConnectionServer _server;
     private readonly FailingLogger _logger;
 
-    private ImapTestServer(string folder, FileStoreEngine engine, IMailTransport transport, ConnectionServer server, FailingLogger logger)
+    private ImapTestServer(string folder, StoreEngine engine, IMailTransport transport, ConnectionServer server, FailingLogger logger)
     {
         _logger = logger;
         _folder = folder;
@@ -34,7 +34,7 @@ internal sealed class ImapTestServer : IAsyncDisposable
         _server = server;
     }
 
-    public FileStoreEngine Engine { get; }
+    public StoreEngine Engine { get; }
 
     public EndPoint EndPoint => _server.BoundEndPoint;
 
@@ -49,7 +49,7 @@ internal sealed class ImapTestServer : IAsyncDisposable
         access?.Invoke(accessOptions);
         var options = new ImapServerOptions { HostName = "store.test", StartTls = new(Certificates.ServerSettings) };
         configure?.Invoke(options);
-        var engine = await FileStoreEngine.OpenAsync(
+        var engine = await StoreEngine.OpenAsync(
             new() { Data = Path.Combine(folder, "data") }, new MimeKitMessageAnalyzer(), NullLogger.Instance, TimeProvider.System, CancellationToken.None);
         var logger = new FailingLogger();
         var imap = new ImapServer(engine, new StoreAccess(accessOptions, tokens), options, logger, time ?? TimeProvider.System);

@@ -1,6 +1,5 @@
 using MailProxy.Store.Access;
 using MailProxy.Store.Engine;
-using MailProxy.Store.Engine.Files;
 using MailProxy.Store.Lmtp;
 using MailProxy.Store.Tests.Engine;
 using MailProxy.Store.Tests.Serving;
@@ -41,7 +40,7 @@ public abstract class LmtpServerFixture : IAsyncLifetime
         GC.SuppressFinalize(this);
     }
 
-    protected LmtpServer Server(AccessOptions access, Func<LmtpServerOptions, LmtpServerOptions>? configure = null, FileStoreEngine? engine = null)
+    protected LmtpServer Server(AccessOptions access, Func<LmtpServerOptions, LmtpServerOptions>? configure = null, StoreEngine? engine = null)
     {
         var options = new LmtpServerOptions { HostName = "store.test", StartTls = new(Certificates.ServerSettings), MessageSizeLimit = SizeLimit };
         return new(engine ?? Store.Engine, new StoreAccess(access), configure?.Invoke(options) ?? options, NullLogger.Instance, TimeProvider.System);
@@ -71,6 +70,6 @@ public abstract class LmtpServerFixture : IAsyncLifetime
     {
         Assert.Empty(await InboxAsync(TestStore.Alice));
         Assert.Empty(Store.DraftFiles());
-        Assert.Empty(Store.MessageFiles());
+        Assert.Equal(0, Store.StoredLinks());
     }
 }

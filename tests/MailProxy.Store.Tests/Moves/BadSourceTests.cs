@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using MailProxy.Store.Engine;
 using MailProxy.Store.Moves.Api;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
@@ -7,7 +8,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 namespace MailProxy.Store.Tests.Moves;
 
 /// <summary>Pulls from a source that sends wrong data. A message is fetched again if its digest does not match, and never stored.</summary>
-public sealed class BadSourceTests : TwoStores
+public sealed class BadSourceTests() : TwoStores(EngineKind.Hashed)
 {
     public override async ValueTask InitializeAsync()
     {

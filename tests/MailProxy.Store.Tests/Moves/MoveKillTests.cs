@@ -1,6 +1,6 @@
 using System.Text;
 using MailProxy.Store.Engine;
-using MailProxy.Store.Engine.Files;
+using MailProxy.Store.Engine.Database;
 using MailProxy.Store.KillTarget;
 using MailProxy.Store.Moves.Api;
 using MailProxy.Testing;
@@ -89,8 +89,8 @@ public sealed class MoveKillTests(ITestOutputHelper output) : IAsyncLifetime
         await CheckAsync();
     }
 
-    private static Task<FileStoreEngine> OpenAsync(string data) =>
-        FileStoreEngine.OpenAsync(new FileStoreOptions { Data = data }, new NoAnalyzer(), NullLogger.Instance, TimeProvider.System, CancellationToken.None);
+    private static Task<StoreEngine> OpenAsync(string data) =>
+        StoreEngine.OpenAsync(new StoreOptions { Data = data }, new NoAnalyzer(), NullLogger.Instance, TimeProvider.System, CancellationToken.None);
 
     private static byte[] Content(int number) => Encoding.ASCII.GetBytes(new string((char)('a' + (number % 26)), (number * 37) + 1));
 
@@ -148,9 +148,9 @@ public sealed class MoveKillTests(ITestOutputHelper output) : IAsyncLifetime
                 Assert.Equal(Encoding.ASCII.GetString(Content(number)), await ContentAsync(inbox, (uint)number + 1));
             }
 
-            // No file of an interrupted step is left.
+            // No content of an interrupted step is left.
             await engine.DrainGarbageAsync();
-            Assert.Equal(Messages, Directory.GetFiles(Path.Combine(_target.Data, "messages"), "*", SearchOption.AllDirectories).Length);
+            Assert.Equal(Messages, engine.Parts.Database.ReadAll(StoreTable.Pieces, [], (_, _) => true).Count);
         }
 
         await using var source = await OpenAsync(_source.Data);

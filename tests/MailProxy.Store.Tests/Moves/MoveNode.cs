@@ -1,5 +1,6 @@
 using System.Net;
 using MailProxy.Store.Access;
+using MailProxy.Store.Engine;
 using MailProxy.Store.Http;
 using MailProxy.Store.Moves;
 using MailProxy.Store.Moves.Api;
@@ -32,9 +33,10 @@ internal sealed class MoveNode : IAsyncDisposable
     /// <summary>Wraps the HTTP handler of this store's pulls.</summary>
     public Func<HttpMessageHandler, HttpMessageHandler> Wrap { get; set; } = handler => handler;
 
-    public static async Task<MoveNode> OpenAsync(string id, TimeProvider? time = null, ILogger? logger = null)
+    public static async Task<MoveNode> OpenAsync(string id, TimeProvider? time = null, ILogger? logger = null, EngineKind? engine = null)
     {
-        var node = new MoveNode(id, await TestStore.OpenAsync(time: time), time ?? TimeProvider.System, logger ?? NullLogger.Instance);
+        var node = new MoveNode(id, await TestStore.OpenAsync(options => options.Engine = engine ?? options.Engine, time), time ?? TimeProvider.System, logger
+            ?? NullLogger.Instance);
         await node.ServeAsync();
         return node;
     }

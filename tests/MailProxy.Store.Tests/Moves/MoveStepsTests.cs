@@ -161,7 +161,7 @@ public sealed class MoveStepsTests : TwoStores
         Assert.Equal(latest, await MailDump.OfAsync(Source.Store, Alice));
         await RefusedAsync(StoreFaultKind.UserMoved, Target);
         await Source.Store.Engine.DrainGarbageAsync();
-        Assert.Equal(2, Source.Store.MessageFiles().Length);
+        Assert.Equal(2, Source.Store.StoredLinks());
 
         // A mailbox that is deleted and created again does not get a UIDVALIDITY that the other store used for it.
         await MoveAsync(Source, Target, "m-3", ToTarget);

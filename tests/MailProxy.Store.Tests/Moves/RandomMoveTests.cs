@@ -7,7 +7,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 namespace MailProxy.Store.Tests.Moves;
 
 /// <summary>Random changes before and during pulls. At the end, the copy equals the source.</summary>
-public sealed class RandomMoveTests
+public abstract class RandomMoveTests(EngineKind engine) : EngineTests(engine)
 {
     private static readonly FenceTarget ToTarget = new("store-2", "store-2.test", 143, 110, 24);
     private static readonly string[] Names = ["INBOX", "Archive", "Work", "Work/A", "Work/A/b", "Würzburg/ü", "Junk", "Old", "Old/Work"];
@@ -53,7 +53,7 @@ public sealed class RandomMoveTests
         // The disk has the messages of the copy and no other files.
         await target.Store.Engine.DrainGarbageAsync();
         await source.Store.Engine.DrainGarbageAsync();
-        Assert.Equal(source.Store.MessageFiles().Length, target.Store.MessageFiles().Length);
+        Assert.Equal(source.Store.StoredLinks(), target.Store.StoredLinks());
     }
 
     private static async Task ActAsync(TestStore store, Random random, int count)
@@ -125,4 +125,12 @@ public sealed class RandomMoveTests
 
     // Some messages have the same content.
     private static string Content(Random random) => random.Next(4) == 0 ? "the same" : new string((char)random.Next(32, 127), random.Next(1, 40_000));
+
+    public sealed class Hashed() : RandomMoveTests(EngineKind.Hashed);
+
+    public sealed class Heap() : RandomMoveTests(EngineKind.Heap);
+
+    public sealed class Database() : RandomMoveTests(EngineKind.Database);
+
+    public sealed class Maildir() : RandomMoveTests(EngineKind.Maildir);
 }

@@ -35,7 +35,7 @@ public sealed class StagedSweepTests : TwoStores
         Assert.Equal(1, await SweepAsync());
         Assert.Null((await StateAsync()).Staged);
         await Target.Store.Engine.DrainGarbageAsync();
-        Assert.Empty(Target.Store.MessageFiles());
+        Assert.Equal(0, Target.Store.StoredLinks());
         await Target.Store.DeliverAsync("a user of this store", Alice);
     }
 

@@ -1,9 +1,11 @@
+using MailProxy.Store.Engine;
+using MailProxy.Store.Tests.Engine;
 using Xunit;
 
 namespace MailProxy.Store.Tests.Moves;
 
 /// <summary>Tests with two stores: a user moves from the source to the target.</summary>
-public abstract class TwoStores : IAsyncLifetime
+public abstract class TwoStores(EngineKind engine = EngineKind.Auto) : EngineTests(engine), IAsyncLifetime
 {
     private protected MoveNode Source { get; set; } = null!;
 
@@ -14,8 +16,8 @@ public abstract class TwoStores : IAsyncLifetime
 
     public virtual async ValueTask InitializeAsync()
     {
-        Source = await MoveNode.OpenAsync("store-1", Clock);
-        Target = await MoveNode.OpenAsync("store-2", Clock);
+        Source = await MoveNode.OpenAsync("store-1", Clock, engine: Kind);
+        Target = await MoveNode.OpenAsync("store-2", Clock, engine: Kind);
     }
 
     public async ValueTask DisposeAsync()

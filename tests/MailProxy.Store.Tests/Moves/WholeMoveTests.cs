@@ -43,7 +43,7 @@ public sealed class WholeMoveTests : TwoStores
 
         Assert.False((await Source.Client.PurgeLeftBehindAsync(Alice, Move, Stop)).HasMail);
         await Source.Store.Engine.DrainGarbageAsync();
-        Assert.Single(Source.Store.MessageFiles()); // Bob's
+        Assert.Equal(1, Source.Store.StoredLinks()); // Bob's
         await using var bobs = await Source.Store.MailboxAsync(Bob);
         Assert.Equal("first", await ContentAsync(bobs, 1));
     }
@@ -88,7 +88,7 @@ public sealed class WholeMoveTests : TwoStores
         Assert.Equal(Move, (await Target.Client.GetAsync(Alice, Stop)).Staged?.Move);
         await Target.Client.DropStagedAsync(Alice, Move, Stop);
         await Target.Store.Engine.DrainGarbageAsync();
-        Assert.Empty(Target.Store.MessageFiles());
+        Assert.Equal(0, Target.Store.StoredLinks());
         await Target.Store.DeliverAsync("now it is a user of this store", Alice);
     }
 

@@ -21,7 +21,7 @@ public sealed partial class PostfixTablesTests
     [Fact]
     public async Task The_documented_queries_work_like_postfix()
     {
-        await using var server = await PostgresServer.StartAsync();
+        await using var server = await PostgresDirectory.StartAsync();
         await server.ExecuteAsync(Tables);
         await using var directory = SqlRig.PostgreSql(server.Reader, options =>
             (options.UserQuery, options.AddressQuery, options.DomainQuery) = (Query("UserQuery"), Query("AddressQuery"), Query("DomainQuery")));

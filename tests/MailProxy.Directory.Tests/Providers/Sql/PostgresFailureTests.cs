@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MailProxy.Directory.Providers.Sql;
+using MailProxy.Testing;
 using Microsoft.Extensions.Logging;
 using Xunit;
 
@@ -166,7 +167,7 @@ public sealed class PostgresFailureTests
 
     private static async Task<PostgresServer> StartServerAsync(params string[] settings)
     {
-        var server = await PostgresServer.StartAsync(settings);
+        var server = await PostgresDirectory.StartAsync(settings);
         await server.ExecuteAsync(SqlRig.Users("mailproxy.", "true"));
         return server;
     }

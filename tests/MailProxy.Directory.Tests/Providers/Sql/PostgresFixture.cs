@@ -1,3 +1,4 @@
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Sql;
@@ -20,7 +21,7 @@ public sealed class PostgresFixture : IAsyncLifetime
     {
         if (PostgresServer.IsInstalled)
         {
-            _server = await PostgresServer.StartAsync();
+            _server = await PostgresDirectory.StartAsync();
             await _server.ExecuteAsync(SqlRig.Users("mailproxy.", "true")
                 + "UPDATE mailproxy.users SET may_act_as = ARRAY['bob@example.org', 'gone@example.org', 'disabled@example.org'] WHERE name = 'alice@example.org'");
         }

@@ -1,6 +1,7 @@
 using CsCheck;
 using MailProxy.Directory.Providers.Sql;
 using MailProxy.Directory.Tests.Providers.File;
+using MailProxy.Testing;
 using Npgsql;
 using Xunit;
 

@@ -12,7 +12,7 @@ public sealed class PostgresTlsTests
     {
         var authority = new TestAuthority();
         using var certificate = authority.Server();
-        await using var server = await PostgresServer.StartAsync();
+        await using var server = await PostgresDirectory.StartAsync();
         await server.ExecuteAsync(SqlRig.Users("mailproxy.", "true"));
         var key = certificate.GetECDsaPrivateKey() is { } ecdsa
             ? ecdsa.ExportPkcs8PrivateKeyPem() : certificate.GetRSAPrivateKey()!.ExportPkcs8PrivateKeyPem();

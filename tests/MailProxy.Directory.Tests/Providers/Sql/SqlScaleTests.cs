@@ -23,7 +23,7 @@ public sealed class SqlScaleTests
     public async Task PostgreSql_answers_at_scale()
     {
         SkipUnlessAsked();
-        await using var server = await PostgresServer.StartAsync();
+        await using var server = await PostgresDirectory.StartAsync();
         await server.ExecuteAsync(Fill("mailproxy.", count => $"generate_series(0, {count - 1}) AS n(i)", "repeat('x', 80)") + "ANALYZE;");
         TestContext.Current.TestOutputHelper!.WriteLine(
             $"database {Convert.ToInt64(await server.ExecuteAsync("SELECT pg_database_size('postgres')"), CultureInfo.InvariantCulture) / 1_000_000} MB");

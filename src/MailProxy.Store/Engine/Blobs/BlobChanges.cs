@@ -1,0 +1,130 @@
+namespace MailProxy.Store.Engine.Blobs;
+
+/// <summary>The links and blobs that one commit group makes and deletes.</summary>
+internal sealed class BlobChanges(BlobContents contents, StoreDatabase database, IBlobStore store) : IContentChanges
+{
+    // Rows to write. Null, or a blob without uses, deletes the row.
+    private readonly Dictionary<ulong, Piece[]?> _links = [];
+    private readonly Dictionary<ulong, BlobRow> _blobs = [];
+
+    private readonly Dictionary<MessageDraft, Piece[]> _drafts = [];
+
+    public void Add(ulong link, MessageDraft draft)
+    {
+        if (!_drafts.TryGetValue(draft, out var pieces))
+        {
+            _drafts.Add(draft, pieces = Store((BlobDraft)draft));
+        }
+
+        Link(link, pieces);
+    }
+
+    public void Copy(ulong link, ulong source) => Link(link, PiecesOf(source) ?? throw new StoreFaultException("The message to copy has no content."));
+
+    public void Release(ulong link)
+    {
+    }
+
+    public void Forget(ulong link)
+    {
+        foreach (var piece in PiecesOf(link) ?? [])
+        {
+            if (RowOf(piece.Blob) is { } row)
+            {
+                _blobs[piece.Blob] = row with { Uses = row.Uses - 1 };
+            }
+        }
+
+        _links[link] = null;
+    }
+
+    /// <summary>Writes a blob again at the end of the heap, if it is still in use at its old place.</summary>
+    public void Move(ulong blob, Heap.HeapPlace from, ReadOnlySpan<byte> octets)
+    {
+        if (RowOf(blob) is { Uses: > 0 } row && row.Place == from)
+        {
+            _blobs[blob] = row with { Place = store.Add(blob, octets) };
+            store.Delete(blob, row);
+        }
+    }
+
+    public void Write(StoreBatch batch, bool durable)
+    {
+        foreach ((var link, var pieces) in _links)
+        {
+            batch.Set(StoreTable.Pieces, StoreKeys.Number(link), pieces is null ? null : Piece.Write(pieces));
+        }
+
+        foreach ((var blob, var row) in _blobs)
+        {
+            batch.Set(StoreTable.Blobs, StoreKeys.Number(blob), row.Uses > 0 ? row.Write() : null);
+            if (row.Uses == 0)
+            {
+                store.Delete(blob, row);
+            }
+        }
+
+        if (_drafts.Count > 0)
+        {
+            batch.PutNumber(StoreKeys.NextBlob, contents.NextBlob);
+        }
+
+        store.Write(batch, durable);
+    }
+
+    public void Publish()
+    {
+    }
+
+    public void Rollback() => store.Rollback();
+
+    private void Link(ulong link, Piece[] pieces)
+    {
+        // All rows are read first, because only reading can fail.
+        foreach (var piece in pieces)
+        {
+            _blobs[piece.Blob] = RowOf(piece.Blob) ?? throw new StoreFaultException("The database has lost a blob; restore it from a backup.");
+        }
+
+        foreach (var piece in pieces)
+        {
+            _blobs[piece.Blob] = _blobs[piece.Blob] with { Uses = _blobs[piece.Blob].Uses + 1 };
+        }
+
+        _links[link] = pieces;
+    }
+
+    private Piece[] Store(BlobDraft draft)
+    {
+        List<Piece> pieces = [];
+        List<(ulong Blob, BlobRow Row)> added = [];
+        var buffer = ArrayPool<byte>.Shared.Rent(Piece.MaxOctets);
+        try
+        {
+            foreach (var piece in draft.Pieces)
+            {
+                var blob = contents.TakeBlob();
+                added.Add((blob, new(0, piece.StoredLength, false, store.Add(blob, draft.OctetsOf(piece, buffer)), [])));
+                pieces.Add(new(blob, piece.Length, 0));
+            }
+        }
+        catch (Exception error) when (error is IOException or StoreFaultException)
+        {
+            store.TakeBack(added);
+            throw;
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+
+        added.ForEach(one => _blobs.Add(one.Blob, one.Row));
+        return [.. pieces];
+    }
+
+    private Piece[]? PiecesOf(ulong link) =>
+        _links.TryGetValue(link, out var pieces) ? pieces : database.Get(StoreTable.Pieces, StoreKeys.Number(link)) is { } value ? Piece.Read(value) : null;
+
+    private BlobRow? RowOf(ulong blob) =>
+        _blobs.TryGetValue(blob, out var row) ? row : database.Get(StoreTable.Blobs, StoreKeys.Number(blob)) is { } value ? BlobRow.Read(value) : null;
+}

@@ -1,0 +1,42 @@
+namespace MailProxy.Store.Engine.Blobs;
+
+/// <summary>Keeps each message as a list of pieces. Each piece refers to a blob, which several messages can share (docs/store-layout.md).</summary>
+internal sealed class BlobContents(StoreBase store, IBlobStore blobs) : IMessageContents
+{
+    private ulong _nextBlob = store.Database.GetNumber(StoreKeys.NextBlob) ?? 0;
+
+    public int RemovalsToCollect => 0;
+
+    public ulong NextBlob => _nextBlob;
+
+    public MessageDraft NewDraft() => new BlobDraft(store.Folders, store.Analyzer, store.Options.MaxMessageOctets);
+
+    public bool NeedsPreparing(MessageDraft draft, int links) => false;
+
+    public void Prepare(MessageDraft draft)
+    {
+    }
+
+    public IContentChanges BeginChanges()
+    {
+        blobs.Begin();
+        return new BlobChanges(this, store.Database, blobs);
+    }
+
+    /// <summary>Returns the number of a new blob. Only the committer's thread may call this method.</summary>
+    public ulong TakeBlob() => _nextBlob++;
+
+    public MessageContent? Open(ulong link) =>
+        store.Database.Get(StoreTable.Pieces, StoreKeys.Number(link)) is { } pieces ? new PieceContent(Piece.Read(pieces), store.Database, blobs) : null;
+
+    // The change that forgets a link also deletes its blobs.
+    public void Remove(ulong link)
+    {
+    }
+
+    public void SyncRemovals()
+    {
+    }
+
+    public void Dispose() => (blobs as Postgres.PostgresBlobs)?.Dispose();
+}

@@ -1,0 +1,65 @@
+namespace MailProxy.Store.Engine.Blobs;
+
+/// <summary>Puts a message together from its pieces. Only the piece that is being read is in memory.</summary>
+internal sealed class PieceContent(Piece[] pieces, StoreDatabase database, IBlobStore blobs) : MessageContent(pieces.Sum(piece => (long)piece.Length))
+{
+    // A blob moves at most once for each segment that is reclaimed, so a second attempt nearly always finds it.
+    private const int Attempts = 5;
+
+    private byte[]? _octets;
+    private int _index;
+    private long _start;
+
+    protected override int ReadAt(long offset, Span<byte> buffer)
+    {
+        while (offset < _start)
+        {
+            Unload();
+            _start -= pieces[--_index].Length;
+        }
+
+        while (offset >= _start + pieces[_index].Length)
+        {
+            Unload();
+            _start += pieces[_index++].Length;
+        }
+
+        _octets ??= Load(pieces[_index]);
+        var within = (int)(offset - _start);
+        var count = Math.Min(buffer.Length, pieces[_index].Length - within);
+        _octets.AsSpan(within, count).CopyTo(buffer);
+        return count;
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        Unload();
+        base.Dispose(disposing);
+    }
+
+    private byte[] Load(Piece piece)
+    {
+        for (var attempt = 0; attempt < Attempts && database.Get(StoreTable.Blobs, StoreKeys.Number(piece.Blob)) is { } value; attempt++)
+        {
+            var row = BlobRow.Read(value);
+            var stored = ArrayPool<byte>.Shared.Rent(row.Length);
+            if (blobs.TryRead(piece.Blob, row, stored.AsSpan(0, row.Length)))
+            {
+                return stored;
+            }
+
+            ArrayPool<byte>.Shared.Return(stored);
+        }
+
+        throw new IOException($"Blob {piece.Blob} of a message is missing.");
+    }
+
+    private void Unload()
+    {
+        if (_octets is not null)
+        {
+            ArrayPool<byte>.Shared.Return(_octets);
+            _octets = null;
+        }
+    }
+}

@@ -1,0 +1,34 @@
+namespace MailProxy.Store.Engine.Contents;
+
+/// <summary>
+/// Keeps the content of messages. This is the part in which the engines differ. Each message in each mailbox has a <em>link</em>: a number that leads to its
+/// content. Several links can lead to the same content.
+/// </summary>
+internal interface IMessageContents : IDisposable
+{
+    /// <summary>
+    /// The sweeper collects up to this many deleted links before it calls <see cref="SyncRemovals"/>. If the number is 0, the sweeper does not wait for more.
+    /// </summary>
+    int RemovalsToCollect { get; }
+
+    MessageDraft NewDraft();
+
+    /// <summary>True if <see cref="Prepare"/> must run before a change adds this draft to so many mailboxes.</summary>
+    bool NeedsPreparing(MessageDraft draft, int links);
+
+    /// <summary>Does the slow part of adding a draft, so that the committer need not. Any thread may call this method.</summary>
+    /// <exception cref="StoreFaultException">The draft cannot be added.</exception>
+    void Prepare(MessageDraft draft);
+
+    /// <summary>Begins the changes of a commit group. Only the committer's thread may call this method.</summary>
+    IContentChanges BeginChanges();
+
+    /// <summary>Opens a link's content. Returns null if there is none. The stream works until the link is removed.</summary>
+    MessageContent? Open(ulong link);
+
+    /// <summary>The first step of removing a link that no message has any more. <see cref="IContentChanges.Forget"/> is the last step.</summary>
+    void Remove(ulong link);
+
+    /// <summary>Makes the earlier calls of <see cref="Remove"/> durable.</summary>
+    void SyncRemovals();
+}

@@ -1,0 +1,28 @@
+namespace MailProxy.Store.Engine.Copies;
+
+/// <summary>The rows that a store and its copies have in common, whatever their engines are. All other rows belong to one engine on one machine.</summary>
+internal static class SharedRows
+{
+    /// <summary>The tables in the order in which they are copied. The numbers come first, because a copy must know how far the links go.</summary>
+    public static readonly StoreTable[] Tables =
+    [
+        StoreTable.Default, StoreTable.Structures, StoreTable.Messages, StoreTable.Counters, StoreTable.Mailboxes, StoreTable.Subscriptions,
+        StoreTable.Garbage, StoreTable.Moves, StoreTable.Staged, StoreTable.Taken,
+    ];
+
+    private static readonly byte[][] Numbers = [StoreKeys.NextLink, StoreKeys.OpenLink, StoreKeys.NextMailbox, StoreKeys.LastUidValidity, StoreKeys.StoreId];
+
+    public static bool Has(StoreTable table, ReadOnlySpan<byte> key) => table switch
+    {
+        StoreTable.Default => Numbers.Contains(key.ToArray(), KeyComparer.Instance),
+
+        // Each copy removes its links at its own pace.
+        StoreTable.Garbage => StoreKeys.GarbageOf(key).Kind == GarbageKind.Mailbox,
+        _ => Tables.Contains(table),
+    };
+}
+
+/// <summary>A range of a table with all its rows.</summary>
+/// <param name="End">The first key after the range, or null if the range goes to the table's end.</param>
+/// <param name="Rows">The rows in the form of a <see cref="StoreBatch"/>.</param>
+internal sealed record TablePage(StoreTable Table, byte[] Start, byte[]? End, byte[] Rows);

@@ -1,0 +1,167 @@
+using MailProxy.Store.Engine.Transfer;
+
+namespace MailProxy.Store.Engine.Copies;
+
+/// <summary>
+/// Gives a data folder another engine. The mail is copied into the folder <c>converting</c> and compared with its source. Only then do the folders change
+/// places. A conversion that was interrupted continues when it is run again.
+/// </summary>
+public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analyzer, TransferCounts counts, ILogger logger, TimeProvider time)
+{
+    /// <summary>The content of the file <c>engine</c> while the folders change places.</summary>
+    internal const string Mark = "converting";
+
+    // So many contents are written with one sync.
+    private const int Together = 64;
+
+    private static readonly string[] Parts = ["db", "messages", "heap", "maildir"];
+
+    private readonly StoreFolders _folders = new(options.Data);
+    private readonly StoreFolders _new = new(Path.Combine(options.Data, "converting"));
+
+    /// <summary>After the conversion, this is a data folder with the old engine and the mail as it was.</summary>
+    public string Before => Path.Combine(_folders.Data, "before-conversion");
+
+    /// <summary>Returns false if the folder has the engine already.</summary>
+    /// <exception cref="StoreUnusableException">The conversion is not possible. The folder still has its old engine, unless the message says
+    /// otherwise.</exception>
+    public async Task<bool> RunAsync(EngineKind engine, CancellationToken stop)
+    {
+        try
+        {
+            if (File.Exists(_folders.EngineFile) && (await File.ReadAllTextAsync(_folders.EngineFile, stop)).Trim() == Mark)
+            {
+                ChangePlaces();
+                return true;
+            }
+
+            if ((EngineChoice.Read(_folders) ?? throw new StoreUnusableException($"{_folders.Data} has no mail yet. Set Store:Engine instead.")) == engine)
+            {
+                return false;
+            }
+
+            await CopyAsync(engine, stop);
+            ChangePlaces();
+            return true;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or StoreFaultException)
+        {
+            throw new StoreUnusableException($"The conversion has stopped: {error.Message} Remove the cause, then run the command again.", error);
+        }
+    }
+
+    private async Task CopyAsync(EngineKind engine, CancellationToken stop)
+    {
+        if (Directory.Exists(Before) && Directory.GetDirectories(Before).Length > 0)
+        {
+            throw new StoreUnusableException($"{Before} has the mail from before the last conversion. Remove it or move it away first.");
+        }
+
+        await using var source = StoreEngine.Open(options.With(_folders.Data, EngineKind.Auto), analyzer, isCopy: false, logger, time);
+        await source.DrainGarbageAsync();
+        if (EngineChoice.Read(_new) is { } begun && begun != engine)
+        {
+            Directory.Delete(_new.Data, recursive: true);
+        }
+
+        var targetOptions = options.With(_new.Data, engine);
+        await using (var target = StoreEngine.Open(targetOptions, analyzer, isCopy: true, logger, time))
+        {
+            await CopyAsync(new CopySource(source.Parts), new StoreCopy(target.Parts), stop);
+            Compare(source.Parts, target.Parts, stop);
+        }
+
+        // The engine maildir writes its Maildirs when it is opened.
+        StoreEngine.Open(targetOptions, analyzer, isCopy: false, logger, time).Close();
+        foreach (var part in Parts)
+        {
+            Directory.CreateDirectory(Path.Combine(_new.Data, part));
+        }
+
+        Directory.CreateDirectory(Before);
+        _folders.Files.Replace(new StoreFolders(Before).EngineFile, Encoding.ASCII.GetBytes(EngineChoice.NameOf(source.Kind) + "\n"), durable: true);
+        _folders.Files.SyncFileSystem(_folders.Data);
+        _folders.Files.Replace(_folders.EngineFile, Encoding.ASCII.GetBytes(Mark + "\n"), durable: true);
+    }
+
+    private async Task CopyAsync(CopySource source, StoreCopy copy, CancellationToken stop)
+    {
+        await copy.BeginAsync(await source.IdAsync(stop), stop);
+        while (source.NextPage() is { } page)
+        {
+            foreach (var wanted in (await copy.ApplyAsync(page, stop)).Chunk(Together))
+            {
+                List<NewLink> links = [];
+                try
+                {
+                    Array.ForEach(wanted, link => Read(source, copy, link, links));
+                    await copy.AddAsync(links, stop);
+                }
+                finally
+                {
+                    links.ForEach(link => link.Draft?.Dispose());
+                }
+            }
+        }
+
+        if (!await copy.EndAsync(stop))
+        {
+            throw new IOException("Some messages were not copied.");
+        }
+    }
+
+    private void Read(CopySource source, StoreCopy copy, ulong link, List<NewLink> links)
+    {
+        using var content = source.Open(link)!;
+        counts.Add(content.Length);
+        if (source.FindEqual(link, content) is { } equal)
+        {
+            links.Add(new(link, null, equal));
+            return;
+        }
+
+        links.Add(new(link, copy.NewDraft(), 0));
+        links[^1].Draft!.CopyFrom(content, content.Length);
+    }
+
+    private void Compare(StoreParts source, StoreParts target, CancellationToken stop)
+    {
+        for (byte[]? start = []; start is not null;)
+        {
+            using var rows = new StoreBatch();
+            start = source.Database.ReadPage(StoreTable.Structures, start, 1_000, rows);
+            foreach (var row in rows)
+            {
+                stop.ThrowIfCancellationRequested();
+                using var original = source.Readers.Open(StoreKeys.NumberOf(row.Key));
+                using var copied = target.Readers.Open(StoreKeys.NumberOf(row.Key));
+                if (original is null || copied is null || !SHA256.HashData(original).AsSpan().SequenceEqual(SHA256.HashData(copied)))
+                {
+                    throw new IOException($"A copied message differs from its source. Check the disk, and remove {_new.Data}.");
+                }
+
+                counts.Checked++;
+            }
+        }
+    }
+
+    // Each step can be repeated after a crash.
+    private void ChangePlaces()
+    {
+        using var locked = StoreLock.Take(_folders);
+        foreach (var part in Parts.Where(part => Directory.Exists(Path.Combine(_new.Data, part))))
+        {
+            if (Directory.Exists(Path.Combine(_folders.Data, part)))
+            {
+                Directory.Move(Path.Combine(_folders.Data, part), Path.Combine(Before, part));
+            }
+
+            Directory.Move(Path.Combine(_new.Data, part), Path.Combine(_folders.Data, part));
+        }
+
+        _folders.Files.SyncFileSystem(_folders.Data);
+        _folders.Files.Rename(_new.EngineFile, _folders.EngineFile);
+        _folders.Files.SyncFolder(_folders.Data);
+        Directory.Delete(_new.Data, recursive: true);
+    }
+}

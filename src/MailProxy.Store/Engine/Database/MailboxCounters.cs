@@ -1,0 +1,12 @@
+using System.Runtime.InteropServices;
+
+namespace MailProxy.Store.Engine.Database;
+
+/// <summary>A mailbox's counters. <paramref name="UidNext"/> and <paramref name="HighestModSeq"/> never decrease.</summary>
+/// <param name="HighestModSeq">The highest mod-sequence (RFC 7162). Every change in the mailbox raises the highest mod-sequence, even an expunge.</param>
+/// <param name="FirstRecent">The lowest UID that no session has seen as \Recent yet (RFC 3501 2.3.2).</param>
+internal readonly record struct MailboxCounters(uint UidNext, ulong HighestModSeq, uint FirstRecent)
+{
+    /// <summary>The counters of a new mailbox. Mod-sequences start at 1 (RFC 7162).</summary>
+    public static MailboxCounters First => new(1, 1, 1);
+}

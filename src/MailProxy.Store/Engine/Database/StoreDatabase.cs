@@ -1,0 +1,88 @@
+namespace MailProxy.Store.Engine.Database;
+
+/// <summary>Tables of rows that are sorted by key. Reads are thread-safe, and throw ObjectDisposedException after the database is disposed.</summary>
+internal abstract class StoreDatabase : IDisposable
+{
+    /// <summary>Completes when this process has lost the right to write.</summary>
+    public virtual Task Lost { get; } = new TaskCompletionSource().Task;
+
+    /// <summary>Writes a batch. If <paramref name="durable"/> is true, the method returns when the batch is on the disk.</summary>
+    /// <exception cref="DatabaseException">The batch was not written, or nobody knows whether it was.</exception>
+    public abstract void Write(StoreBatch batch, bool durable);
+
+    public abstract byte[]? Get(StoreTable table, byte[] key);
+
+    /// <summary>Reads several rows. The values are in the order of the keys.</summary>
+    public virtual byte[]?[] Get(StoreTable table, IReadOnlyList<byte[]> keys) => [.. keys.Select(key => Get(table, key))];
+
+    /// <summary>
+    /// Calls a function for each row from <paramref name="start"/> on, in key order, until the function returns false. The function must not read from this
+    /// database.
+    /// </summary>
+    /// <param name="end">The first key that is not wanted. Null: all rows to the table's end.</param>
+    public abstract void Scan(StoreTable table, byte[] start, byte[]? end, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> each);
+
+    /// <summary>
+    /// After a write has failed on a full disk, opens the database again. Returns false if there is no room for that. The database can then only be read, until
+    /// a later call succeeds.
+    /// </summary>
+    /// <exception cref="DatabaseException">The database could not be opened at all and stays closed.</exception>
+    public abstract bool TryReopen();
+
+    public abstract void Dispose();
+
+    public ulong? GetNumber(byte[] key) => Get(StoreTable.Default, key) is { } value ? BinaryPrimitives.ReadUInt64LittleEndian(value) : null;
+
+    /// <summary>Scans the rows whose keys begin with the given prefix.</summary>
+    public void Scan(StoreTable table, byte[] prefix, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> each) =>
+        Scan(table, prefix, StoreKeys.Behind(prefix), each);
+
+    /// <summary>Reads the rows whose keys begin with the given prefix, in key order.</summary>
+    public List<T> ReadAll<T>(StoreTable table, byte[] prefix, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, T> read, int most = int.MaxValue)
+    {
+        List<T> entries = [];
+        Scan(table, prefix, (key, value) =>
+        {
+            entries.Add(read(key, value));
+            return entries.Count < most;
+        });
+        return entries;
+    }
+
+    /// <summary>Adds rows to a batch, up to a number and to about 1 MB. Returns the key of the next row, or null at the table's end.</summary>
+    /// <param name="except">The key of a row that is left out.</param>
+    public byte[]? ReadPage(StoreTable table, byte[] start, int most, StoreBatch batch, byte[]? except = null)
+    {
+        byte[]? next = null;
+        Scan(table, start, null, (key, value) =>
+        {
+            if (most-- == 0 || batch.Length > 1 << 20)
+            {
+                next = key.ToArray();
+            }
+            else if (except is null || !key.SequenceEqual(except))
+            {
+                batch.Put(table, key, value);
+            }
+
+            return next is null;
+        });
+        return next;
+    }
+
+    /// <summary>Reads messages of a mailbox in UID order, beginning with the lowest UID.</summary>
+    public List<StoredMessage> ReadMessages(ulong mailbox, int most = int.MaxValue) =>
+        ReadAll(StoreTable.Messages, StoreKeys.Number(mailbox), (key, value) => StoreRecords.ReadMessage(StoreKeys.UidOf(key), value), most);
+}
+
+internal enum DatabaseFault
+{
+    /// <summary>Nothing more can be written until somebody has looked at the disk.</summary>
+    Broken,
+
+    /// <summary>The disk or a quota is full. <see cref="StoreDatabase.TryReopen"/> helps when there is room again.</summary>
+    DiskFull,
+
+    /// <summary>The batch may be durable. Only a restart finds out, and the store can work again after it.</summary>
+    Unknown,
+}

@@ -1,0 +1,113 @@
+namespace MailProxy.Store.Engine.Database;
+
+/// <summary>
+/// Makes and reads database keys. Numbers in keys are big-endian, so that keys sort by number. Each field of this class is a key whose value is a number: a
+/// uint32 for the layout's version, and a uint64 for all others.
+/// </summary>
+internal static class StoreKeys
+{
+    /// <summary>The key of the layout's version.</summary>
+    public static readonly byte[] Layout = "layout"u8.ToArray();
+
+    /// <summary>The key of the number that the next new hard link gets.</summary>
+    public static readonly byte[] NextLink = "next-link"u8.ToArray();
+
+    /// <summary>
+    /// The key of a link number. After a crash, the search for unrecorded links begins at this number. If the database lacks this key, use the value of
+    /// <see cref="NextLink"/>.
+    /// </summary>
+    public static readonly byte[] OpenLink = "open-link"u8.ToArray();
+
+    /// <summary>The key of the id that the next new mailbox gets.</summary>
+    public static readonly byte[] NextMailbox = "next-mailbox"u8.ToArray();
+
+    /// <summary>The key of the number that the last written group of changes had.</summary>
+    public static readonly byte[] LastGroup = "last-group"u8.ToArray();
+
+    /// <summary>The key of the greatest UIDVALIDITY used so far.</summary>
+    public static readonly byte[] LastUidValidity = "last-uidvalidity"u8.ToArray();
+
+    /// <summary>The key of the number that the next new blob gets.</summary>
+    public static readonly byte[] NextBlob = "next-blob"u8.ToArray();
+
+    /// <summary>The key of a <see cref="Heap.HeapPlace"/>. The database has all batches that the heap has before this place.</summary>
+    public static readonly byte[] HeapEnd = "heap-end"u8.ToArray();
+
+    /// <summary>This key exists if each user has a Maildir or is listed in the table <c>unwritten</c>.</summary>
+    public static readonly byte[] HasMaildirs = "has-maildirs"u8.ToArray();
+
+    /// <summary>The key of a random number, which a store gets when it is first copied. Its copies have the same number.</summary>
+    public static readonly byte[] StoreId = "store-id"u8.ToArray();
+
+    /// <summary>This key exists while the database is a copy of another store that still lacks some of its mail.</summary>
+    public static readonly byte[] Incomplete = "incomplete"u8.ToArray();
+
+    /// <summary>
+    /// Returns the key of a mailbox name: <c>user NUL name</c>. If <paramref name="name"/> is empty, returns the prefix that all keys of this user have in
+    /// common.
+    /// </summary>
+    public static byte[] Name(string user, string name) => Encoding.UTF8.GetBytes($"{user}\0{name}");
+
+    public static string NameOf(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(key[(key.IndexOf((byte)0) + 1)..]);
+
+    public static string UserOf(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(key[..key.IndexOf((byte)0)]);
+
+    /// <summary>Returns a key that sorts after all mailbox names of this user, and before those of the next user.</summary>
+    public static byte[] BehindUser(string user) => [.. Encoding.UTF8.GetBytes(user), 1];
+
+    /// <summary>Returns the first key that sorts after all keys with this prefix, or null if there is none.</summary>
+    public static byte[]? Behind(ReadOnlySpan<byte> prefix)
+    {
+        var behind = prefix.TrimEnd(byte.MaxValue).ToArray();
+        if (behind.Length == 0)
+        {
+            return null;
+        }
+
+        behind[^1]++;
+        return behind;
+    }
+
+    /// <summary>Returns the key for a mailbox id or a link number.</summary>
+    public static byte[] Number(ulong number)
+    {
+        var key = new byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64BigEndian(key, number);
+        return key;
+    }
+
+    public static ulong NumberOf(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadUInt64BigEndian(key);
+
+    /// <summary>Returns a message's key, which consists of the mailbox's id and the UID.</summary>
+    public static byte[] Message(ulong mailbox, uint uid)
+    {
+        var key = new byte[sizeof(ulong) + sizeof(uint)];
+        BinaryPrimitives.WriteUInt64BigEndian(key, mailbox);
+        BinaryPrimitives.WriteUInt32BigEndian(key.AsSpan(sizeof(ulong)), uid);
+        return key;
+    }
+
+    public static uint UidOf(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadUInt32BigEndian(key[sizeof(ulong)..]);
+
+    public static byte[] Garbage(Garbage garbage)
+    {
+        var key = new byte[1 + sizeof(ulong)];
+        key[0] = (byte)garbage.Kind;
+        BinaryPrimitives.WriteUInt64BigEndian(key.AsSpan(1), garbage.Id);
+        return key;
+    }
+
+    public static Garbage GarbageOf(ReadOnlySpan<byte> key) => new((GarbageKind)key[0], BinaryPrimitives.ReadUInt64BigEndian(key[1..]));
+}
+
+/// <summary>A hard link or a mailbox that must be removed, because nothing refers to it.</summary>
+internal readonly record struct Garbage(GarbageKind Kind, ulong Id);
+
+/// <summary>The first octet of a key in the garbage table.</summary>
+internal enum GarbageKind : byte
+{
+    Link = (byte)'L',
+
+    /// <summary>A deleted mailbox with its remaining messages.</summary>
+    Mailbox = (byte)'M',
+}

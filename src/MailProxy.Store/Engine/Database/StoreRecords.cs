@@ -1,0 +1,114 @@
+using System.Runtime.InteropServices;
+
+namespace MailProxy.Store.Engine.Database;
+
+/// <summary>Writes and reads database values (docs/store-layout.md). Numbers in values are little-endian.</summary>
+internal static class StoreRecords
+{
+    private const int MailboxLength = 13;
+    private const int CountersLength = 16;
+    private const int CountersLengthWithoutRecent = 12;
+    private const int MessageFixedLength = 38;
+    private const int MaxKeywordOctets = ushort.MaxValue;
+
+    public static byte[] Write(MailboxRecord mailbox)
+    {
+        var value = new byte[MailboxLength];
+        BinaryPrimitives.WriteUInt64LittleEndian(value, mailbox.Id);
+        BinaryPrimitives.WriteUInt32LittleEndian(value.AsSpan(8), mailbox.UidValidity);
+        value[12] = (byte)mailbox.SpecialUse;
+        return value;
+    }
+
+    public static MailboxRecord ReadMailbox(ReadOnlySpan<byte> value) => new(
+        BinaryPrimitives.ReadUInt64LittleEndian(value),
+        BinaryPrimitives.ReadUInt32LittleEndian(value[8..]),
+        (SpecialUse)value[12]);
+
+    public static byte[] Write(MailboxCounters counters)
+    {
+        var value = new byte[CountersLength];
+        BinaryPrimitives.WriteUInt32LittleEndian(value, counters.UidNext);
+        BinaryPrimitives.WriteUInt64LittleEndian(value.AsSpan(4), counters.HighestModSeq);
+        BinaryPrimitives.WriteUInt32LittleEndian(value.AsSpan(12), counters.FirstRecent);
+        return value;
+    }
+
+    public static MailboxCounters ReadCounters(ReadOnlySpan<byte> value)
+    {
+        var uidNext = BinaryPrimitives.ReadUInt32LittleEndian(value);
+
+        // Old versions wrote a shorter record without FirstRecent. If FirstRecent is missing, no message counts as \Recent.
+        return new(
+            uidNext,
+            BinaryPrimitives.ReadUInt64LittleEndian(value[4..]),
+            value.Length == CountersLengthWithoutRecent ? uidNext : BinaryPrimitives.ReadUInt32LittleEndian(value[12..]));
+    }
+
+    public static byte[] Write(in StoredMessage message)
+    {
+        var entry = message.Entry;
+        var length = MessageFixedLength + entry.Keywords.Sum(keyword => 2 + Encoding.UTF8.GetByteCount(keyword));
+        var value = new byte[length];
+        Span<byte> rest = value;
+        BinaryPrimitives.WriteUInt64LittleEndian(rest, message.Link);
+        BinaryPrimitives.WriteUInt64LittleEndian(rest[8..], entry.ModSeq);
+        BinaryPrimitives.WriteInt64LittleEndian(rest[16..], entry.Size);
+        BinaryPrimitives.WriteInt64LittleEndian(rest[24..], entry.InternalDate.UtcTicks);
+        BinaryPrimitives.WriteInt16LittleEndian(rest[32..], (short)entry.InternalDate.TotalOffsetMinutes);
+        BinaryPrimitives.WriteUInt16LittleEndian(rest[34..], (ushort)entry.Flags);
+        BinaryPrimitives.WriteUInt16LittleEndian(rest[36..], (ushort)entry.Keywords.Length);
+        rest = rest[MessageFixedLength..];
+        foreach (var keyword in entry.Keywords)
+        {
+            var octets = Encoding.UTF8.GetBytes(keyword, rest[2..]);
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(octets, MaxKeywordOctets);
+            BinaryPrimitives.WriteUInt16LittleEndian(rest, (ushort)octets);
+            rest = rest[(2 + octets)..];
+        }
+
+        return value;
+    }
+
+    /// <summary>Reads only the size of a message, so that the sizes of many messages can be added up quickly.</summary>
+    public static long ReadSize(ReadOnlySpan<byte> value) => BinaryPrimitives.ReadInt64LittleEndian(value[16..]);
+
+    public static StoredMessage ReadMessage(uint uid, ReadOnlySpan<byte> value)
+    {
+        var offset = TimeSpan.FromMinutes(BinaryPrimitives.ReadInt16LittleEndian(value[32..]));
+        var date = new DateTimeOffset(BinaryPrimitives.ReadInt64LittleEndian(value[24..]), TimeSpan.Zero).ToOffset(offset);
+        int count = BinaryPrimitives.ReadUInt16LittleEndian(value[36..]);
+        var keywords = count == 0 ? [] : ReadKeywords(value[MessageFixedLength..], count);
+        return new(
+            new MessageEntry(
+                uid,
+                BinaryPrimitives.ReadUInt64LittleEndian(value[8..]),
+                (MessageFlags)BinaryPrimitives.ReadUInt16LittleEndian(value[34..]),
+                keywords,
+                date,
+                BinaryPrimitives.ReadInt64LittleEndian(value[16..])),
+            BinaryPrimitives.ReadUInt64LittleEndian(value));
+    }
+
+    private static ImmutableArray<string> ReadKeywords(ReadOnlySpan<byte> rest, int count)
+    {
+        var keywords = new string[count];
+        for (var i = 0; i < count; i++)
+        {
+            int octets = BinaryPrimitives.ReadUInt16LittleEndian(rest);
+            keywords[i] = Encoding.UTF8.GetString(rest.Slice(2, octets));
+            rest = rest[(2 + octets)..];
+        }
+
+        return ImmutableCollectionsMarshal.AsImmutableArray(keywords);
+    }
+}
+
+/// <summary>The database's record of a mailbox name.</summary>
+/// <param name="Id">The mailbox's id, with which the keys of its messages begin. For a \Noselect name, the id is 0.</param>
+/// <param name="UidValidity">The mailbox's UIDVALIDITY, which no other mailbox of this store has.</param>
+internal sealed record MailboxRecord(ulong Id, uint UidValidity, SpecialUse SpecialUse);
+
+/// <param name="Entry">The message's data for IMAP and POP3.</param>
+/// <param name="Link">The number of the message's hard link. MOVE keeps the link, and COPY makes a new one.</param>
+internal readonly record struct StoredMessage(MessageEntry Entry, ulong Link);

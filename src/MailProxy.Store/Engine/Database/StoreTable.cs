@@ -1,0 +1,61 @@
+namespace MailProxy.Store.Engine.Database;
+
+/// <summary>The database's tables. Their names are in lower case there. Batches contain their numbers, so a new table goes to the end.</summary>
+internal enum StoreTable
+{
+    /// <summary>The layout's version and the next free numbers, in RocksDB's default column family.</summary>
+    Default,
+
+    /// <summary>Maps a user and a mailbox name to the mailbox's <see cref="MailboxRecord"/>. The key of a row is <c>user NUL name</c>.</summary>
+    Mailboxes,
+
+    /// <summary>Maps a mailbox id to the mailbox's <see cref="MailboxCounters"/>.</summary>
+    Counters,
+
+    /// <summary>Maps a mailbox id and a UID to the message's <see cref="StoredMessage"/>.</summary>
+    Messages,
+
+    /// <summary>Maps a link number to the message's <see cref="MessageStructure"/>.</summary>
+    Structures,
+
+    /// <summary>Subscribed names. The key of a row is <c>user NUL name</c>, and the value is empty.</summary>
+    Subscriptions,
+
+    /// <summary>Hard links and mailboxes to remove. The key of a row is a <see cref="Database.Garbage"/>, and the value is empty.</summary>
+    Garbage,
+
+    /// <summary>Maps a user to the user's <see cref="Moves.MoveRecord"/>.</summary>
+    Moves,
+
+    /// <summary>Maps a user to the <see cref="Moves.StagedNames"/> while the user's mail is being copied from another store.</summary>
+    Staged,
+
+    /// <summary>Maps a link number to the SHA-256 digest of the message's content. Only messages that were copied between stores have a row.</summary>
+    Digests,
+
+    /// <summary>
+    /// Recent deliveries. Each delivery has two rows: one is found by user and digest, the other by time (<see cref="Repeats.RecentDeliveryKeys"/>).
+    /// </summary>
+    Taken,
+
+    /// <summary>Maps a link number to the message's content, for small messages whose files are not synced yet (<see cref="Hashed.DeferredSync"/>).</summary>
+    Unsynced,
+
+    /// <summary>Maps a link number to the <see cref="Blobs.Piece"/>s of the message's content.</summary>
+    Pieces,
+
+    /// <summary>Maps a blob's number to its <see cref="Blobs.BlobRow"/>.</summary>
+    Blobs,
+
+    /// <summary>Maps the SHA-256 digest of a blob to its number.</summary>
+    Instances,
+
+    /// <summary>Maps a blob's number to its octets. Only PostgreSQL has rows in this table.</summary>
+    Octets,
+
+    /// <summary>Maps the number of a heap's segment to the number of its octets that belong to deleted blobs.</summary>
+    Segments,
+
+    /// <summary>Users whose Maildir lacks changes. The key of a row is the user, and the value is empty.</summary>
+    Unwritten,
+}

@@ -1,0 +1,55 @@
+namespace MailProxy.Store.Engine.Hashed;
+
+/// <summary>Keeps each message in a file. Each link is a hard link to that file (docs/store-layout.md).</summary>
+internal sealed class HashedContents : IMessageContents
+{
+    private readonly StoreBase _store;
+    private readonly FileSystemSync? _fileSystem;
+    private readonly DeferredSync _deferredSync;
+
+    /// <summary>Cleans up after a crash.</summary>
+    public HashedContents(StoreBase store)
+    {
+        _store = store;
+        _fileSystem = FileSystemSync.TryOpen(store.Folders.Messages);
+        try
+        {
+            StartRecovery.RemoveUnrecordedLinks(store.Folders, store.Database, store.Sequences.Links.Bounds.Next, store.Logger);
+            UnsyncedMessages.Restore(store.Folders, store.Database, _fileSystem, store.Logger);
+        }
+        catch
+        {
+            _fileSystem?.Dispose();
+            throw;
+        }
+
+        _deferredSync = new DeferredSync(store.Database, _fileSystem is null ? null : _fileSystem.Sync, store.Folders.Files, store.Logger, store.Time);
+    }
+
+    // Each sync of the removals syncs the whole file system.
+    public int RemovalsToCollect => 1_024;
+
+    private StoreFolders Folders => _store.Folders;
+
+    public MessageDraft NewDraft() => new HashedDraft(Folders, _store.Sequences.Links, _store.Analyzer, _store.Options.MaxMessageOctets);
+
+    // A small message for a single mailbox needs no sync of its own, because the database batch contains its content.
+    public bool NeedsPreparing(MessageDraft draft, int links) => links != 1 || !draft.IsInMemory || !_deferredSync.HasRoom;
+
+    public void Prepare(MessageDraft draft) => ((HashedDraft)draft).MakeDurable();
+
+    public IContentChanges BeginChanges() => new HashedChanges(Folders, _store.Database, _deferredSync);
+
+    public MessageContent? Open(ulong link) =>
+        Folders.Files.TryOpen(Folders.LinkPath(link)) is { } file ? new FileContent(Folders.Files, file, RandomAccess.GetLength(file), ownsFile: true) : null;
+
+    public void Remove(ulong link) => Folders.Files.Remove(Folders.LinkPath(link));
+
+    public void SyncRemovals() => Folders.Files.SyncFileSystem(Folders.Messages);
+
+    public void Dispose()
+    {
+        _deferredSync.Dispose();
+        _fileSystem?.Dispose();
+    }
+}

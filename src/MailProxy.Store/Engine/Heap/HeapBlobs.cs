@@ -1,0 +1,167 @@
+using System.Collections.Concurrent;
+using MailProxy.Store.Engine.Blobs;
+
+namespace MailProxy.Store.Engine.Heap;
+
+/// <summary>
+/// Appends each commit group to the last segment: first its blobs, then its batch, with one sync. The database gets the batch afterwards, without a sync. It is
+/// only an index, which <see cref="HeapReplay"/> brings up to date or builds again.
+/// </summary>
+internal sealed class HeapBlobs : IBlobStore, IDisposable
+{
+    private readonly StoreDatabase _database;
+    private readonly HeapOptions _options;
+
+    // The octets of deleted blobs in each segment: what is durable, and the segments that the current group changes.
+    private readonly ConcurrentDictionary<uint, long> _deleted;
+    private readonly Dictionary<uint, long> _pendingDeleted = [];
+    private RecordWriter _writer;
+    private volatile uint _last;
+    private long _committed;
+    private bool _mustEndSegment;
+
+    private HeapBlobs(HeapFiles files, StoreDatabase database, HeapOptions options, HeapPlace end)
+    {
+        (Files, _database, _options, _last, _committed) = (files, database, options, end.Segment, end.Offset);
+        _deleted = new(database.ReadAll(
+            StoreTable.Segments, [], (key, value) => KeyValuePair.Create((uint)StoreKeys.NumberOf(key), BinaryPrimitives.ReadInt64LittleEndian(value))));
+        var path = files.PathOf(end.Segment, HeapFiles.Segment);
+        _writer = File.Exists(path) ? new(files.Disk, files.Disk.Open(path, FileAccess.ReadWrite), end.Offset) : files.CreateSegment(end.Segment);
+    }
+
+    public HeapFiles Files { get; }
+
+    /// <summary>The segment to which records are appended.</summary>
+    public uint LastSegment => _last;
+
+    /// <summary>The number of octets that belong to deleted blobs, for each segment that has any.</summary>
+    public IReadOnlyDictionary<uint, long> Deleted => _deleted;
+
+    /// <exception cref="StoreUnusableException">The heap is damaged.</exception>
+    public static HeapBlobs Open(StoreFolders folders, StoreDatabase database, HeapOptions options, ILogger logger)
+    {
+        var files = new HeapFiles(folders);
+        return new(files, database, options, new HeapReplay(files, database, logger).Run());
+    }
+
+    /// <summary>Lets the next group begin a new segment. Only the committer's thread may call this method.</summary>
+    public void EndSegment() => _mustEndSegment = true;
+
+    /// <summary>The current group forgets a segment that is gone. Only the committer's thread may call this method.</summary>
+    public void Forget(uint segment) => _pendingDeleted[segment] = 0;
+
+    public void Begin()
+    {
+        _pendingDeleted.Clear();
+        if (_committed < _options.SegmentOctets && !(_mustEndSegment && _committed > 0))
+        {
+            return;
+        }
+
+        try
+        {
+            var next = Files.CreateSegment(_last + 1);
+            _writer.Dispose();
+            (_writer, _committed, _mustEndSegment) = (next, 0, false);
+            _last++;
+        }
+        catch (IOException)
+        {
+            // The last segment grows until a new one can be made. If the disk is full, the group's write says so.
+            return;
+        }
+    }
+
+    public HeapPlace Add(ulong blob, ReadOnlySpan<byte> octets) => new(_last, _writer.Add(HeapRecordKind.Blob, blob, octets));
+
+    public void TakeBack(IReadOnlyList<(ulong Blob, BlobRow Row)> blobs) => CutAt(blobs.Count > 0 ? blobs[0].Row.Place.Offset : _writer.End);
+
+    public void Delete(ulong blob, BlobRow row) => _pendingDeleted[row.Place.Segment] =
+        HeapRecord.HeadOctets + row.Length + _pendingDeleted.GetValueOrDefault(row.Place.Segment, _deleted.GetValueOrDefault(row.Place.Segment));
+
+    public void Write(StoreBatch batch, bool durable)
+    {
+        if (!durable)
+        {
+            _database.Write(batch, durable: false);
+            return;
+        }
+
+        Span<byte> value = stackalloc byte[sizeof(long)];
+        foreach ((var segment, var octets) in _pendingDeleted)
+        {
+            BinaryPrimitives.WriteInt64LittleEndian(value, octets);
+            batch.Set(StoreTable.Segments, StoreKeys.Number(segment), octets > 0 ? value.ToArray() : null);
+        }
+
+        _writer.Add(HeapRecordKind.Rows, 0, batch.Octets.Span);
+        _writer.Flush();
+        _committed = _writer.End;
+        try
+        {
+            _writer.Sync();
+            new HeapPlace(_last, _committed).WriteAsEnd(batch);
+            _database.Write(batch, durable: false);
+        }
+        catch (Exception error) when (error is IOException or DatabaseException)
+        {
+            throw new DatabaseException($"A batch is in the heap, but not in its index: {error.Message}", error, DatabaseFault.Unknown);
+        }
+
+        foreach ((var segment, var octets) in _pendingDeleted)
+        {
+            _deleted[segment] = octets;
+            _deleted.TryRemove(KeyValuePair.Create(segment, 0L));
+        }
+    }
+
+    public void Rollback() => CutAt(_committed);
+
+    public bool TryRead(ulong blob, BlobRow row, Span<byte> octets)
+    {
+        var rented = ArrayPool<byte>.Shared.Rent(HeapRecord.HeadOctets + row.Length);
+        try
+        {
+            var record = rented.AsSpan(0, HeapRecord.HeadOctets + row.Length);
+            if (Files.Read(row.Place, record) is not { } read)
+            {
+                return false;
+            }
+
+            if (read < record.Length || HeapRecord.Read(record) is not { } head || head.Blob != blob || !head.Matches(record[HeapRecord.HeadOctets..]))
+            {
+                throw new IOException(
+                    $"{Files.PathOf(row.Place.Segment, HeapFiles.Segment)} is damaged at octet {row.Place.Offset}; restore it from a backup.");
+            }
+
+            record[HeapRecord.HeadOctets..].CopyTo(octets);
+            return true;
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(rented);
+        }
+    }
+
+    public void Dispose()
+    {
+        _writer.Dispose();
+        Files.Dispose();
+    }
+
+    // The shorter length is synced, because a replay must not find records that were taken back.
+    private void CutAt(long offset)
+    {
+        try
+        {
+            if (_writer.CutAt(offset))
+            {
+                _writer.Sync();
+            }
+        }
+        catch (IOException error)
+        {
+            throw new DatabaseException($"The heap's last records cannot be taken back: {error.Message}", error, DatabaseFault.Unknown);
+        }
+    }
+}

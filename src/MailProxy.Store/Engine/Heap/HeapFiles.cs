@@ -1,0 +1,135 @@
+namespace MailProxy.Store.Engine.Heap;
+
+/// <summary>The files in the folder <c>heap</c>. Each has a number in eight hexadecimal digits, and an ending that tells its kind.</summary>
+internal sealed class HeapFiles(StoreFolders folders) : IDisposable
+{
+    /// <summary>A file with blobs and batches.</summary>
+    public const string Segment = ".segment";
+
+    /// <summary>The batches of a reclaimed segment.</summary>
+    public const string Rows = ".rows";
+
+    /// <summary>All rows of the database. Together with the batches from the segment of the same number on, it gives the current database.</summary>
+    public const string Checkpoint = ".checkpoint";
+
+    // So many segments stay open for reading.
+    private const int OpenLimit = 128;
+
+    private readonly Dictionary<uint, SafeFileHandle> _open = [];
+
+    public DiskFiles Disk => folders.Files;
+
+    public string Folder => folders.Heap;
+
+    public string PathOf(uint number, string kind) => Path.Combine(Folder, number.ToString("x8", CultureInfo.InvariantCulture) + kind);
+
+    /// <summary>The numbers of all files of one kind, in ascending order.</summary>
+    public List<uint> Numbers(string kind) =>
+    [
+        .. Directory.EnumerateFiles(Folder, "????????" + kind)
+            .Select(path => uint.TryParse(Path.GetFileName(path)[..8], NumberStyles.AllowHexSpecifier, null, out var number) ? number : 0)
+            .Where(number => number > 0)
+            .Order(),
+    ];
+
+    /// <summary>Creates a segment, and makes its name durable.</summary>
+    public RecordWriter CreateSegment(uint number)
+    {
+        var path = PathOf(number, Segment);
+        var file = Disk.Create(path);
+        try
+        {
+            Disk.SyncFolder(Folder);
+            return new(Disk, file, 0);
+        }
+        catch
+        {
+            file.Dispose();
+            Disk.Remove(path);
+            throw;
+        }
+    }
+
+    /// <summary>Writes a file of records. It gets its name when it is complete and durable.</summary>
+    public void WriteWhole(uint number, string kind, Action<RecordWriter> write)
+    {
+        var draft = Path.Combine(Folder, "incomplete");
+        Disk.Remove(draft);
+        try
+        {
+            using var writer = new RecordWriter(Disk, Disk.Create(draft), 0);
+            write(writer);
+            writer.Flush();
+            writer.Sync();
+        }
+        catch
+        {
+            Disk.Remove(draft);
+            throw;
+        }
+
+        Disk.Rename(draft, PathOf(number, kind));
+        Disk.SyncFolder(Folder);
+    }
+
+    /// <summary>Reads from a segment, and returns the number of octets. Returns null if the segment is gone.</summary>
+    public int? Read(HeapPlace place, Span<byte> buffer)
+    {
+        SafeFileHandle? file;
+        var isHeld = false;
+        lock (_open)
+        {
+            if (!_open.TryGetValue(place.Segment, out file))
+            {
+                if ((file = Disk.TryOpen(PathOf(place.Segment, Segment))) is null)
+                {
+                    return null;
+                }
+
+                if (_open.Count == OpenLimit)
+                {
+                    Close(_open.Keys.ElementAt(RandomNumberGenerator.GetInt32(OpenLimit)));
+                }
+
+                _open.Add(place.Segment, file);
+            }
+
+            // The descriptor stays open until it is released, even if another thread disposes the handle.
+            file.DangerousAddRef(ref isHeld);
+        }
+
+        try
+        {
+            return Disk.Read(file, buffer, place.Offset);
+        }
+        finally
+        {
+            file.DangerousRelease();
+        }
+    }
+
+    public void RemoveSegment(uint number)
+    {
+        Disk.Remove(PathOf(number, Segment));
+        lock (_open)
+        {
+            Close(number);
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_open)
+        {
+            _open.Keys.ToList().ForEach(Close);
+        }
+    }
+
+    private void Close(uint segment)
+    {
+        if (_open.Remove(segment, out var file))
+        {
+            file.Dispose();
+        }
+    }
+}

@@ -1,0 +1,26 @@
+using System.ComponentModel.DataAnnotations;
+
+namespace MailProxy.Store.Engine.Heap;
+
+/// <summary>Settings of the engine <c>heap</c>.</summary>
+public sealed class HeapOptions
+{
+    [Description("Time of day (local time) at which the quiet hours begin. During them, the store wins back the space of deleted mail.")]
+    [Range(typeof(TimeSpan), "00:00:00", "23:59:59")]
+    public TimeSpan QuietFrom { get; set; } = TimeSpan.FromHours(1);
+
+    [Description("Time of day at which the quiet hours end. If it equals QuietFrom, all hours are quiet.")]
+    [Range(typeof(TimeSpan), "00:00:00", "23:59:59")]
+    public TimeSpan QuietUntil { get; set; } = TimeSpan.FromHours(5);
+
+    // At 20, the heap takes at most 1.25 times the size of its mail, and at most 4 octets are copied for each octet that becomes free.
+    [Description("During the quiet hours, a segment is rewritten if more than this percentage of it is deleted mail. 0: no deleted message stays on the disk.")]
+    [Range(0, 90)]
+    public int DeletedPercent { get; set; } = 20;
+
+    /// <summary>A new segment begins when the last one has this many octets.</summary>
+    internal long SegmentOctets { get; set; } = 64L << 20;
+
+    internal bool IsQuiet(TimeSpan timeOfDay) =>
+        QuietFrom < QuietUntil ? timeOfDay >= QuietFrom && timeOfDay < QuietUntil : timeOfDay >= QuietFrom || timeOfDay < QuietUntil;
+}

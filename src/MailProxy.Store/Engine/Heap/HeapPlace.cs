@@ -1,0 +1,26 @@
+using System.Numerics;
+
+namespace MailProxy.Store.Engine.Heap;
+
+/// <summary>A position in the heap.</summary>
+internal readonly record struct HeapPlace(uint Segment, long Offset)
+{
+    public const int Octets = 12;
+
+    public static HeapPlace Read(ReadOnlySpan<byte> value) =>
+        new(BinaryPrimitives.ReadUInt32LittleEndian(value), BinaryPrimitives.ReadInt64LittleEndian(value[4..]));
+
+    public void Write(Span<byte> value)
+    {
+        BinaryPrimitives.WriteUInt32LittleEndian(value, Segment);
+        BinaryPrimitives.WriteInt64LittleEndian(value[4..], Offset);
+    }
+
+    /// <summary>Notes in a batch that the database has everything before this place.</summary>
+    public void WriteAsEnd(StoreBatch batch)
+    {
+        Span<byte> value = stackalloc byte[Octets];
+        Write(value);
+        batch.Put(StoreTable.Default, StoreKeys.HeapEnd, value);
+    }
+}

@@ -1,0 +1,199 @@
+using MailProxy.Store.Engine.Blobs;
+
+namespace MailProxy.Store.Engine.Heap;
+
+/// <summary>
+/// Wins back the space of deleted mail. The blobs that a segment still has are written again at the heap's end. Then only the segment's batches are kept, in a
+/// small file. When these files have grown, a checkpoint replaces them.
+/// </summary>
+internal sealed class HeapReclaimer : IDisposable
+{
+    // Outside the quiet hours, a segment is reclaimed if nearly all of its mail is deleted, because there is little to copy.
+    private const int BusyPercent = 90;
+
+    // One change moves about this many octets, so that the other changes of its group do not wait long.
+    private const int OctetsPerChange = 512 * 1024;
+
+    private const int RowsPerScan = 10_000;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+
+    private readonly StoreParts _parts;
+    private readonly HeapBlobs _heap;
+    private readonly HeapFiles _files;
+    private readonly Worker _worker;
+
+    public HeapReclaimer(StoreParts parts, HeapBlobs heap)
+    {
+        (_parts, _heap, _files) = (parts, heap, heap.Files);
+        _worker = new("store reclaimer", "Winning back the space of deleted mail", Run, Interval, parts.Base.Logger, parts.Base.Time);
+    }
+
+    /// <summary>Reclaims what is due now. The task completes when that is done.</summary>
+    public Task RunAsync() => _worker.RunAsync();
+
+    public void Dispose() => _worker.Dispose();
+
+    private void Run(CancellationToken stop)
+    {
+        var options = _parts.Options.Heap;
+        var isEager = options.IsQuiet(_parts.Base.Time.GetLocalNow().TimeOfDay) || _parts.Base.Room.IsNearlyFull;
+        var due = _heap.Deleted.Where(pair => isEager || pair.Key != _heap.LastSegment)
+            .Select(pair => (Segment: pair.Key, Percent: pair.Value * 100.0 / Math.Max(1, LengthOf(pair.Key, HeapFiles.Segment))))
+            .Where(one => one.Percent > (isEager ? options.DeletedPercent : BusyPercent))
+            .OrderByDescending(one => one.Percent)
+            .ToList();
+        foreach ((var segment, _) in due)
+        {
+            try
+            {
+                Reclaim(segment, stop);
+            }
+            catch (InvalidDataException damage)
+            {
+                _parts.Base.Logger.LogError("{Problem}", damage.Message);
+            }
+        }
+
+        if (due.Count > 0)
+        {
+            _parts.Base.Logger.LogInformation("Won back the space of deleted mail in {Count} segments", due.Count);
+        }
+
+        // The octets written for checkpoints stay below the octets that they free.
+        if (isEager && _files.Numbers(HeapFiles.Rows).Sum(number => LengthOf(number, HeapFiles.Rows))
+            > Math.Max(options.SegmentOctets, _files.Numbers(HeapFiles.Checkpoint).Sum(number => LengthOf(number, HeapFiles.Checkpoint))))
+        {
+            WriteCheckpoint(stop);
+        }
+    }
+
+    private void Reclaim(uint segment, CancellationToken stop)
+    {
+        if (segment == _heap.LastSegment && !TryEndSegment())
+        {
+            return;
+        }
+
+        var path = _files.PathOf(segment, HeapFiles.Segment);
+        if (File.Exists(path))
+        {
+            MoveBlobs(segment, path, stop);
+            SyncIndex();
+            if (segment >= _files.Numbers(HeapFiles.Checkpoint).LastOrDefault())
+            {
+                _files.WriteWhole(segment, HeapFiles.Rows, writer => ForEach(
+                    path, HeapRecordKind.Rows, reader => writer.Add(HeapRecordKind.Rows, 0, PayloadOf(reader, path)), stop));
+            }
+
+            _files.RemoveSegment(segment);
+        }
+
+        _parts.Committer.Commit(group =>
+        {
+            _heap.Forget(segment);
+            group.SetLocalRow(StoreTable.Segments, StoreKeys.Number(segment), null);
+        });
+    }
+
+    private void MoveBlobs(uint segment, string path, CancellationToken stop)
+    {
+        List<(ulong Blob, HeapPlace Place, byte[] Octets)> blobs = [];
+        var octets = 0;
+        ForEach(
+            path,
+            HeapRecordKind.Blob,
+            reader =>
+            {
+                var place = new HeapPlace(segment, reader.Offset);
+                if (_parts.Database.Get(StoreTable.Blobs, StoreKeys.Number(reader.Record.Blob)) is { } row && BlobRow.Read(row).Place == place)
+                {
+                    blobs.Add((reader.Record.Blob, place, PayloadOf(reader, path).ToArray()));
+                    if ((octets += reader.Record.Length) >= OctetsPerChange)
+                    {
+                        Move();
+                    }
+                }
+            },
+            stop);
+        Move();
+
+        void Move()
+        {
+            _parts.Committer.Commit(group =>
+            {
+                group.RequireWrite();
+                blobs.ForEach(one => ((BlobChanges)group.Contents).Move(one.Blob, one.Place, one.Octets));
+            });
+            blobs.Clear();
+            octets = 0;
+        }
+    }
+
+    private void WriteCheckpoint(CancellationToken stop)
+    {
+        // The database has all batches of the earlier segments. Later batches change rows during the scan, but a replay applies them again.
+        TryEndSegment();
+        var first = _heap.LastSegment;
+        SyncIndex();
+        _files.WriteWhole(first, HeapFiles.Checkpoint, writer =>
+        {
+            foreach (var table in Enum.GetValues<StoreTable>())
+            {
+                for (byte[]? start = []; start is not null;)
+                {
+                    stop.ThrowIfCancellationRequested();
+                    using var batch = new StoreBatch();
+                    start = _parts.Database.ReadPage(table, start, RowsPerScan, batch, except: table == StoreTable.Default ? StoreKeys.HeapEnd : null);
+                    writer.Add(HeapRecordKind.Rows, 0, batch.Octets.Span);
+                }
+            }
+        });
+        foreach (var kind in (string[])[HeapFiles.Checkpoint, HeapFiles.Rows])
+        {
+            _files.Numbers(kind).FindAll(number => number < first).ForEach(number => _files.Disk.Remove(_files.PathOf(number, kind)));
+        }
+    }
+
+    private bool TryEndSegment()
+    {
+        var last = _heap.LastSegment;
+        _parts.Committer.Commit(_ => _heap.EndSegment());
+        _parts.Committer.Commit(group => group.RequireWrite());
+        return _heap.LastSegment > last;
+    }
+
+    // After this, a start never needs the earlier segments to bring the index up to date.
+    private void SyncIndex()
+    {
+        using var batch = new StoreBatch();
+        batch.Put(StoreTable.Default, StoreKeys.Layout, _parts.Database.Get(StoreTable.Default, StoreKeys.Layout));
+        _parts.Database.Write(batch, durable: true);
+    }
+
+    private void ForEach(string path, HeapRecordKind kind, Action<RecordReader> each, CancellationToken stop)
+    {
+        using var reader = new RecordReader(_files.Disk, path);
+        while (reader.MoveNext())
+        {
+            stop.ThrowIfCancellationRequested();
+            if (reader.Record.Kind == kind)
+            {
+                each(reader);
+            }
+        }
+
+        if (!reader.IsAtEnd)
+        {
+            throw Damaged(path, reader.End);
+        }
+    }
+
+    private long LengthOf(uint number, string kind) => new FileInfo(_files.PathOf(number, kind)) is { Exists: true } file ? file.Length : 0;
+
+    private static ReadOnlySpan<byte> PayloadOf(RecordReader reader, string path) =>
+        reader.TryReadPayload(out var payload) ? payload : throw Damaged(path, reader.Offset);
+
+    private static InvalidDataException Damaged(string path, long offset) =>
+        new($"{path} is damaged at octet {offset}, so its space cannot be won back. Restore this file from a backup");
+}

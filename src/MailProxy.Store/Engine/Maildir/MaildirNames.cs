@@ -1,0 +1,68 @@
+namespace MailProxy.Store.Engine.Maildir;
+
+/// <summary>Makes and reads the names of folders and files in Maildir++, as Dovecot and Courier use them.</summary>
+internal static class MaildirNames
+{
+    /// <summary>A file name has a letter for each of the first 26 keywords of its mailbox.</summary>
+    public const int KeywordLetters = 26;
+
+    private const string Host = ".mailproxy,S=";
+
+    // File systems allow 255 octets in a name.
+    private const int MaxOctets = 240;
+
+    // The letters are in ASCII order, as Maildir requires.
+    private static readonly (char Letter, MessageFlags Flag)[] Letters =
+        [('D', MessageFlags.Draft), ('F', MessageFlags.Flagged), ('R', MessageFlags.Answered), ('S', MessageFlags.Seen), ('T', MessageFlags.Deleted)];
+
+    /// <summary>Returns the name of a user's folder. It never leads out of the folder above.</summary>
+    public static string OfUser(string user)
+    {
+        var name = user.Replace("%", "%25", StringComparison.Ordinal).Replace("/", "%2F", StringComparison.Ordinal)
+            .Replace("\\", "%5C", StringComparison.Ordinal);
+        return Shorten(name.StartsWith('.') ? "%2E" + name[1..] : name);
+    }
+
+    /// <summary>Returns the name of a mailbox's folder below the user's folder. INBOX is the user's folder itself, so its name is empty.</summary>
+    public static string OfMailbox(string mailbox) => mailbox == MailboxName.Inbox ? "" : Shorten("." + Dotted(mailbox));
+
+    /// <summary>Returns a mailbox's name with dots between its levels. A dot within a level is written as Dovecot's plugin listescape does.</summary>
+    public static string Dotted(string mailbox) =>
+        ImapModifiedUtf7.Encode(mailbox).Replace("\\", "\\5c", StringComparison.Ordinal).Replace(".", "\\2e", StringComparison.Ordinal).Replace('/', '.');
+
+    /// <summary>The reverse of <see cref="Dotted"/>.</summary>
+    public static string Undotted(string name) => ImapModifiedUtf7.DecodeLoosely(Encoding.UTF8.GetBytes(
+        name.Replace('.', '/').Replace("\\2e", ".", StringComparison.Ordinal).Replace("\\5c", "\\", StringComparison.Ordinal)));
+
+    /// <summary>Returns the part of a file's name that never changes. S is the file's size, and W is its size with CRLF, which is the same here.</summary>
+    public static string BaseOf(MessageEntry message, uint uidValidity) => string.Create(
+        CultureInfo.InvariantCulture,
+            $"{Math.Max(0, message.InternalDate.ToUnixTimeSeconds())}.V{uidValidity}U{message.Uid}{Host}{message.Size},W={message.Size}");
+
+    /// <param name="keywords">The mailbox's keywords, in the order of their letters.</param>
+    public static string OfMessage(MessageEntry message, uint uidValidity, IReadOnlyList<string> keywords) => string.Concat(
+        BaseOf(message, uidValidity),
+        ":2,",
+        string.Concat(Letters.Where(one => message.Flags.HasFlag(one.Flag)).Select(one => one.Letter)),
+        string.Concat(keywords.Take(KeywordLetters).Index()
+            .Where(one => message.Keywords.Contains(one.Item, StringComparer.OrdinalIgnoreCase)).Select(one => (char)('a' + one.Index))));
+
+    /// <summary>Returns a file's name without its flags.</summary>
+    public static string BaseOf(string file) => file.Split(':')[0];
+
+    /// <summary>True if this store has given a file its name. The store removes no other files.</summary>
+    public static bool IsOurs(string file) => file.Contains(Host, StringComparison.Ordinal);
+
+    /// <summary>Reads the flags in a file's name. Letters without a meaning are ignored.</summary>
+    public static (MessageFlags Flags, ImmutableArray<string> Keywords) FlagsOf(string file, IReadOnlyList<string?> keywords)
+    {
+        var letters = file.Split(":2,") is [_, .., var last] ? last.Split(',')[0] : "";
+        return (
+            Letters.Where(one => letters.Contains(one.Letter, StringComparison.Ordinal)).Aggregate(MessageFlags.None, (flags, one) => flags | one.Flag),
+            [.. letters.Where(char.IsAsciiLetterLower).Select(letter => keywords.ElementAtOrDefault(letter - 'a')).OfType<string>()]);
+    }
+
+    private static string Shorten(string name) => Encoding.UTF8.GetByteCount(name) <= MaxOctets
+        ? name
+        : string.Concat(name.EnumerateRunes().Take(48)) + "-" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, 16);
+}

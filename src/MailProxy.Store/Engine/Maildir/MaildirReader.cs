@@ -1,0 +1,76 @@
+using MailProxy.Store.Engine.Transfer;
+
+namespace MailProxy.Store.Engine.Maildir;
+
+/// <summary>Reads a user's Maildir++ that Dovecot, Courier or this store has written. Nothing in it is changed.</summary>
+internal static class MaildirReader
+{
+    /// <exception cref="IOException">The folder is not a Maildir, or cannot be read.</exception>
+    public static IEnumerable<MailItem> Read(string root, string user)
+    {
+        if (!IsMailbox(root))
+        {
+            throw new IOException($"{root} is not a Maildir: it has neither a folder cur nor a folder new.");
+        }
+
+        foreach (var folder in Directory.GetDirectories(root, ".*").Where(IsMailbox).Order(StringComparer.Ordinal).Prepend(root))
+        {
+            var head = MaildirHead.Read(ReadFile(folder, MaildirHead.FileName));
+            var name = folder == root ? MailboxName.Inbox : head?.Name ?? MaildirNames.Undotted(Path.GetFileName(folder)[1..]);
+            var uids = UidList.Read(Lines(folder, "dovecot-uidlist") ?? Lines(folder, "courierimapuiddb") ?? []);
+            var keywords = ReadKeywords(Lines(folder, "dovecot-keywords") ?? []);
+            var files = ((string[])["cur", "new"]).Select(below => new DirectoryInfo(Path.Combine(folder, below))).Where(below => below.Exists)
+                .SelectMany(below => below.EnumerateFiles()).Where(file => !file.Name.StartsWith('.'))
+                .Select(file => (File: file, Uid: uids.UidOf(MaildirNames.BaseOf(file.Name))))
+                .OrderBy(one => one.Uid ?? uint.MaxValue).ThenBy(one => one.File.LastWriteTimeUtc).ThenBy(one => one.File.Name, StringComparer.Ordinal)
+                .ToList();
+
+            // Files that the list lacks get the next UIDs, as Dovecot would give them.
+            var next = uids.UidNext;
+            yield return new MailboxItem(user, name, head?.SpecialUse ?? SpecialUse.None, uids.UidValidity, next + (uint)files.Count(one => one.Uid is null));
+            foreach ((var file, var uid) in files)
+            {
+                var (flags, words) = MaildirNames.FlagsOf(file.Name, keywords);
+                using var content = file.OpenRead();
+                yield return new MessageItem(uid ?? next++, flags, words, file.LastWriteTimeUtc, content, HasCrlf: MaildirNames.IsOurs(file.Name));
+            }
+        }
+
+        if (ReadSubscriptions(root) is { } subscriptions)
+        {
+            yield return new SubscriptionsItem(user, subscriptions);
+        }
+    }
+
+    private static bool IsMailbox(string folder) => Directory.Exists(Path.Combine(folder, "cur")) || Directory.Exists(Path.Combine(folder, "new"));
+
+    // Dovecot's version 2 has a head of two lines, and tabs between the levels of a name.
+    private static List<string>? ReadSubscriptions(string root) => Lines(root, "subscriptions") switch
+    {
+        ["V\t2", .. var names] => [.. names.Select(name => ImapModifiedUtf7.DecodeLoosely(Encoding.UTF8.GetBytes(name.Replace('\t', '/'))))],
+        { } names => [.. names.Select(MaildirNames.Undotted)],
+        null => Lines(root, "courierimapsubscribed")?.Select(
+            name => MaildirNames.Undotted(name.StartsWith("INBOX.", StringComparison.Ordinal) ? name[6..] : name))
+            .ToList(),
+    };
+
+    private static string?[] ReadKeywords(string[] lines)
+    {
+        var keywords = new string?[MaildirNames.KeywordLetters];
+        foreach (var line in lines)
+        {
+            if (line.Split(' ', 2) is [var number, var keyword] && byte.TryParse(number, CultureInfo.InvariantCulture, out var index)
+                && index < keywords.Length)
+            {
+                keywords[index] = keyword;
+            }
+        }
+
+        return keywords;
+    }
+
+    private static string[]? Lines(string folder, string name) =>
+        ReadFile(folder, name) is { } content ? Encoding.UTF8.GetString(content).Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries) : null;
+
+    private static byte[]? ReadFile(string folder, string name) => Path.Combine(folder, name) is var path && File.Exists(path) ? File.ReadAllBytes(path) : null;
+}

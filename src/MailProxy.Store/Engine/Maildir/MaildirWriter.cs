@@ -1,0 +1,117 @@
+namespace MailProxy.Store.Engine.Maildir;
+
+/// <summary>
+/// Keeps the users' Maildirs up to date, about a second behind the store. The batch that changes a user's mail also lists the user in the table
+/// <c>unwritten</c>. The row is deleted when the Maildir is durable, so that the next start repairs what a crash has left.
+/// </summary>
+internal sealed class MaildirWriter : ICommitWatcher, IDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly StoreParts _parts;
+    private readonly Worker _worker;
+
+    // The users to write. The value is true if the Maildir may be damaged.
+    private readonly Dictionary<string, bool> _due = new(StringComparer.Ordinal);
+    private bool _isComplete;
+
+    public MaildirWriter(StoreParts parts)
+    {
+        _parts = parts;
+        _isComplete = parts.Database.GetNumber(StoreKeys.HasMaildirs) is not null;
+        parts.Database.Scan(_isComplete ? StoreTable.Unwritten : StoreTable.Mailboxes, [], (key, _) =>
+        {
+            _due[_isComplete ? Encoding.UTF8.GetString(key) : StoreKeys.UserOf(key)] = true;
+            return true;
+        });
+        parts.Committer.Watch(this);
+        _worker = new("store maildirs", "Writing Maildirs", Run, Interval, parts.Base.Logger, parts.Base.Time);
+    }
+
+    /// <summary>Completes when the Maildirs have all earlier changes.</summary>
+    public Task RunAsync() => _worker.RunAsync();
+
+    public void Writing(CommitGroup group, ReadOnlyMemory<byte> rows)
+    {
+        foreach (var user in group.MustBeDurable ? group.Users : [])
+        {
+            group.SetLocalRow(StoreTable.Unwritten, Encoding.UTF8.GetBytes(user), []);
+        }
+    }
+
+    public void Written(CommitGroup group, bool isWritten)
+    {
+        lock (_due)
+        {
+            foreach (var user in group.Users)
+            {
+                _due.TryAdd(user, false);
+            }
+        }
+    }
+
+    /// <summary>Writes the last changes, so that another program can use the Maildirs after the store has stopped.</summary>
+    public void Dispose()
+    {
+        _worker.Finish();
+        _worker.Dispose();
+    }
+
+    private void Run(CancellationToken stop)
+    {
+        List<KeyValuePair<string, bool>> users;
+        lock (_due)
+        {
+            users = [.. _due];
+            _due.Clear();
+        }
+
+        if (users.Count == 0 && _isComplete)
+        {
+            return;
+        }
+
+        try
+        {
+            // This change follows the groups that listed the users, so their changes are visible afterwards.
+            _parts.Committer.Commit(_ => { });
+            Write(users);
+        }
+        catch
+        {
+            lock (_due)
+            {
+                users.ForEach(user => _due[user.Key] = true);
+            }
+
+            throw;
+        }
+    }
+
+    private void Write(List<KeyValuePair<string, bool>> users)
+    {
+        foreach ((var user, var isSuspect) in users.Where(user => !StagedCopy.IsStagedUser(user.Key)))
+        {
+            if (!_parts.Users.Read(user, state => new UserMaildir(_parts, state, isSuspect).TryUpdate()))
+            {
+                _parts.Base.Logger.LogWarning(
+                    "Another program made the Maildir of {User} in {Folder}, so the store leaves it alone. Move it away, then run mailproxy store import",
+                    user, _parts.Base.Folders.Maildirs);
+            }
+        }
+
+        _parts.Base.Folders.Files.SyncFileSystem(_parts.Base.Folders.Messages);
+        _parts.Committer.Commit(group =>
+        {
+            lock (_due)
+            {
+                // If this group changes a user again, it writes the user's row again after this deletion.
+                users.FindAll(user => !_due.ContainsKey(user.Key))
+                    .ForEach(user => group.SetLocalRow(StoreTable.Unwritten, Encoding.UTF8.GetBytes(user.Key), null));
+            }
+
+            group.SetLocalRow(StoreTable.Default, StoreKeys.HasMaildirs, new byte[sizeof(ulong)]);
+        });
+        _isComplete = true;
+    }
+}

@@ -1,0 +1,245 @@
+using MailProxy.Store.Moves.Api;
+
+namespace MailProxy.Store.Engine.Moves;
+
+/// <summary>
+/// The steps of a user's move to or from this store. The committer's thread runs each step, so nothing else can change the user's mail during a step. A step
+/// can safely be repeated.
+/// </summary>
+internal static class ChangeMoves
+{
+    public static bool Hold(CommitGroup group, string user, string move, TimeSpan lease)
+    {
+        var record = group.MoveOf(user);
+        if (record.Fence is { } fence)
+        {
+            // The user has already moved away, so no hold is needed. If another move has moved the user, the request is refused.
+            MustBeSameMove(user, "fenced", fence.Move, move);
+            return false;
+        }
+
+        if (record.Stage is { } stage)
+        {
+            throw Conflict($"{user} is not served here yet: move '{stage.Move}' is bringing the mail. Finish or abort that one first.");
+        }
+
+        var hold = group.Gate.Hold(user);
+        if (hold is not null)
+        {
+            MustBeSameMove(user, "held", hold.Move, move);
+        }
+
+        // A renewed hold keeps its id. After a hold has expired, the store has perhaps served the user, so the next hold gets a new id.
+        group.Gate.SetHold(user, move, hold?.Id ?? Guid.NewGuid().ToString("N"), lease);
+        return true;
+    }
+
+    public static bool Release(CommitGroup group, string user, string move)
+    {
+        if (group.Gate.Hold(user) is not { } hold)
+        {
+            return false;
+        }
+
+        MustBeSameMove(user, "held", hold.Move, move);
+        group.Gate.EndHold(user);
+        return true;
+    }
+
+    /// <summary>
+    /// Records that another store has the user's mail, so that this store refuses the user. The hold (a pause in serving the user) must not have ended since
+    /// the mail was copied. Otherwise, new mail could be missing in the copy.
+    /// </summary>
+    public static bool Fence(CommitGroup group, string user, FenceRequest request)
+    {
+        var record = group.MoveOf(user);
+        if (record.Fence is { } fence)
+        {
+            return fence.Move == request.Move && fence.Hold == request.Hold ? false : throw OtherMove(user, "fenced", fence.Move);
+        }
+
+        var hold = group.Gate.Hold(user);
+        if (hold is null || hold.Move != request.Move || hold.Id != request.Hold)
+        {
+            throw Conflict($"{user} is not held by hold '{request.Hold}' any more, so the copy may miss mail: hold and pull once more, then fence.");
+        }
+
+        group.SetMove(user, record with { Fence = new(request.Move, request.Hold, request.To), Stage = null });
+        return true;
+    }
+
+    /// <summary>Undoes <see cref="Fence"/>: this store serves the user again at once.</summary>
+    public static bool Unfence(CommitGroup group, UserState user, string move)
+    {
+        var record = group.MoveOf(user.Name);
+        if (record.Fence is not { } fence)
+        {
+            return false;
+        }
+
+        MustBeSameMove(user.Name, "fenced", fence.Move, move);
+        if (user.PendingMailboxes.IsEmpty && fence.IsPurged)
+        {
+            throw Conflict($"The mail that {user.Name} left here has been removed: there is nothing to go back to.");
+        }
+
+        if (record.Stage is { } stage)
+        {
+            throw Conflict($"Move '{stage.Move}' is bringing {user.Name} back here: abort that one first.");
+        }
+
+        group.SetMove(user.Name, record with { Fence = null });
+        return true;
+    }
+
+    /// <summary>Deletes the old mail of a user who has moved away. The store continues to refuse the user.</summary>
+    public static bool Purge(CommitGroup group, UserState user, string move)
+    {
+        if (group.MoveOf(user.Name).Fence is not { } fence)
+        {
+            throw Conflict($"{user.Name} has not left this store, so nothing is left behind. Nothing was removed.");
+        }
+
+        MustBeSameMove(user.Name, "fenced", fence.Move, move);
+        group.SetMove(user.Name, group.MoveOf(user.Name) with { Fence = fence with { IsPurged = true } });
+        return Empty(group, user);
+    }
+
+    /// <summary>
+    /// Begins to copy a user's mail from another store, or continues the copy that the same move has begun. The copy counts as incomplete until all mail has
+    /// been fetched.
+    /// </summary>
+    public static bool BeginStage(CommitGroup group, UserState user, string move, string from, long now)
+    {
+        var record = group.MoveOf(user.Name);
+        if (record.Stage is { } stage)
+        {
+            MustBeSameMove(user.Name, "staged", stage.Move, move);
+        }
+
+        if (record.Activated == move && record.Fence is null)
+        {
+            throw Conflict($"Move '{move}' has brought {user.Name} here already.");
+        }
+
+        if (record.Fence is null && (!user.PendingMailboxes.IsEmpty || group.Gate.Hold(user.Name) is not null))
+        {
+            throw Conflict(
+                $"{user.Name} has mail here that no finished move left behind: this store may be serving the user, or mail was delivered to it by mistake. "
+                + "Look at it (mailproxy user, IMAP); move or remove it before the user is moved here.");
+        }
+
+        group.SetMove(user.Name, record with { Stage = new(move, from, null, record.Stage?.Source, now) });
+        return true;
+    }
+
+    /// <summary>Records the id of the store from which the mail is copied. Throws if an earlier part of the copy came from another store.</summary>
+    public static bool BindStage(CommitGroup group, string user, string source)
+    {
+        var record = group.MoveOf(user);
+        var stage = record.Stage!;
+        if (stage.Source is null)
+        {
+            group.SetMove(user, record with { Stage = stage with { Source = source } });
+        }
+
+        return stage.Source is null || stage.Source == source
+            ? true
+            : throw Conflict(
+                $"The staged copy of {user} of move '{stage.Move}' comes from {stage.Source}, but the store at {stage.From} is {source}: give the right address, or drop the staged copy first.");
+    }
+
+    /// <summary>Throws if the copy of the user's mail was deleted or activated while mail was being fetched for it.</summary>
+    public static void MustBeStaged(CommitGroup group, string user, string move)
+    {
+        if (group.MoveOf(user).Stage?.Move != move)
+        {
+            throw Conflict($"The staged copy of {user} was dropped or activated meanwhile.");
+        }
+    }
+
+    public static bool DropStage(CommitGroup group, string user, UserState staged, string move)
+    {
+        var record = group.MoveOf(user);
+        if (record.Stage is not { } stage)
+        {
+            return false;
+        }
+
+        MustBeSameMove(user, "staged", stage.Move, move);
+        Empty(group, staged);
+        group.SetStagedNames(user, null);
+        group.SetMove(user, record with { Stage = null });
+        return true;
+    }
+
+    /// <summary>Starts to use the copied mail as the user's mail. Deletes old mail that stayed here when the user moved away earlier.</summary>
+    public static bool Activate(CommitGroup group, UserState user, UserState staged, StagedNames? names, string move, string hold)
+    {
+        var record = group.MoveOf(user.Name);
+        if (record.Stage is not { } stage)
+        {
+            return record.Activated == move && record.Fence is null
+                ? false
+                : throw Conflict($"There is no staged copy of {user.Name} of move '{move}': pull first.");
+        }
+
+        MustBeSameMove(user.Name, "staged", stage.Move, move);
+        if (stage.Hold is null || stage.Hold != hold || names is null)
+        {
+            throw Conflict($"The staged copy of {user.Name} is not complete under hold '{hold}': pull once more while the source is held or fenced.");
+        }
+
+        if (record.Fence is null && !user.PendingMailboxes.IsEmpty)
+        {
+            throw Conflict($"{user.Name} has mail here that no finished move left behind: move or remove it first.");
+        }
+
+        Empty(group, user);
+        var mailboxes = user.PendingMailboxes.ToBuilder();
+        foreach (var name in names.Names)
+        {
+            var mailbox = name.Source == 0 ? null : staged.PendingMailboxes[StagedCopy.NameOf(name.Source)].Mailbox;
+            mailboxes[name.Name] = new(name.SpecialUse, mailbox);
+        }
+
+        group.Touch(user);
+        group.Touch(staged);
+        user.PendingMailboxes = mailboxes.ToImmutable();
+        user.PendingSubscriptions = user.PendingSubscriptions.Union(names.Subscriptions);
+        staged.PendingMailboxes = staged.PendingMailboxes.Clear();
+        group.RaiseUidValidity(names.LastUidValidity);
+        group.SetStagedNames(user.Name, null);
+        group.SetMove(user.Name, new(null, null, move));
+        return true;
+    }
+
+    private static StoreFaultException Conflict(string sentence) => new(StoreFaultKind.MoveConflict, sentence);
+
+    private static StoreFaultException OtherMove(string user, string state, string move) =>
+        Conflict($"{user} is {state} by another move, '{move}': finish or abort that one first.");
+
+    private static void MustBeSameMove(string user, string state, string present, string requested)
+    {
+        if (present != requested)
+        {
+            throw OtherMove(user, state, present);
+        }
+    }
+
+    private static bool Empty(CommitGroup group, UserState user)
+    {
+        foreach (var node in user.PendingMailboxes.Values)
+        {
+            if (node.Mailbox is { } mailbox)
+            {
+                group.ReleaseMailbox(mailbox);
+            }
+        }
+
+        group.Touch(user);
+        user.PendingMailboxes = user.PendingMailboxes.Clear();
+        user.PendingSubscriptions = user.PendingSubscriptions.Clear();
+        return true;
+    }
+}

@@ -1,0 +1,43 @@
+using MailProxy.Store.Moves.Api;
+
+namespace MailProxy.Store.Engine.Moves;
+
+/// <summary>
+/// Writes the values of the table <c>moves</c> as JSON, so that operators can read them. JSON is larger than a binary format, but the table is small.
+/// </summary>
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(MoveRecord))]
+[JsonSerializable(typeof(StagedNames))]
+internal sealed partial class MoveRecordJson : JsonSerializerContext;
+
+/// <summary>Records that a user has moved to another store.</summary>
+/// <param name="Hold">Id of the hold (a pause in serving the user) during which the mail was copied.</param>
+/// <param name="IsPurged">True if the user's old mail in this store has been deleted.</param>
+internal sealed record FenceRecord(string Move, string Hold, FenceTarget To, bool IsPurged = false);
+
+/// <summary>The name of a mailbox at the source store. The user gets a mailbox with this name when this store begins to serve the copied mail.</summary>
+/// <param name="Name">The mailbox's name in normal form.</param>
+/// <param name="Source">The mailbox's id at the source store, or 0 for a \Noselect name.</param>
+internal sealed record StagedName(string Name, SpecialUse SpecialUse, ulong Source);
+
+/// <summary>The database's record of a user who is moving or has moved. Holds are not recorded, because they end with the process.</summary>
+/// <param name="Fence">The record of the move away, or null if the user has not moved away.</param>
+/// <param name="Stage">The mail that was copied from another store, but is not served here yet. Null if there is none.</param>
+/// <param name="Activated">The id of the last move that brought the user here, or null if no move did.</param>
+internal sealed record MoveRecord(FenceRecord? Fence, StageRecord? Stage, string? Activated)
+{
+    /// <summary>The record of users who have never moved.</summary>
+    public static MoveRecord None { get; } = new(null, null, null);
+}
+
+/// <summary>A copy of a user's mail from another store. The mail is still arriving, or the copy is complete and waits to be activated.</summary>
+/// <param name="From">The base address of the source store, as given for the last pull (transfer of mail).</param>
+/// <param name="Hold">Id of the hold (a pause in serving the user) during which the copy was completed. While the copy is incomplete, the id is null.</param>
+/// <param name="Source">The id of the source store, which gave the copied mailboxes their ids. The id is null until a pull has reached the source
+/// store.</param>
+/// <param name="Touched">The time at which the last pull began, in seconds since 1970. Older versions recorded 0.</param>
+internal sealed record StageRecord(string Move, string From, string? Hold, string? Source = null, long Touched = 0);
+
+/// <summary>The user's mailbox names and subscriptions at the source store. The user gets them together with the copied mail.</summary>
+/// <param name="LastUidValidity">The source store's greatest UIDVALIDITY. New mailboxes here must get a greater UIDVALIDITY.</param>
+internal sealed record StagedNames(IReadOnlyList<StagedName> Names, IReadOnlyList<string> Subscriptions, uint LastUidValidity);

@@ -1,0 +1,237 @@
+namespace MailProxy.Store.Engine.Moves;
+
+/// <summary>
+/// A copy of a user's mail from another store. This store does not serve the copy yet. The database keeps the copy under a special user name that no protocol
+/// allows, because it begins with U+0001. A copied mailbox is named after its id at the source store. Its HIGHESTMODSEQ is written at the end of a pull
+/// (transfer of mail), so that the next pull fetches only later changes. After a crash, UIDs and digests show which messages have already arrived.
+/// </summary>
+internal sealed class StagedCopy : IDisposable
+{
+    // The maximum number of messages in the index, which finds copied messages by their content. If a message was moved to another mailbox and is not in the
+    // index, it is fetched again.
+    private const int IndexLimit = 200_000;
+
+    // Reading the digest of a copied message takes about 5 us. Fetching a message takes 1 ms, as long as reading 200 digests, and 1 ms more for each 64 KiB.
+    // The index needs the digests of all copied messages, so it is made only when fetching the wanted messages would take longer.
+    private const int DigestsForAFetch = 200;
+    private const int OctetsForAFetch = 65_536;
+
+    private readonly StoreParts _parts;
+    private readonly string _user;
+    private readonly string _move;
+    private readonly UserState _staged;
+    private Dictionary<string, ulong>? _index;
+    private long _sought;
+
+    public StagedCopy(StoreParts parts, string user, string move)
+    {
+        _parts = parts;
+        _user = user;
+        _move = move;
+        _staged = parts.Users.Acquire(StagedUserOf(user));
+    }
+
+    /// <summary>Returns the user name under which the database keeps the copy of a user's mail.</summary>
+    public static string StagedUserOf(string user) => "\u0001" + user;
+
+    public static bool IsStagedUser(string user) => user.StartsWith('\u0001');
+
+    /// <summary>Returns the name of a copied mailbox: its id at the source store, in hexadecimal.</summary>
+    public static string NameOf(ulong source) => source.ToString("x", CultureInfo.InvariantCulture);
+
+    /// <summary>Records the id of the source store. Fails if an earlier part of the copy came from another store.</summary>
+    public Task BindAsync(string source, CancellationToken cancellationToken)
+        => SubmitAsync(group => ChangeMoves.BindStage(group, _user, source), cancellationToken);
+
+    /// <summary>Opens the copy of a mailbox. If there is no copy, or if its UIDVALIDITY differs, begins a new copy.</summary>
+    public Task<MailboxState> OpenAsync(ulong source, uint uidValidity, CancellationToken cancellationToken)
+        => _staged.Mailboxes.TryGetValue(NameOf(source), out var node) && node.Mailbox!.UidValidity == uidValidity
+            ? Task.FromResult(node.Mailbox)
+            : SubmitAsync(
+                group =>
+                {
+                    if (_staged.PendingMailboxes.TryGetValue(NameOf(source), out var other))
+                    {
+                        group.ReleaseMailbox(other.Mailbox!);
+                    }
+
+                    var mailbox = group.NewMailbox(uidValidity);
+                    group.Touch(_staged);
+                    _staged.PendingMailboxes = _staged.PendingMailboxes.SetItem(NameOf(source), new(SpecialUse.None, mailbox));
+                    return mailbox;
+                },
+                cancellationToken);
+
+    /// <summary>Returns the hard link of a message if the copied mailbox already has the message with the same content, otherwise null.</summary>
+    public ulong? FindPresent(MailboxState mailbox, ExportedMessage message)
+        => mailbox.Find(message.Uid, _parts.Database) is { } stored && stored.Entry.Size == message.Size && DigestOf(stored.Link) is { } digest
+            && digest.AsSpan().SequenceEqual(message.Digest)
+                ? stored.Link
+                : null;
+
+    /// <summary>True if the message's flags have changed at the source store since the message was copied.</summary>
+    public bool Differs(MailboxState mailbox, ExportedMessage message)
+        => mailbox.Find(message.Uid, _parts.Database) is not { } stored || stored.Entry.ModSeq != message.ModSeq;
+
+    /// <summary>
+    /// Returns the hard link of any copied message with this content. Returns null if no message has this content, or if a search would take longer than
+    /// fetching the message.
+    /// </summary>
+    public ulong? FindContent(ExportedMessage message)
+    {
+        _sought += 1 + (message.Size / OctetsForAFetch);
+        if (_index is null && _sought * DigestsForAFetch < _staged.Mailboxes.Values.Sum(node => (long)node.Mailbox!.Counters.UidNext))
+        {
+            return null;
+        }
+
+        _index ??= MakeIndex();
+        return _index.TryGetValue(Convert.ToHexString(message.Digest), out var link) ? link : null;
+    }
+
+    /// <summary>Adds messages to a copied mailbox and makes them durable.</summary>
+    public async Task AddAsync(MailboxState mailbox, IReadOnlyList<StagedMessage> messages, CancellationToken cancellationToken)
+    {
+        if (messages.Count == 0)
+        {
+            return;
+        }
+
+        await Task.WhenAll(messages.Where(message => message.Draft is not null).Select(message => _parts.PrepareAsync(message.Draft!)));
+        var links = await SubmitAsync(group => Add(group, mailbox, messages), cancellationToken);
+        for (var i = 0; _index is { Count: < IndexLimit } && i < links.Length; i++)
+        {
+            _index[Convert.ToHexString(messages[i].Message.Digest)] = links[i];
+        }
+    }
+
+    public IReadOnlyList<uint> Uids(MailboxState mailbox) =>
+        _parts.Database.ReadAll(StoreTable.Messages, StoreKeys.Number(mailbox.Id), (key, _) => StoreKeys.UidOf(key));
+
+    /// <summary>
+    /// Ends a pull (transfer of mail). One durable change sets counters and names, removes messages, and records whether the copy is complete.
+    /// </summary>
+    public Task FinishAsync(
+        IReadOnlyList<StagedEnd> ends,
+        StagedNames names,
+        IReadOnlyList<RecentDelivery> deliveries,
+        string? hold,
+        CancellationToken cancellationToken) => SubmitAsync(
+        group =>
+        {
+            // Records which messages were delivered to the user lately, so that this store recognises repeated messages. The records stay even if the copy is
+            // deleted later. If this store has a newer record of a delivery, it keeps that record.
+            foreach (var copy in deliveries.Where(copy => !(group.Deliveries.Find(_user, copy.Digest)?.Seconds > copy.Seconds)))
+            {
+                group.Deliveries.Add(_user, copy);
+            }
+
+            foreach (var end in ends)
+            {
+                foreach (var uid in end.Removed)
+                {
+                    if (end.Mailbox.FindPending(uid, group.Database) is { } message)
+                    {
+                        group.ReleaseLink(message.Link);
+                        end.Mailbox.SetPending(uid, null);
+                    }
+                }
+
+                end.Mailbox.PendingCounters = end.Counters;
+                group.Touch(end.Mailbox);
+            }
+
+            HashSet<string> wanted = [.. names.Names.Where(name => name.Source != 0).Select(name => NameOf(name.Source))];
+            foreach ((var name, var node) in _staged.PendingMailboxes.Where(pair => !wanted.Contains(pair.Key)).ToList())
+            {
+                group.ReleaseMailbox(node.Mailbox!);
+                group.Touch(_staged);
+                _staged.PendingMailboxes = _staged.PendingMailboxes.Remove(name);
+            }
+
+            group.SetStagedNames(_user, names);
+            var record = group.MoveOf(_user);
+            group.SetMove(_user, record with { Stage = record.Stage! with { Hold = hold } });
+            return true;
+        },
+        cancellationToken);
+
+    public void Dispose() => _parts.Users.Release(_staged);
+
+    private static ulong[] Add(CommitGroup group, MailboxState mailbox, IReadOnlyList<StagedMessage> messages)
+    {
+        // All hard links are made first, because only this step can fail.
+        var links = new ulong[messages.Count];
+        for (var i = 0; i < links.Length; i++)
+        {
+            var message = messages[i];
+            links[i] = message.Present ?? (message.CopyOf is { } other ? group.CopyLink(other) : group.AddLink(message.Draft!));
+        }
+
+        group.Touch(mailbox);
+        for (var i = 0; i < links.Length; i++)
+        {
+            var message = messages[i].Message;
+            if (messages[i].Present is null)
+            {
+                // The copy has other content under this UID: the source store was restored from a backup, or sent wrong data before.
+                if (mailbox.FindPending(message.Uid, group.Database) is { } wrong)
+                {
+                    group.ReleaseLink(wrong.Link);
+                }
+
+                group.SetDigest(links[i], message.Digest);
+                if (messages[i].Draft is { } draft)
+                {
+                    group.SetStructure(links[i], draft.StructureRecord);
+                }
+            }
+
+            var keywords = Keywords.From(message.Keywords, ushort.MaxValue);
+            mailbox.SetPending(message.Uid, new(
+                new(message.Uid, message.ModSeq, (MessageFlags)message.Flags, keywords, message.InternalDate, message.Size), links[i]));
+        }
+
+        return links;
+    }
+
+    private Dictionary<string, ulong> MakeIndex()
+    {
+        Dictionary<string, ulong> contents = new(StringComparer.Ordinal);
+        foreach (var node in _staged.Mailboxes.Values)
+        {
+            foreach (var message in _parts.Database.ReadMessages(node.Mailbox!.Id, IndexLimit))
+            {
+                if (contents.Count < IndexLimit && DigestOf(message.Link) is { } digest)
+                {
+                    contents[Convert.ToHexString(digest)] = message.Link;
+                }
+            }
+        }
+
+        return contents;
+    }
+
+    private byte[]? DigestOf(ulong link)
+        => _parts.Database.Get(StoreTable.Digests, StoreKeys.Number(link)) is { Length: SHA256.HashSizeInBytes } digest ? digest : null;
+
+    private Task<T> SubmitAsync<T>(Func<CommitGroup, T> change, CancellationToken cancellationToken) => _parts.Committer.SubmitAsync(
+        group =>
+        {
+            ChangeMoves.MustBeStaged(group, _user, _move);
+            return change(group);
+        },
+        cancellationToken);
+}
+
+/// <summary>The changes that a copied mailbox gets at the end of a pull (transfer of mail).</summary>
+/// <param name="Counters">The counters that the mailbox had at the source store when the pull began.</param>
+/// <param name="Removed">The UIDs that are in the copy but not at the source store.</param>
+internal sealed record StagedEnd(MailboxState Mailbox, MailboxCounters Counters, IReadOnlyList<uint> Removed);
+
+/// <summary>A message for a copied mailbox. Exactly one of Draft, CopyOf and Present is set, and says where the content is.</summary>
+/// <param name="Message">The source store's data about the message, with a digest of the content.</param>
+/// <param name="Draft">The message's content, if it has just been fetched.</param>
+/// <param name="CopyOf">The hard link of another copied message with the same content, if there is one.</param>
+/// <param name="Present">The message's own hard link, if the mailbox already has the message. In this case, only flags and mod-sequence change.</param>
+internal readonly record struct StagedMessage(ExportedMessage Message, MessageDraft? Draft, ulong? CopyOf, ulong? Present);

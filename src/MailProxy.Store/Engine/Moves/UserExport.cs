@@ -1,0 +1,129 @@
+namespace MailProxy.Store.Engine.Moves;
+
+/// <summary>Reads a user's mail for another store, even while this store does not serve the user.</summary>
+internal sealed class UserExport(StoreParts parts, string user)
+{
+    /// <summary>The maximum number of messages in a page. A page does not have the messages' content, and takes a few hundred kilobytes.</summary>
+    public const int PageMessages = 256;
+
+    // The maximum number of entries in a page of recent deliveries. Each entry takes about 70 octets in JSON.
+    private const int PageCopies = 4_096;
+
+    /// <summary>Reads the user's mailbox names and their counters.</summary>
+    public ExportHead Head(string move, string store)
+    {
+        // The hold (a pause in serving the user) is read before the names. If the same hold is still valid later, the names cannot have changed since they were
+        // read.
+        var hold = parts.Gate.Hold(user) is { } held && held.Move == move ? held.Id
+            : parts.Gate.Record(user).Fence is { } fence && fence.Move == move ? fence.Hold : null;
+        return parts.Users.Read(user, state => new ExportHead(
+            user,
+            store,
+            hold,
+            (uint)parts.Base.Sequences.LastUidValidity,
+            [.. state.Mailboxes.Select(pair => Describe(pair.Key, pair.Value))],
+            [.. state.Subscriptions]));
+    }
+
+    /// <summary>Reads a page of a mailbox's changed messages. Returns null if the mailbox does not exist.</summary>
+    public ExportPage? Changes(ulong mailbox, ulong since, uint after, CancellationToken cancellationToken) => WithMailbox(mailbox, state =>
+    {
+        List<ExportedMessage> messages = [];
+        List<(ulong Link, byte[] Digest)> computed = [];
+        var isLast = true;
+        foreach (var entry in state.Snapshot.Messages)
+        {
+            if (entry.Uid <= after || entry.ModSeq <= since)
+            {
+                continue;
+            }
+
+            if (messages.Count == PageMessages)
+            {
+                isLast = false;
+                break;
+            }
+
+            cancellationToken.ThrowIfCancellationRequested();
+            if (state.Find(entry.Uid, parts.Database) is { } message && DigestOf(state, message, computed) is { } digest)
+            {
+                messages.Add(new(entry.Uid, entry.ModSeq, (ushort)entry.Flags, entry.Keywords, entry.InternalDate, entry.Size, digest));
+            }
+        }
+
+        Keep(computed);
+        return new ExportPage(messages, isLast);
+    });
+
+    /// <summary>Reads a page of the user's recent deliveries, which help the other store to recognize repeated messages.</summary>
+    /// <param name="after">The last digest of the previous page, or an empty array for the first page.</param>
+    /// <param name="since">The earliest time of an entry, in seconds since 1970 by this store's clock.</param>
+    public ExportDeliveries Deliveries(byte[] after, long since)
+    {
+        // The current time is read before the entries, so that a later request for newer entries misses none.
+        var now = parts.Deliveries.Now;
+        (var copies, var isLast) = parts.Deliveries.Read(user, after, PageCopies, since);
+        return new(copies, isLast, now);
+    }
+
+    /// <summary>Returns all UIDs of a mailbox, or null if the mailbox does not exist.</summary>
+    public ExportUids? Uids(ulong mailbox) => WithMailbox(mailbox, state => ExportUids.From(state.Snapshot.Messages.Select(entry => entry.Uid)));
+
+    /// <summary>Opens a message's content. Returns null if the message is gone.</summary>
+    public Stream? OpenContent(ulong mailbox, uint uid)
+        => WithMailbox<Stream>(mailbox, state => parts.OpenContent(state, uid));
+
+    private static ExportedName Describe(string name, MailboxNode node)
+    {
+        var counters = node.Mailbox?.Counters ?? default;
+        return new(
+            name, (byte)node.SpecialUse, node.Mailbox?.Id ?? 0, node.Mailbox?.UidValidity ?? 0, counters.UidNext, counters.HighestModSeq, counters.FirstRecent);
+    }
+
+    private byte[]? DigestOf(MailboxState mailbox, StoredMessage message, List<(ulong Link, byte[] Digest)> computed)
+    {
+        var link = message.Link;
+        if (parts.Database.Get(StoreTable.Digests, StoreKeys.Number(link)) is { Length: SHA256.HashSizeInBytes } known)
+        {
+            return known;
+        }
+
+        using var content = parts.OpenContent(mailbox, message.Entry.Uid);
+        if (content is null)
+        {
+            return null;
+        }
+
+        var digest = SHA256.HashData(content);
+        computed.Add((link, digest));
+        return digest;
+    }
+
+    // Nobody waits for the digests to be stored, because lost digests can be computed again. Operators must be able to move users away from a full disk.
+    private void Keep(List<(ulong Link, byte[] Digest)> computed)
+    {
+        if (computed.Count > 0)
+        {
+            parts.Committer.Submit(new BackgroundChange(group => computed.ForEach(one => group.SetDigest(one.Link, one.Digest))));
+        }
+    }
+
+    private T? WithMailbox<T>(ulong id, Func<MailboxState, T?> read)
+        where T : class => parts.Users.Read(user, state =>
+    {
+        if (state.Mailboxes.Values.FirstOrDefault(node => node.Mailbox?.Id == id)?.Mailbox is not { } mailbox)
+        {
+            return null;
+        }
+
+        parts.Loaded.Load(mailbox);
+        try
+        {
+            return read(mailbox);
+        }
+        finally
+        {
+            parts.Loaded.Release(mailbox);
+        }
+    });
+}

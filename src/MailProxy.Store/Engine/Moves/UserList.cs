@@ -1,0 +1,92 @@
+using MailProxy.Store.Moves.Api;
+
+namespace MailProxy.Store.Engine.Moves;
+
+/// <summary>
+/// Lists the users whom this store serves, with the size of their mail. The list leaves out users who have moved away, and users whose mail is still being
+/// copied here.
+/// </summary>
+internal sealed class UserList(StoreParts parts)
+{
+    // If the caller wants sizes, a page ends after this many messages, so that a request takes at most about a second.
+    private const long MessagesOfPage = 500_000;
+
+    // The list begins at this key, to skip special user names that begin with U+0001. The store keeps mail under such names while the mail is being copied
+    // here.
+    private static readonly byte[] First = [2];
+
+    /// <summary>Reads a page of users, sorted by the octets of their names in UTF-8.</summary>
+    /// <param name="after">The last name of the previous page, or an empty string for the first page.</param>
+    public (IReadOnlyList<StoreUser> Users, bool IsLast) Read(string after, int most, bool withSizes, CancellationToken cancellationToken)
+    {
+        (var found, var isLast) = Names(after.Length == 0 ? First : StoreKeys.BehindUser(after), most);
+        List<StoreUser> users = new(found.Count);
+        long counted = 0;
+        foreach ((var user, var mailboxes) in found)
+        {
+            if (counted > MessagesOfPage)
+            {
+                return (users, false);
+            }
+
+            cancellationToken.ThrowIfCancellationRequested();
+            (var messages, var octets) = withSizes ? Weigh(mailboxes) : default;
+            counted += messages;
+            users.Add(new StoreUser(user, messages, octets));
+        }
+
+        return (users, isLast);
+    }
+
+    private (List<(string User, List<ulong> Mailboxes)> Found, bool IsLast) Names(byte[] start, int most)
+    {
+        List<(string User, List<ulong> Mailboxes)> found = [];
+        var isLast = true;
+        var skipped = "";
+        parts.Database.Scan(StoreTable.Mailboxes, start, null, (key, value) =>
+        {
+            var user = StoreKeys.UserOf(key);
+            if (user == skipped)
+            {
+                return true;
+            }
+
+            if (found.Count == 0 || found[^1].User != user)
+            {
+                if (parts.Gate.Record(user).Fence is not null)
+                {
+                    skipped = user;
+                    return true;
+                }
+
+                if (found.Count == most)
+                {
+                    isLast = false;
+                    return false;
+                }
+
+                found.Add((user, []));
+            }
+
+            found[^1].Mailboxes.Add(StoreRecords.ReadMailbox(value).Id);
+            return true;
+        });
+        return (found, isLast);
+    }
+
+    private (long Messages, long Octets) Weigh(List<ulong> mailboxes)
+    {
+        (long messages, long octets) = (0, 0);
+        foreach (var mailbox in mailboxes.Where(mailbox => mailbox != 0))
+        {
+            parts.Database.Scan(StoreTable.Messages, StoreKeys.Number(mailbox), (_, value) =>
+            {
+                messages++;
+                octets += StoreRecords.ReadSize(value);
+                return true;
+            });
+        }
+
+        return (messages, octets);
+    }
+}

@@ -1,0 +1,97 @@
+using MailProxy.Store.Moves.Api;
+
+namespace MailProxy.Store.Engine.Moves;
+
+/// <summary>
+/// The steps of users' moves to and from this store. A refused step throws <see cref="StoreFaultException"/> of kind MoveConflict. A step is durable when its
+/// task completes. The only exception is a hold (a pause in serving the user), which ends with the process.
+/// </summary>
+internal sealed class UserMoves(StoreParts parts)
+{
+    public UserMoveState Get(string user, string store)
+    {
+        var record = parts.Gate.Record(user);
+        var hold = record.Fence is null ? parts.Gate.Hold(user) : null;
+        return new(
+            user,
+            store,
+            record.Fence is not null ? UserServing.Fenced : hold is not null ? UserServing.Held : UserServing.Serving,
+            parts.Users.Read(user, state => !state.Mailboxes.IsEmpty),
+            record.Fence?.Move ?? hold?.Move,
+            record.Fence?.Hold ?? hold?.Id,
+            hold?.Ends,
+            record.Fence?.To,
+            record.Stage is { } stage ? new(stage.Move, stage.From, stage.Hold) : null,
+            record.Activated);
+    }
+
+    /// <summary>Begins or renews a hold, during which the user's mail does not change. The caller must end the user's sessions.</summary>
+    public Task HoldAsync(string user, string move, TimeSpan lease, CancellationToken cancellationToken)
+        => parts.Committer.SubmitAsync(group => ChangeMoves.Hold(group, user, move, lease), cancellationToken);
+
+    public Task ReleaseAsync(string user, string move, CancellationToken cancellationToken)
+        => parts.Committer.SubmitAsync(group => ChangeMoves.Release(group, user, move), cancellationToken);
+
+    public Task FenceAsync(string user, FenceRequest request, CancellationToken cancellationToken)
+        => parts.Committer.SubmitAsync(group => ChangeMoves.Fence(group, user, request), cancellationToken);
+
+    public Task UnfenceAsync(string user, string move, CancellationToken cancellationToken)
+        => parts.ChangeUserAsync(user, (group, state) => ChangeMoves.Unfence(group, state, move), cancellationToken);
+
+    public Task PurgeAsync(string user, string move, CancellationToken cancellationToken)
+        => parts.ChangeUserAsync(user, (group, state) => ChangeMoves.Purge(group, state, move), cancellationToken);
+
+    /// <summary>Begins or continues to copy a user's mail from another store.</summary>
+    public async Task<StagedCopy> BeginStageAsync(string user, string move, string from, CancellationToken cancellationToken)
+    {
+        await parts.ChangeUserAsync(user, (group, state) => ChangeMoves.BeginStage(group, state, move, from, parts.Deliveries.Now), cancellationToken);
+        return new StagedCopy(parts, user, move);
+    }
+
+    public Task DropStageAsync(string user, string move, CancellationToken cancellationToken) => parts.ChangeUserAsync(
+        StagedCopy.StagedUserOf(user), (group, staged) => ChangeMoves.DropStage(group, user, staged, move), cancellationToken);
+
+    /// <summary>Deletes the copy of a user's mail. If the record of the copy has changed since the caller read it, returns false and deletes nothing.</summary>
+    public Task<bool> DropStageAsync(string user, StageRecord stage, CancellationToken cancellationToken) => parts.ChangeUserAsync(
+        StagedCopy.StagedUserOf(user),
+        (group, staged) => group.MoveOf(user).Stage == stage && ChangeMoves.DropStage(group, user, staged, stage.Move),
+        cancellationToken);
+
+    /// <summary>Returns the copies of users' mail that no move has used for the given time. Perhaps no move needs them any more.</summary>
+    public IReadOnlyList<(string User, StageRecord Stage)> StaleStages(TimeSpan age) =>
+        [.. parts.Gate.Stages.Where(one => parts.Deliveries.Now - one.Stage.Touched >= age.TotalSeconds)];
+
+    public async Task ActivateAsync(string user, string move, string hold, CancellationToken cancellationToken)
+    {
+        var staged = parts.Users.Acquire(StagedCopy.StagedUserOf(user));
+        try
+        {
+            await parts.ChangeUserAsync(
+                user,
+                (group, state) =>
+                {
+                    // Reads the mailbox names, which were written to the database when the copy became complete. If there are none, the copy is incomplete.
+                    var names = group.Database.Get(StoreTable.Staged, Encoding.UTF8.GetBytes(user)) is { } value
+                        ? JsonSerializer.Deserialize(value, MoveRecordJson.Default.StagedNames) : null;
+                    return ChangeMoves.Activate(group, state, staged, names, move, hold);
+                },
+                cancellationToken);
+        }
+        finally
+        {
+            parts.Users.Release(staged);
+        }
+    }
+
+    public UserList UserList => new(parts);
+
+    /// <summary>Refuses new users for a limited time. When the task completes, <see cref="UserList"/> contains all users who were accepted earlier.</summary>
+    public Task CloseToNewcomersAsync(string move, TimeSpan lease, CancellationToken cancellationToken)
+        => parts.Committer.SubmitAsync(group => group.Gate.Newcomers.Close(move, lease), cancellationToken);
+
+    /// <summary>Accepts new users again, unless another move still refuses them.</summary>
+    public Task OpenToNewcomersAsync(string move, CancellationToken cancellationToken)
+        => parts.Committer.SubmitAsync(group => group.Gate.Newcomers.Open(move), cancellationToken);
+
+    public UserExport Export(string user) => new(parts, user);
+}

@@ -1,0 +1,152 @@
+namespace MailProxy.Store.Engine;
+
+/// <summary>A mailbox that a session has opened.</summary>
+internal sealed class OpenMailbox : IMailbox
+{
+    private readonly StoreParts _parts;
+    private readonly UserState _user;
+    private readonly MailboxState _state;
+    private int _disposed;
+
+    /// <summary>
+    /// Before this call, <paramref name="user"/> and <paramref name="state"/> must be loaded into memory. Disposing the mailbox releases the user and the
+    /// state.
+    /// </summary>
+    public OpenMailbox(StoreParts parts, UserState user, MailboxState state, string name)
+    {
+        _parts = parts;
+        _user = user;
+        _state = state;
+        Name = name;
+        state.Changed += RaiseChanged;
+    }
+
+    public event Action? Changed;
+
+    public string Name { get; }
+
+    public MailboxState State => _state;
+
+    public MailboxSnapshot Snapshot => _state.Snapshot;
+
+    public uint FirstRecent => _state.Counters.FirstRecent;
+
+    public uint TakeRecent(uint uidNext)
+    {
+        var first = _state.TakeRecent(uidNext);
+        if (first < uidNext)
+        {
+            _parts.Users.Hold(_user);
+            _parts.Committer.Submit(new BackgroundChange(group => group.NoteRecent(_state), () => _parts.Users.Release(_user)));
+        }
+
+        return first;
+    }
+
+    public async ValueTask<uint> AppendAsync(
+        IMessageDraft draft, MessageFlags flags, IReadOnlyList<string> keywords, DateTimeOffset internalDate, CancellationToken cancellationToken)
+    {
+        var file = (MessageDraft)draft;
+        var words = Keywords.From(keywords, _parts.Options.MaxKeywords);
+        var entry = new MessageEntry(0, 0, flags, words, internalDate, file.Size);
+        return await SubmitAsync(group => AddMessages.Append(group, file, _state, entry), cancellationToken, file);
+    }
+
+    public async ValueTask<IReadOnlyList<uint>> StoreFlagsAsync(
+        IReadOnlyList<uint> uids,
+        FlagChange change,
+        MessageFlags flags,
+        IReadOnlyList<string> keywords,
+        ulong? unchangedSince,
+        CancellationToken cancellationToken)
+    {
+        var most = _parts.Options.MaxKeywords;
+        var words = Keywords.From(keywords, most);
+        return await SubmitAsync(
+            group => ChangeFlags.Apply(group, _state, uids, change, flags, words, unchangedSince, most), cancellationToken);
+    }
+
+    public async ValueTask<CopyResult?> CopyAsync(IReadOnlyList<uint> uids, string targetName, CancellationToken cancellationToken)
+        => MailboxName.TryNormalize(targetName, out var target)
+            ? await SubmitAsync(group => TransferMessages.Copy(group, _user, _state, uids, target), cancellationToken)
+            : null;
+
+    public async ValueTask<CopyResult?> MoveAsync(IReadOnlyList<uint> uids, string targetName, CancellationToken cancellationToken)
+        => MailboxName.TryNormalize(targetName, out var target)
+            ? await SubmitAsync(group => TransferMessages.Move(group, _user, _state, uids, target), cancellationToken)
+            : null;
+
+    public async ValueTask<IReadOnlyList<uint>> ExpungeAsync(IReadOnlyList<uint> uids, CancellationToken cancellationToken)
+        => await SubmitAsync(group => TransferMessages.Expunge(group, _state, uids), cancellationToken);
+
+    public async ValueTask<MessageStructure?> ReadStructureAsync(uint uid, CancellationToken cancellationToken)
+    {
+        if (_state.Find(uid, _parts.Database) is not { } message
+            || _parts.Database.Get(StoreTable.Structures, StoreKeys.Number(message.Link)) is not { } record)
+        {
+            return null;
+        }
+
+        return StructureRow.IsOld(record) ? await RenewStructureAsync(uid, message.Link, cancellationToken) : StructureRow.Read(record);
+    }
+
+    public ValueTask<Stream?> OpenContentAsync(uint uid, CancellationToken cancellationToken) => ValueTask.FromResult(_parts.OpenContent(_state, uid));
+
+    public ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _disposed, 1) == 0)
+        {
+            _state.Changed -= RaiseChanged;
+            _parts.Loaded.Release(_state);
+            _parts.Users.Release(_user);
+        }
+
+        return ValueTask.CompletedTask;
+    }
+
+    private async ValueTask<MessageStructure?> RenewStructureAsync(uint uid, ulong link, CancellationToken cancellationToken)
+    {
+        await using var content = await OpenContentAsync(uid, cancellationToken);
+        if (content is null)
+        {
+            return null;
+        }
+
+        try
+        {
+            var structure = await _parts.Base.Analyzer.AnalyzeAsync(content, cancellationToken);
+            var record = StructureRow.Write(structure);
+            _parts.Committer.Submit(new BackgroundChange(group => group.RenewStructure(link, record)));
+            return structure;
+        }
+        catch (IOException error)
+        {
+            throw StoreFaultException.From(error, "reading a message's structure");
+        }
+    }
+
+    // Submits a change. The user stays in memory until the change is done, even if the session closes the mailbox earlier.
+    private async Task<T> SubmitAsync<T>(Func<CommitGroup, T> change, CancellationToken cancellationToken, MessageDraft? draft = null)
+    {
+        ObjectDisposedException.ThrowIf(_disposed != 0, this);
+        _parts.Users.Hold(_user);
+        try
+        {
+            return await (draft is null
+                ? _parts.Committer.SubmitAsync(Change, cancellationToken)
+                : _parts.SubmitAsync(draft, links: 1, prepare: null, Change, cancellationToken));
+        }
+        finally
+        {
+            _parts.Users.Release(_user);
+        }
+
+        T Change(CommitGroup group)
+        {
+            group.MustServe(_user.Name);
+            return change(group);
+        }
+    }
+
+    private void RaiseChanged() => Changed?.Invoke();
+}

@@ -1,0 +1,202 @@
+using Npgsql;
+
+namespace MailProxy.Store.Engine.Postgres;
+
+/// <summary>The tables of a store in PostgreSQL. Each has two columns of octets: the key <c>k</c> and the value <c>v</c>.</summary>
+internal sealed class PostgresDatabase : StoreDatabase
+{
+    // A scan reads pages that grow from the first size to the last. Most scans want a few rows.
+    private const int FirstPage = 64;
+    private const int LastPage = 16_384;
+
+    private readonly NpgsqlDataSource _source;
+    private readonly PostgresWriter _writer;
+    private readonly DiskFiles _files;
+    private readonly string[] _tables;
+    private bool _isInTransaction;
+    private volatile Thread? _committer;
+    private int _disposed;
+
+    private PostgresDatabase(NpgsqlDataSource source, PostgresWriter writer, string schema, DiskFiles files)
+    {
+        (_source, _writer, _files) = (source, writer, files);
+        _tables = [.. Enum.GetNames<StoreTable>().Select(name => $"\"{schema}\".\"{name.ToLowerInvariant()}\"")];
+    }
+
+    public override Task Lost => _writer.Lost;
+
+    /// <summary>Connects, and creates the tables that are missing.</summary>
+    /// <exception cref="StoreBusyException">Another node uses the tables.</exception>
+    /// <exception cref="DatabaseException">The server cannot be used.</exception>
+    public static PostgresDatabase Open(PostgresOptions options, DiskFiles files)
+    {
+        var source = options.CreateSource();
+        PostgresDatabase? database = null;
+        try
+        {
+            var writer = PostgresWriter.TryOpen(source, options.Schema) ?? throw new StoreBusyException(
+                $"The schema {options.Schema} in PostgreSQL is in use by another store; stop that one or give this store another Store:Database:Schema.");
+            database = new(source, writer, options.Schema, files);
+            database.CreateTables(options.Schema);
+            return database;
+        }
+        catch (Exception error)
+        {
+            (database ?? (IDisposable)source).Dispose();
+            if (error is NpgsqlException)
+            {
+                throw new DatabaseException(error.Message, error, DatabaseFault.Unknown);
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>From now on, the calling thread reads through the writer's connection. A failed read in the middle of a change must stop the store.</summary>
+    public void BeginGroup() => _committer = Thread.CurrentThread;
+
+    /// <summary>Writes rows that become visible together with the next batch.</summary>
+    public void WriteAhead(StoreBatch batch)
+    {
+        Send(batch, before: _isInTransaction ? null : "BEGIN", after: null);
+        _isInTransaction = true;
+    }
+
+    public override void Write(StoreBatch batch, bool durable)
+    {
+        Send(batch, before: durable ? null : "SELECT set_config('synchronous_commit', 'off', true)", after: _isInTransaction ? "COMMIT" : null);
+        _isInTransaction = false;
+        _files.CountIndex(batch.Length, durable);
+    }
+
+    public override byte[]? Get(StoreTable table, byte[] key) =>
+        Query($"SELECT k, v FROM {_tables[(int)table]} WHERE k = $1", key) is [var row] ? row.Value : null;
+
+    public override byte[]?[] Get(StoreTable table, IReadOnlyList<byte[]> keys)
+    {
+        var rows = (keys.Count == 0 ? [] : Query($"SELECT k, v FROM {_tables[(int)table]} WHERE k = ANY($1)", (object)keys.ToArray()))
+            .ToDictionary(row => row.Key, row => row.Value, KeyComparer.Instance);
+        return [.. keys.Select(key => rows.GetValueOrDefault(key))];
+    }
+
+    public override void Scan(StoreTable table, byte[] start, byte[]? end, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> each)
+    {
+        var sql = $"SELECT k, v FROM {_tables[(int)table]} WHERE k >= $2 {(end is null ? "" : "AND k < $3")} ORDER BY k LIMIT $1";
+        for (var size = FirstPage; ; size = Math.Min(LastPage, size * 4))
+        {
+            var rows = end is null ? Query(sql, size, start) : Query(sql, size, start, end);
+            if (!rows.TrueForAll(row => each(row.Key, row.Value)) || rows.Count < size)
+            {
+                return;
+            }
+
+            start = [.. rows[^1].Key, 0];
+        }
+    }
+
+    // A full disk of the server ends the connection's use like any other failure.
+    public override bool TryReopen() => false;
+
+    public override void Dispose()
+    {
+        if (Interlocked.Exchange(ref _disposed, 1) == 0)
+        {
+            _writer.Dispose();
+            _source.Dispose();
+        }
+    }
+
+    private void CreateTables(string schema)
+    {
+        // Creating needs rights that a role may have had only at the first start.
+        if (Query("SELECT ''::bytea, ''::bytea WHERE to_regclass($1) IS NOT NULL", _tables[^1]).Count > 0)
+        {
+            return;
+        }
+
+        // Each group changes rows of default and counters. Room in their pages lets the server do that without new index entries.
+        var tables = _tables.Select((table, index) => $"CREATE TABLE IF NOT EXISTS {table} (k bytea PRIMARY KEY, v bytea NOT NULL)"
+            + ((StoreTable)index is StoreTable.Default or StoreTable.Counters ? " WITH (fillfactor = 50)" : ""));
+        var hasSchema = Query("SELECT ''::bytea, ''::bytea FROM pg_namespace WHERE nspname = $1", schema).Count > 0;
+        _writer.Execute(
+            $"{(hasSchema ? "" : $"CREATE SCHEMA \"{schema}\";")} {string.Join(';', tables)};"
+            + $"ALTER TABLE {_tables[(int)StoreTable.Octets]} ALTER v SET STORAGE EXTERNAL");
+    }
+
+    // Sends all statements at once. Without BEGIN, they are one transaction.
+    private void Send(StoreBatch batch, string? before, string? after)
+    {
+        var tables = new Dictionary<byte[], byte[]?>?[_tables.Length];
+        foreach (var write in batch)
+        {
+            (tables[(int)write.Table] ??= new(KeyComparer.Instance))[write.Key.ToArray()] = write.IsDeletion ? null : write.Value.ToArray();
+        }
+
+        _writer.Run(connection =>
+        {
+            using var statements = new NpgsqlBatch(connection);
+            Add(before);
+            for (var table = 0; table < tables.Length; table++)
+            {
+                var rows = (tables[table] ?? []).ToLookup(row => row.Value is null);
+                if (rows[false].Any())
+                {
+                    Add(
+                        $"INSERT INTO {_tables[table]} SELECT unnest($1), unnest($2) ON CONFLICT (k) DO UPDATE SET v = excluded.v",
+                        [.. rows[false].Select(row => row.Key)], [.. rows[false].Select(row => row.Value!)]);
+                }
+
+                if (rows[true].Any())
+                {
+                    Add($"DELETE FROM {_tables[table]} WHERE k = ANY($1)", [.. rows[true].Select(row => row.Key)]);
+                }
+            }
+
+            Add(after);
+            return statements.ExecuteNonQuery();
+
+            void Add(string? sql, params byte[][][] values)
+            {
+                if (sql is not null)
+                {
+                    var statement = new NpgsqlBatchCommand(sql);
+                    Array.ForEach(values, value => statement.Parameters.Add(new NpgsqlParameter<byte[][]> { TypedValue = value }));
+                    statements.BatchCommands.Add(statement);
+                }
+            }
+        });
+    }
+
+    private List<(byte[] Key, byte[] Value)> Query(string sql, params object[] values)
+    {
+        ObjectDisposedException.ThrowIf(_disposed != 0, this);
+        if (Thread.CurrentThread == _committer)
+        {
+            return _writer.Run(Read);
+        }
+
+        try
+        {
+            using var connection = _source.OpenConnection();
+            return Read(connection);
+        }
+        catch (NpgsqlException error)
+        {
+            throw StoreFaultException.From(error, "reading from PostgreSQL");
+        }
+
+        List<(byte[], byte[])> Read(NpgsqlConnection connection)
+        {
+            using var command = new NpgsqlCommand(sql, connection);
+            Array.ForEach(values, value => command.Parameters.AddWithValue(value));
+            using var reader = command.ExecuteReader();
+            List<(byte[], byte[])> rows = [];
+            while (reader.Read())
+            {
+                rows.Add((reader.GetFieldValue<byte[]>(0), reader.GetFieldValue<byte[]>(1)));
+            }
+
+            return rows;
+        }
+    }
+}

@@ -1,0 +1,66 @@
+using Npgsql;
+
+namespace MailProxy.Store.Engine.Postgres;
+
+/// <summary>Settings of the engine <c>database</c>.</summary>
+public sealed class PostgresOptions
+{
+    [Description(
+        "Connection string as Npgsql reads it, e.g. Host=db1,db2;Database=mail;Username=store;SSL Mode=VerifyFull. Of several hosts, the store uses the "
+        + "primary. Keep the password in PasswordFile, or in an environment variable as ${NAME}. Do not connect through a pooler.")]
+    public string ConnectionString { get; set; } = "";
+
+    [Description("File with the password on its first line. It is read at the start.")]
+    public string PasswordFile { get; set; } = "";
+
+    [Description("Schema of the store's tables. The store creates it and them. Each store needs a schema of its own.")]
+    public string Schema { get; set; } = "mailproxy_store";
+
+    /// <summary>Returns the wrong setting and what to do, or null. The text never repeats the connection string, which may have a password.</summary>
+    internal string? FindProblem()
+    {
+        // PostgreSQL cuts names at 63 octets.
+        if (Schema.Length is 0 or > 63 || !Schema.All(letter => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter == '_'))
+        {
+            return $"{nameof(Schema)}: use 1 to 63 lower-case letters, digits and underscores.";
+        }
+
+        try
+        {
+            return string.IsNullOrEmpty(new NpgsqlConnectionStringBuilder(ConnectionString).Host)
+                ? $"{nameof(ConnectionString)} names no host: write it like Host=db1;Database=mail;Username=store."
+                : null;
+        }
+        catch (Exception error) when (error is ArgumentException or FormatException or KeyNotFoundException or OverflowException)
+        {
+            return $"{nameof(ConnectionString)} cannot be read: write it like Host=db1;Database=mail;Username=store.";
+        }
+    }
+
+    /// <exception cref="IOException">The password's file cannot be read.</exception>
+    internal NpgsqlDataSource CreateSource()
+    {
+        var settings = new NpgsqlConnectionStringBuilder(ConnectionString) { MaxAutoPrepare = 200, AutoPrepareMinUsages = 1, NoResetOnClose = true };
+        settings.ApplicationName ??= "mailproxy store";
+
+        // Each statement finds its rows by the primary key. A plan that was made while a table was small would read the whole table.
+        settings.Options += " -c enable_seqscan=off -c enable_bitmapscan=off -c plan_cache_mode=force_generic_plan -c jit=off";
+        if (!settings.ShouldSerialize("GSS Encryption Mode"))
+        {
+            settings.GssEncryptionMode = GssEncryptionMode.Disable;
+        }
+
+        if (settings.Host!.Contains(',', StringComparison.Ordinal))
+        {
+            settings.TargetSessionAttributes = "primary";
+            settings.HostRecheckSeconds = 0;
+        }
+
+        if (PasswordFile.Length > 0)
+        {
+            settings.Password = File.ReadLines(PasswordFile).FirstOrDefault();
+        }
+
+        return new NpgsqlDataSourceBuilder(settings.ConnectionString).Build();
+    }
+}

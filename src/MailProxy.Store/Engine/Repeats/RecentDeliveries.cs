@@ -1,0 +1,183 @@
+namespace MailProxy.Store.Engine.Repeats;
+
+/// <summary>
+/// Remembers recent deliveries, so that a message is stored only once even if its sender got no reply and repeats it. An entry is written in the same batch as
+/// its delivery, so a crash keeps both or neither. Each batch also removes some old entries, so that no single delivery has to remove many. Only the
+/// committer's thread may use this class, except for IsOn, Now, DigestOf and Read. DigestOf and Read see only durable entries.
+/// </summary>
+internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, TimeProvider time)
+{
+    // A batch removes up to 16 old entries, and two more for each new entry, so that the table can shrink even when few messages arrive.
+    private const int RemovedForEachAdded = 2;
+    private const int RemovedAtLeast = 16;
+
+    private readonly Dictionary<string, (byte[] Key, RecentDelivery Copy)> _pending = new(StringComparer.Ordinal);
+
+    // The key of the last entry that was deleted because of its age. Searches for old entries begin here, so that the database need not skip over deleted
+    // entries.
+    private byte[] _oldest = RecentDeliveryKeys.Oldest;
+
+    // No entry with this time or an earlier one is left. Until the next second begins, there is nothing to search for.
+    private long? _removedUntil;
+
+    public bool IsOn => window > TimeSpan.Zero;
+
+    public bool IsIdle => _pending.Count == 0;
+
+    /// <summary>
+    /// Returns the entry of a message that the user got recently, or null if there is none. Deliveries that are not durable yet are included.
+    /// </summary>
+    public RecentDelivery? Find(string user, byte[] digest)
+    {
+        if (!IsOn)
+        {
+            return null;
+        }
+
+        var key = RecentDeliveryKeys.OfDelivery(user, digest);
+        if (_pending.TryGetValue(Name(key), out var present))
+        {
+            return present.Copy;
+        }
+
+        return database.Get(StoreTable.Taken, key) is { } value && IsFresh(RecentDeliveryKeys.ReadTime(value))
+            ? RecentDeliveryKeys.ReadValue(digest, value)
+            : null;
+    }
+
+    /// <summary>Records a delivery in the current group of changes, even if the user already has the message.</summary>
+    public void Add(string user, DeliveryId id) => Add(user, new RecentDelivery(id.Digest, Now, IsAwaited: false, id.Attempt));
+
+    /// <summary>
+    /// Records that a sender will repeat a message, so that the next equal message is not stored. Does nothing if a later delivery has already brought the user
+    /// an equal message, because that message may be the repeat.
+    /// </summary>
+    public void Await(string user, DeliveryId id)
+    {
+        if (Find(user, id.Digest) is { } delivery && delivery.Attempt == id.Attempt)
+        {
+            // The entry gets the current time. While the user moves to another store, each transfer copies only the entries that are newer than the previous
+            // transfer.
+            Add(user, delivery with { Seconds = Now, IsAwaited = true });
+        }
+    }
+
+    /// <summary>Returns the digest of the message that this delivery attempt brought to the user. Returns null if the attempt is unknown.</summary>
+    public byte[]? DigestOf(string user, string attempt)
+    {
+        byte[]? digest = null;
+        byte[] prefix = RecentDeliveryKeys.OfUser(user), wanted = Encoding.ASCII.GetBytes(attempt);
+        database.Scan(StoreTable.Taken, prefix, (key, value) =>
+        {
+            digest = RecentDeliveryKeys.IsOf(value, wanted) ? key[prefix.Length..].ToArray() : null;
+            return digest is null;
+        });
+        return digest;
+    }
+
+    /// <summary>Adds an entry that comes from another store.</summary>
+    public void Add(string user, RecentDelivery copy)
+    {
+        if (IsOn && IsFresh(copy.Seconds))
+        {
+            var key = RecentDeliveryKeys.OfDelivery(user, copy.Digest);
+            _pending[Name(key)] = (key, copy);
+        }
+    }
+
+    /// <summary>The current time in the form that entries use: seconds since 1970.</summary>
+    public long Now => time.GetUtcNow().ToUnixTimeSeconds();
+
+    /// <summary>Returns a page of a user's entries, sorted by digest.</summary>
+    /// <param name="after">The last digest of the previous page, or an empty array for the first page.</param>
+    /// <param name="since">The earliest time of an entry, in seconds since 1970.</param>
+    public (IReadOnlyList<RecentDelivery> Copies, bool IsLast) Read(string user, byte[] after, int most, long since)
+    {
+        List<RecentDelivery> copies = [];
+        var prefix = RecentDeliveryKeys.OfUser(user);
+        var isLast = true;
+        database.Scan(StoreTable.Taken, [.. prefix, .. after], StoreKeys.Behind(prefix), (key, value) =>
+        {
+            var digest = key[prefix.Length..];
+            var seconds = RecentDeliveryKeys.ReadTime(value);
+            if (digest.SequenceEqual(after) || seconds < since || !IsFresh(seconds))
+            {
+                return true;
+            }
+
+            isLast = copies.Count < most;
+            if (isLast)
+            {
+                copies.Add(RecentDeliveryKeys.ReadValue(digest, value));
+            }
+
+            return isLast;
+        });
+        return (copies, isLast);
+    }
+
+    /// <summary>Adds new entries to a batch and removes old ones.</summary>
+    public void WritePending(StoreBatch batch)
+    {
+        if (_pending.Count == 0)
+        {
+            return;
+        }
+
+        // Old entries are removed first, because the batch may add one of them again.
+        RemoveOld(batch, RemovedAtLeast + (RemovedForEachAdded * _pending.Count));
+        foreach ((var key, var copy) in _pending.Values)
+        {
+            batch.Put(StoreTable.Taken, key, RecentDeliveryKeys.Value(copy));
+            batch.Put(StoreTable.Taken, RecentDeliveryKeys.ByTime(key, copy.Seconds), []);
+        }
+    }
+
+    /// <summary>Drops the entries of the current group of changes. Call this after each group, even if the group could not be written.</summary>
+    public void Forget() => _pending.Clear();
+
+    // True if the entry's time is near enough to the current time. The entry may be from the future, because the clock may have been set back.
+    private bool IsFresh(long seconds) => Math.Abs(Now - seconds) < window.TotalSeconds;
+
+    private void RemoveOld(StoreBatch batch, int most)
+    {
+        var last = Now - (long)window.TotalSeconds;
+        if (last == _removedUntil)
+        {
+            return;
+        }
+
+        List<byte[]> old = [];
+        database.Scan(StoreTable.Taken, _oldest, RecentDeliveryKeys.ByTime(RecentDeliveryKeys.Oldest, Math.Max(0, last + 1)), (key, _) =>
+        {
+            old.Add(key.ToArray());
+            return old.Count < most;
+        });
+        _removedUntil = old.Count < most ? last : null;
+        var keys = old.ConvertAll(key => RecentDeliveryKeys.OfDelivery(key));
+        var values = database.Get(StoreTable.Taken, keys);
+        for (var i = 0; i < old.Count; i++)
+        {
+            RecentDeliveryKeys.TryReadTime(old[i], out var seconds);
+
+            // If the user got the same message again, the entry has a newer time and must stay.
+            if (values[i] is { } value && RecentDeliveryKeys.ReadTime(value) == seconds)
+            {
+                batch.Delete(StoreTable.Taken, keys[i]);
+            }
+
+            batch.Delete(StoreTable.Taken, old[i]);
+            _oldest = old[i];
+        }
+    }
+
+    private static string Name(byte[] key) => Convert.ToHexString(key);
+}
+
+/// <summary>An entry for a message that a user got recently.</summary>
+/// <param name="Digest">The digest of the message, 32 octets.</param>
+/// <param name="Seconds">The time of the delivery, in seconds since 1970. If the proxy has reported that the sender got no reply, the time of that
+/// report.</param>
+/// <param name="IsAwaited">True if the sender did not get the reply, so that the next equal message is a repeat.</param>
+/// <param name="Attempt">The name that the proxy gave to the delivery (<see cref="DeliveryId.Attempt"/>).</param>
+public sealed record RecentDelivery(byte[] Digest, long Seconds, bool IsAwaited = false, string Attempt = "");

@@ -1,0 +1,238 @@
+using MailProxy.Store.Engine.Heap;
+using MailProxy.Store.Engine.Maildir;
+using MailProxy.Store.Engine.Transfer;
+
+namespace MailProxy.Store.Engine;
+
+/// <summary>
+/// The store with any of its engines (docs/store-engines.md). A delivery first receives the message as a draft. The committer then writes all waiting changes
+/// with one sync, and answers the clients.
+/// </summary>
+public sealed class StoreEngine : IStoreEngine
+{
+    // The maximum length of a user name in octets. RFC 5321 4.5.3.1 allows 64 + 1 + 255, and internationalized addresses need some more.
+    private const int MaxUserOctets = 512;
+
+    private readonly StoreParts _parts;
+    private readonly List<IDisposable> _workers = [];
+    private int _disposed;
+
+    private StoreEngine(StoreParts parts)
+    {
+        _parts = parts;
+        Moves = new(parts);
+        if (Kind == EngineKind.Maildir && !parts.Base.IsCopy)
+        {
+            _workers.Add(Maildirs = new(parts));
+        }
+
+        if (parts.Base.Heap is { } heap)
+        {
+            _workers.Add(Reclaimer = new(parts, heap));
+        }
+
+        parts.Sweeper.Start(parts.Committer, removesMailboxes: !parts.Base.IsCopy);
+    }
+
+    public EngineKind Kind => _parts.Base.Engine;
+
+    public StoreCounters Counters => _parts.Base.Counters;
+
+    public UserSessions Sessions => _parts.Sessions;
+
+    /// <summary>
+    /// Completes when the store must be restarted: it accepts no more changes until then, and the disk has enough room for a start. Until the restart, the
+    /// store can still be read.
+    /// </summary>
+    public Task MustRestart => field ??= Task.WhenAny(_parts.Committer.MustRestart, _parts.Database.Lost);
+
+    internal UserMoves Moves { get; }
+
+    internal StoreParts Parts => _parts;
+
+    internal HeapReclaimer? Reclaimer { get; }
+
+    internal MaildirWriter? Maildirs { get; }
+
+    /// <summary>Opens the store in <see cref="StoreOptions.Data"/>, or creates it, and cleans up after a crash.</summary>
+    /// <exception cref="StoreUnusableException">The folder cannot be used, and the exception's message says why.</exception>
+    public static Task<StoreEngine> OpenAsync(
+        StoreOptions options, IMessageAnalyzer analyzer, ILogger logger, TimeProvider time, CancellationToken cancellationToken) =>
+        // Opening waits for the disk, so it runs on another thread. Several stores in one process can be opened in parallel.
+        Task.Run(() => Open(options, analyzer, isCopy: false, logger, time), cancellationToken);
+
+    /// <summary>
+    /// Checks the disk's free space. If the disk was full and has room again, this method lets the store accept changes. Call this method every few seconds.
+    /// Returns a text that tells operators why changes or new mail are refused, or null if both are accepted. The text changes only when the reason changes.
+    /// </summary>
+    public string? Examine()
+    {
+        // A store that gets no changes would not notice by itself that the disk has room again.
+        _parts.Committer.CheckRoom();
+        try
+        {
+            _parts.Base.Room.KeepReserve();
+            return _parts.Committer.Trouble ?? (_parts.Base.Room.IsNearlyFull ? "The disk is nearly full: new mail is refused." : null);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return $"The disk's free space is unknown: {error.Message}";
+        }
+    }
+
+    public ValueTask<IMessageDraft> BeginMessageAsync(CancellationToken cancellationToken)
+    {
+        _parts.Base.Room.Check();
+        return ValueTask.FromResult<IMessageDraft>(_parts.Contents.NewDraft());
+    }
+
+    public bool KnowsRepeats => _parts.Deliveries.IsOn;
+
+    public async ValueTask<IReadOnlyList<string>> DeliverAsync(
+        IMessageDraft draft, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken)
+    {
+        var file = (MessageDraft)draft;
+        List<string> names = [.. users.Distinct(StringComparer.Ordinal)];
+        names.ForEach(CheckUser);
+        List<UserState> states = new(names.Count);
+        try
+        {
+            if (names.Count == 1 && _parts.Users.TryAcquire(names[0]) is { } known)
+            {
+                states.Add(known);
+            }
+
+            var repeats = await _parts.SubmitAsync(
+                file,
+                names.Count,
+                states.Count > 0 ? null : () => names.ForEach(name => states.Add(_parts.Users.Acquire(name))),
+                group =>
+                {
+                    states.ForEach(group.MustAccept);
+                    return AddMessages.Deliver(group, file, states, id, _parts.Base.Time.GetUtcNow());
+                },
+                cancellationToken);
+            Counters.AddRepeats(repeats.Count);
+            return repeats;
+        }
+        finally
+        {
+            states.ForEach(_parts.Users.Release);
+        }
+    }
+
+    public async ValueTask AwaitRepeatAsync(string attempt, IReadOnlyList<string> users, CancellationToken cancellationToken)
+    {
+        List<string> names = [.. users.Distinct(StringComparer.Ordinal)];
+        names.ForEach(MustServe);
+
+        // The search runs on another thread, because it reads all recent deliveries of each user.
+        var found = await Task.Run(() => names.ConvertAll(name => (User: name, Digest: _parts.Deliveries.DigestOf(name, attempt))), cancellationToken);
+        await _parts.Committer.SubmitAsync(
+            group =>
+            {
+                names.ForEach(group.MustServe);
+                foreach ((var user, var digest) in found)
+                {
+                    if (digest is not null)
+                    {
+                        group.Deliveries.Await(user, new DeliveryId(digest, attempt));
+                    }
+                }
+
+                return true;
+            },
+            cancellationToken);
+    }
+
+    /// <summary>Delivers a message to each of the given users, even if the user already has it.</summary>
+    public async ValueTask DeliverAsync(IMessageDraft draft, IReadOnlyList<string> users, CancellationToken cancellationToken)
+        => await DeliverAsync(draft, users, null, cancellationToken);
+
+    public async ValueTask<IUserMail> OpenUserAsync(string user, CancellationToken cancellationToken)
+    {
+        MustServe(user);
+        if (!_parts.Users.Read(user, state => state.Mailboxes.ContainsKey(MailboxName.Inbox)))
+        {
+            await _parts.ChangeUserAsync(
+                user,
+                (group, state) =>
+                {
+                    group.MustAccept(state);
+                    return ChangeNames.EnsureUser(group, state);
+                },
+                cancellationToken);
+        }
+
+        return new UserMail(_parts, user);
+    }
+
+    /// <summary>Adds the mail of a Maildir to a user's mail. The Maildir is only read.</summary>
+    /// <exception cref="IOException">The Maildir cannot be read.</exception>
+    /// <exception cref="StoreFaultException">The store has refused something. Everything before it is imported.</exception>
+    public Task ImportAsync(string maildir, string user, TransferCounts counts, CancellationToken cancellationToken) =>
+        new MailImport(this, counts).RunAsync(MaildirReader.Read(maildir, CanonicalUser.Require(user)), cancellationToken);
+
+    public void MustServe(string user)
+    {
+        CheckUser(user);
+        _parts.Gate.Check(user);
+    }
+
+    /// <summary>Finishes waiting changes, and closes the store. All later calls throw.</summary>
+    public ValueTask DisposeAsync()
+    {
+        Close();
+        return ValueTask.CompletedTask;
+    }
+
+    internal void Close()
+    {
+        if (Interlocked.Exchange(ref _disposed, 1) == 0)
+        {
+            _workers.ForEach(worker => worker.Dispose());
+            _parts.Dispose();
+        }
+    }
+
+    /// <summary>Completes when all messages expunged so far have been removed from the disk.</summary>
+    internal Task DrainGarbageAsync() => _parts.Sweeper.DrainAsync();
+
+    /// <param name="isCopy">True if the store serves nobody, and gets its changes from another store.</param>
+    /// <exception cref="StoreUnusableException">The folder cannot be used, and the exception's message says why.</exception>
+    internal static StoreEngine Open(StoreOptions options, IMessageAnalyzer analyzer, bool isCopy, ILogger logger, TimeProvider time)
+    {
+        if (options.Validate("Store").FirstOrDefault() is { } invalid)
+        {
+            throw new StoreUnusableException(invalid);
+        }
+
+        IDisposable? opened = null;
+        try
+        {
+            var store = new StoreBase(options, analyzer, isCopy, logger, time);
+            opened = store;
+            var parts = new StoreParts(store);
+            opened = parts;
+            return new(parts);
+        }
+        catch (Exception error)
+        {
+            opened?.Dispose();
+            if (error is IOException or UnauthorizedAccessException or DatabaseException or StoreFaultException)
+            {
+                throw new StoreUnusableException($"The mail folder {Path.GetFullPath(options.Data)} cannot be read or written: {error.Message}", error);
+            }
+
+            throw;
+        }
+    }
+
+    private static void CheckUser(string user)
+    {
+        if (user.Length == 0 || user.Any(char.IsControl) || Encoding.UTF8.GetByteCount(user) > MaxUserOctets)
+        {
+            throw new StoreFaultException(StoreFaultKind.Limit, $"A user name is empty, has control characters or is longer than {MaxUserOctets} octets.");
+        }
+    }
+}

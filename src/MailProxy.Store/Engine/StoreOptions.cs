@@ -1,0 +1,100 @@
+using System.ComponentModel.DataAnnotations;
+using MailProxy.Configuration;
+using MailProxy.Store.Engine.Heap;
+using MailProxy.Store.Engine.Postgres;
+
+namespace MailProxy.Store.Engine;
+
+/// <summary>Settings of a store: its folder, its engine and its limits.</summary>
+public sealed class StoreOptions
+{
+    [Description("Folder that holds all mail. It is created if it is missing. Only one process may use it.")]
+    [Required]
+    public string Data { get; set; } = "";
+
+    [Description(
+        "How a new data folder keeps mail. heap: appended to large files. hashed: a file for each message. database: in PostgreSQL. maildir: like hashed, "
+        + "and as Maildirs that Dovecot can read. auto: heap. A folder with mail keeps its engine until `mailproxy store convert` changes it.")]
+    public EngineKind Engine { get; set; }
+
+    [Description("When the engine heap wins back the space of deleted mail.")]
+    public HeapOptions Heap { get; set; } = new();
+
+    [Description("Connection to PostgreSQL for the engine database.")]
+    public PostgresOptions Database { get; set; } = new();
+
+    // The default, 150 MB, is the maximum of Exchange Online. LMTP announces the limit as SIZE, and IMAP as APPENDLIMIT.
+    [Description("Maximum size of a message in bytes. The limit applies to mail by LMTP, by IMAP and from other stores.")]
+    [Range(1, double.PositiveInfinity)]
+    public long MaxMessageOctets { get; set; } = 150L * 1024 * 1024;
+
+    // The default, 10,000, is the number of labels that Gmail allows. The minimum is 6, because each new user gets 6 mailboxes.
+    [Description("Maximum number of mailboxes of one user.")]
+    [Range(6, double.PositiveInfinity)]
+    public int MaxMailboxes { get; set; } = 10_000;
+
+    // Dovecot's mbox format and Courier allow only 26 keywords. Thunderbird's tags need far fewer than 64 keywords.
+    [Description("Maximum number of keywords on one message.")]
+    [Range(0, double.PositiveInfinity)]
+    public int MaxKeywords { get; set; } = 64;
+
+    // The database needs some free space even to record deletions.
+    [Description("New mail is refused when the disk has fewer free bytes than this.")]
+    [Range(0, double.PositiveInfinity)]
+    public long MinFreeOctets { get; set; } = 64L * 1024 * 1024;
+
+    // A journalling file system commits all waiting fsyncs together. With 16 threads, the cost of each fsync falls to a fifteenth.
+    [Description("Number of threads that write to the disk and wait for it (fsync). They store large messages, and messages with several recipients.")]
+    [Range(1, 256)]
+    public int SyncThreads { get; set; } = 16;
+
+    [Description("Maximum number of messages whose data stay in memory although nobody has their mailbox open. Each message takes about 100 bytes.")]
+    [Range(0, double.PositiveInfinity)]
+    public int MaxIdleEntries { get; set; } = 500_000;
+
+    [Description("Maximum number of users whose mailbox names stay in memory although no session uses them.")]
+    [Range(0, double.PositiveInfinity)]
+    public int MaxIdleUsers { get; set; } = 4_096;
+
+    // If a sender gets no reply, it sends the message again within hours (RFC 5321 4.5.4.1). The proxy tells the store about the missing reply, so that the
+    // store can skip the second copy. The store recognizes the copy by its sender and by its content below the trace fields. Each remembered message takes
+    // about 200 bytes of the database.
+    [Description("A message that a proxy delivers again within this time is acknowledged, but not stored a second time. 0: every copy is stored.")]
+    [Range(typeof(TimeSpan), "00:00:00", "7.00:00:00")]
+    public TimeSpan RepeatWindow { get; set; } = TimeSpan.FromDays(1);
+
+    /// <summary>Returns a line for each wrong setting: the setting's path, and what to do.</summary>
+    public IEnumerable<string> Validate(string path)
+    {
+        if (string.IsNullOrWhiteSpace(Data))
+        {
+            yield return $"{path}:{nameof(Data)} is missing: name the folder that is to hold the mail.";
+        }
+        else if (Data.Contains('\0', StringComparison.Ordinal))
+        {
+            yield return $"{path}:{nameof(Data)} holds a NUL character.";
+        }
+
+        foreach (var error in SettingRanges.Validate(this, path).Concat(SettingRanges.Validate(Heap, $"{path}:{nameof(Heap)}")))
+        {
+            yield return error;
+        }
+
+        if (ProblemWith(Engine) is { } problem)
+        {
+            yield return $"{path}:{problem}";
+        }
+    }
+
+    /// <summary>Returns settings for a copy of this store. A copy takes all mail, even if the limit of the size is lower now.</summary>
+    internal StoreOptions With(string data, EngineKind engine)
+    {
+        var copy = (StoreOptions)MemberwiseClone();
+        (copy.Data, copy.Engine, copy.MaxMessageOctets) = (data, engine, long.MaxValue);
+        return copy;
+    }
+
+    /// <summary>Returns the setting that an engine cannot work with, and what to do. Returns null if all is well.</summary>
+    internal string? ProblemWith(EngineKind engine) =>
+        engine == EngineKind.Database && Database.FindProblem() is { } problem ? $"{nameof(Database)}:{problem}" : null;
+}

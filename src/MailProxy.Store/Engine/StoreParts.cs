@@ -1,0 +1,150 @@
+namespace MailProxy.Store.Engine;
+
+/// <summary>The parts that all engines have, on top of the contents and the database of one engine.</summary>
+internal sealed class StoreParts : IDisposable
+{
+    private readonly StoreBase _store;
+
+    public StoreParts(StoreBase store)
+    {
+        _store = store;
+        Gate = new(store.Database, store.Time);
+        Deliveries = new(store.Database, store.Options.RepeatWindow, store.Time);
+        Sessions = new(store.Time);
+        Loaded = new(store.Database, store.Options.MaxIdleEntries);
+        Users = new(store.Database, Loaded, store.Options.MaxIdleUsers);
+        Contents = store.OpenContents();
+        Readers = new(Contents);
+        Sweeper = new(store.Database, Contents, Readers, store.Logger);
+        DiskSync = new(store.Options.SyncThreads);
+        Committer = new(
+            () => new CommitGroup(store, Contents.BeginChanges(), Gate, Deliveries), store.Counters, Sweeper,
+            new FullDiskRecovery(store.Database, store.Sequences, store.Room, store.Logger, store.Time), store.Logger);
+    }
+
+    public StoreBase Base => _store;
+
+    public StoreOptions Options => _store.Options;
+
+    public StoreDatabase Database => _store.Database;
+
+    public IMessageContents Contents { get; }
+
+    public LinkReaders Readers { get; }
+
+    public Sweeper Sweeper { get; }
+
+    public DiskSync DiskSync { get; }
+
+    public MoveGate Gate { get; }
+
+    public RecentDeliveries Deliveries { get; }
+
+    public UserSessions Sessions { get; }
+
+    public Committer Committer { get; }
+
+    public LoadedMailboxes Loaded { get; }
+
+    public UserCache Users { get; }
+
+    /// <summary>Does the slow part of adding a draft. Do not use the draft until the task completes.</summary>
+    /// <exception cref="StoreFaultException">The draft cannot be added.</exception>
+    public Task PrepareAsync(MessageDraft draft) => DiskSync.RunAsync(() => Contents.Prepare(draft));
+
+    /// <summary>Opens a message's content. Returns null if the message is gone.</summary>
+    /// <exception cref="StoreFaultException">The content cannot be read.</exception>
+    public Stream? OpenContent(MailboxState mailbox, uint uid)
+    {
+        if (mailbox.Find(uid, Database) is not { } message)
+        {
+            return null;
+        }
+
+        MessageContent? content = null;
+        try
+        {
+            content = Readers.Open(message.Link);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            if (mailbox.Find(uid, Database) is not null)
+            {
+                throw StoreFaultException.From(error, "opening a message");
+            }
+        }
+
+        // If the message is still there, the sweeper will see this reader.
+        if (mailbox.Find(uid, Database) is not null)
+        {
+            return content ?? throw new StoreFaultException("The store failed while opening a message: its content is missing.");
+        }
+
+        content?.Dispose();
+        return null;
+    }
+
+    /// <summary>Submits a change of a user, and keeps the user in memory until the change is done.</summary>
+    /// <exception cref="StoreFaultException">The change failed and left nothing behind.</exception>
+    public async Task<T> ChangeUserAsync<T>(string user, Func<CommitGroup, UserState, T> change, CancellationToken cancellationToken)
+    {
+        var state = Users.Acquire(user);
+        try
+        {
+            return await Committer.SubmitAsync(group => change(group, state), cancellationToken);
+        }
+        finally
+        {
+            Users.Release(state);
+        }
+    }
+
+    /// <summary>Submits a change that adds a draft's message. The task completes when the change is durable.</summary>
+    /// <param name="links">The number of mailboxes that get the message.</param>
+    /// <param name="prepare">Reads from the database what the change needs. Reading may take long, so this action runs on a thread of
+    /// <see cref="DiskSync"/>.</param>
+    /// <exception cref="StoreFaultException">The change failed and left nothing behind.</exception>
+    public Task<T> SubmitAsync<T>(MessageDraft draft, int links, Action? prepare, Func<CommitGroup, T> apply, CancellationToken cancellationToken)
+    {
+        var change = new StoreChange<T>(apply, cancellationToken);
+        var isReady = !Contents.NeedsPreparing(draft, links);
+        if (isReady && prepare is null)
+        {
+            Committer.Submit(change);
+        }
+        else if (!DiskSync.TryPost(Work))
+        {
+            change.Fail(StoreFaultException.Stopping());
+        }
+
+        return change.Done;
+
+        void Work()
+        {
+            try
+            {
+                prepare?.Invoke();
+                if (!isReady)
+                {
+                    Contents.Prepare(draft);
+                }
+
+                Committer.Submit(change);
+            }
+            catch (Exception error)
+            {
+                change.Fail(error);
+            }
+        }
+    }
+
+    /// <summary>Finishes waiting changes, and closes the store.</summary>
+    public void Dispose()
+    {
+        DiskSync.Dispose();
+        Sweeper.Dispose();
+        Committer.Dispose();
+        Contents.Dispose();
+        _store.Dispose();
+    }
+}

@@ -1,0 +1,163 @@
+using MailProxy.Store.Imap.Commands;
+
+namespace MailProxy.Store.Engine.Transfer;
+
+/// <summary>
+/// Adds mail to a store, and deletes nothing. A mailbox that has never had a message takes over UIDVALIDITY and UIDs. A message is left out if its mailbox
+/// already has one with the same size and date, so an import can be repeated.
+/// </summary>
+internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
+{
+    // So many messages are written with one sync.
+    private const int Together = 64;
+
+    private readonly StoreParts _parts = engine.Parts;
+    private readonly List<(MessageDraft Draft, MessageEntry Entry)> _waiting = [];
+    private Dictionary<(long Size, long Seconds), int> _present = [];
+    private MailboxItem? _source;
+    private OpenMailbox? _target;
+
+    /// <exception cref="StoreFaultException">The store has refused something. Everything before it is imported.</exception>
+    public async Task RunAsync(IEnumerable<MailItem> items, CancellationToken stop)
+    {
+        try
+        {
+            foreach (var item in items)
+            {
+                await (item switch
+                {
+                    MailboxItem mailbox => BeginAsync(mailbox, stop),
+                    MessageItem message => AddAsync(message, stop),
+                    _ => SubscribeAsync((SubscriptionsItem)item, stop),
+                });
+            }
+
+            await EndAsync(stop);
+        }
+        finally
+        {
+            _waiting.ForEach(one => one.Draft.Dispose());
+            await (_target?.DisposeAsync() ?? ValueTask.CompletedTask);
+        }
+    }
+
+    private async Task BeginAsync(MailboxItem source, CancellationToken stop)
+    {
+        await EndAsync(stop);
+        var mail = await engine.OpenUserAsync(source.User, stop);
+        if (!MailboxName.TryNormalize(source.Name, out var name))
+        {
+            throw new StoreFaultException(StoreFaultKind.Limit, $"{source.User} has a mailbox whose name this store cannot use; rename it.");
+        }
+
+        await mail.CreateAsync(name, source.SpecialUse, stop);
+        await _parts.ChangeUserAsync(source.User, (group, user) => TakeUidValidity(group, user, name, source.UidValidity), stop);
+        _target = (OpenMailbox?)await mail.OpenAsync(name, stop)
+            ?? throw new StoreFaultException(StoreFaultKind.MailboxGone, "A mailbox was deleted meanwhile.");
+        _present = _target.Snapshot.Messages.CountBy(KeyOf).ToDictionary();
+        _source = source;
+        counts.Mailboxes++;
+    }
+
+    private static bool TakeUidValidity(CommitGroup group, UserState user, string name, uint uidValidity)
+    {
+        group.MustServe(user.Name);
+        if (uidValidity == 0 || user.PendingMailboxes.GetValueOrDefault(name) is not { Mailbox: { PendingCounters.UidNext: 1 } unused } node
+            || unused.UidValidity == uidValidity)
+        {
+            return false;
+        }
+
+        group.ReleaseMailbox(unused);
+        group.RaiseUidValidity(uidValidity);
+        group.Touch(user);
+        user.PendingMailboxes = user.PendingMailboxes.SetItem(name, node with { Mailbox = group.NewMailbox(uidValidity) });
+        return true;
+    }
+
+    private async Task AddAsync(MessageItem message, CancellationToken stop)
+    {
+        var draft = (MessageDraft)await engine.BeginMessageAsync(stop);
+        _waiting.Add((draft, new(message.Uid, 0, message.Flags, Keywords.From(message.Keywords, ushort.MaxValue), message.InternalDate, 0)));
+        var lines = new CrlfWriter(draft);
+        using var buffer = MemoryPool<byte>.Shared.Rent(64 * 1024);
+        while (await message.Content.ReadAsync(buffer.Memory, stop) is > 0 and var read)
+        {
+            await (message.HasCrlf ? draft.WriteAsync(buffer.Memory[..read], stop) : lines.WriteAsync(buffer.Memory[..read], stop));
+        }
+
+        var entry = _waiting[^1].Entry with { Size = draft.Size };
+        _waiting[^1] = (draft, entry);
+        if (_present.GetValueOrDefault(KeyOf(entry)) > 0)
+        {
+            _present[KeyOf(entry)]--;
+            _waiting.RemoveAt(_waiting.Count - 1);
+            draft.Dispose();
+            counts.Skipped++;
+            return;
+        }
+
+        await draft.CompleteAsync(stop);
+        if (_waiting.Count == Together)
+        {
+            await WriteAsync(uidNext: 0, stop);
+        }
+    }
+
+    private async Task EndAsync(CancellationToken stop)
+    {
+        if (_target is not null)
+        {
+            await WriteAsync(_source!.UidNext, stop);
+            await _target.DisposeAsync();
+            _target = null;
+        }
+    }
+
+    private async Task WriteAsync(uint uidNext, CancellationToken stop)
+    {
+        await Task.WhenAll(_waiting.Where(one => _parts.Contents.NeedsPreparing(one.Draft, 1)).Select(one => _parts.PrepareAsync(one.Draft)));
+        var mailbox = _target!.State;
+        await _parts.Committer.SubmitAsync(
+            group =>
+            {
+                group.MustServe(_source!.User);
+                mailbox.MustExist();
+                var links = _waiting.ConvertAll(one => group.AddLink(one.Draft));
+                foreach ((var link, (var draft, var entry)) in links.Zip(_waiting))
+                {
+                    SkipTo(entry.Uid);
+                    group.SetStructure(link, draft.StructureRecord);
+                    AddMessages.Add(group, mailbox, link, entry, mailbox.NextModSeq());
+                }
+
+                SkipTo(uidNext);
+                return true;
+
+                void SkipTo(uint uid)
+                {
+                    if (mailbox.UidValidity == _source.UidValidity && uid > mailbox.PendingCounters.UidNext)
+                    {
+                        group.Touch(mailbox);
+                        mailbox.PendingCounters = mailbox.PendingCounters with { UidNext = uid };
+                        mailbox.NextModSeq();
+                    }
+                }
+            },
+            stop);
+        _waiting.ForEach(one => one.Draft.Dispose());
+        _waiting.ForEach(one => counts.Add(one.Entry.Size));
+        _waiting.Clear();
+    }
+
+    private async Task SubscribeAsync(SubscriptionsItem subscriptions, CancellationToken stop)
+    {
+        var mail = await engine.OpenUserAsync(subscriptions.User, stop);
+        foreach (var name in subscriptions.Names.Where(name => MailboxName.TryNormalize(name, out _)))
+        {
+            await mail.SetSubscribedAsync(name, subscribed: true, stop);
+        }
+    }
+
+    private static (long Size, long Seconds) KeyOf(MessageEntry message) => (message.Size, message.InternalDate.ToUnixTimeSeconds());
+}

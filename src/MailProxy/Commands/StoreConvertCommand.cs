@@ -1,0 +1,26 @@
+using MailProxy.Store.Engine;
+using MailProxy.Store.Engine.Copies;
+using MailProxy.Store.Mime;
+
+namespace MailProxy.Commands;
+
+/// <summary><c>mailproxy store convert ENGINE</c>: gives the data folder of a stopped store another engine. See docs/store-engines.md.</summary>
+internal static class StoreConvertCommand
+{
+    public static Command Create()
+    {
+        var engine = new Argument<string>("ENGINE") { Description = "The new engine." }.AcceptOnlyFromAmong("heap", "hashed", "database", "maildir");
+        return StoreDataCommand.With(
+            new Command("convert", "Give a stopped store another engine. May be interrupted at any time; a second run continues.") { engine },
+            async (parsed, config, counts, logger, stop) =>
+            {
+                StoreDataCommand.RequireOwner(config.Store);
+                var name = parsed.GetRequiredValue(engine);
+                var conversion = new StoreConversion(config.Store, new MimeKitMessageAnalyzer(), counts, logger, TimeProvider.System);
+                return await conversion.RunAsync(Enum.Parse<EngineKind>(name, ignoreCase: true), stop)
+                    ? $"Converted {StoreDataCommand.Describe(counts)}. {config.Store.Data} has the engine {name} now.\n"
+                        + $"{conversion.Before} has the mail as it was. Remove it when the store works well."
+                    : $"{config.Store.Data} has the engine {name} already.";
+            });
+    }
+}

@@ -1,0 +1,23 @@
+using MailProxy.Store.Engine;
+using MailProxy.Store.Mime;
+
+namespace MailProxy.Commands;
+
+/// <summary><c>mailproxy store import USER MAILDIR</c>: adds the mail of a Maildir to a user's mail. See docs/store-engines.md.</summary>
+internal static class StoreImportCommand
+{
+    public static Command Create()
+    {
+        var user = new Argument<string>("USER") { Description = "The user, as local@domain." };
+        var maildir = new Argument<DirectoryInfo>("MAILDIR") { Description = "The user's Maildir: the folder that has cur, new and tmp. It is only read." };
+        return StoreDataCommand.With(
+            new Command("import", "Add a Maildir of Dovecot or Courier to a user's mail. A second run adds only what is new.") { user, maildir },
+            async (parsed, config, counts, logger, stop) =>
+            {
+                StoreDataCommand.RequireOwner(config.Store);
+                await using var engine = await StoreEngine.OpenAsync(config.Store, new MimeKitMessageAnalyzer(), logger, TimeProvider.System, stop);
+                await engine.ImportAsync(parsed.GetRequiredValue(maildir).FullName, parsed.GetRequiredValue(user), counts, stop);
+                return $"Imported {StoreDataCommand.Describe(counts)}.";
+            });
+    }
+}

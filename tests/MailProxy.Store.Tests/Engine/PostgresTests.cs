@@ -1,0 +1,59 @@
+using MailProxy.Store.Engine;
+using MailProxy.Testing;
+using Npgsql;
+using Xunit;
+using static MailProxy.Store.Tests.Engine.TestStore;
+
+namespace MailProxy.Store.Tests.Engine;
+
+public sealed class PostgresTests() : EngineTests(EngineKind.Database)
+{
+    [Fact]
+    public async Task A_second_node_gets_the_store_only_when_the_first_has_lost_it()
+    {
+        await using var first = await OpenAsync();
+        first.Options.Database.ConnectionString += $";Application Name={first.Options.Database.Schema}";
+        await first.ReopenAsync();
+        await first.DeliverAsync("one", Alice);
+        await Assert.ThrowsAsync<StoreBusyException>(() => OpenAsync(options => options.Database = first.Options.Database));
+
+        await using (var connection = new NpgsqlConnection(first.Options.Database.ConnectionString + ";Pooling=false"))
+        {
+            await connection.OpenAsync(Stop);
+            await using var end = new NpgsqlCommand(
+                "SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE application_name = current_setting('application_name') AND pid <> pg_backend_pid()",
+                connection);
+            await end.ExecuteNonQueryAsync(Stop);
+        }
+
+        await using var second = await OpenAsync(options => options.Database = first.Options.Database);
+        await second.DeliverAsync("two", Alice);
+        Assert.True((await Assert.ThrowsAsync<StoreFaultException>(() => first.DeliverAsync("refused", Alice))).IsTemporary);
+        await first.Engine.MustRestart.WaitAsync(Stop);
+        await using var inbox = await second.MailboxAsync(Alice);
+        Assert.Equal([1u, 2u], Uids(inbox));
+        Assert.Equal(("one", "two"), (await ContentAsync(inbox, 1), await ContentAsync(inbox, 2)));
+    }
+
+    [Theory]
+    [InlineData("", "s", "ConnectionString names no host")]
+    [InlineData("host=db dbname=mail password=secret;x", "s", "ConnectionString cannot be read")]
+    [InlineData("Host=db", "s\"; DROP", "Schema: use")]
+    public void Wrong_settings_are_named_without_their_values(string connection, string schema, string problem)
+    {
+        var options = new StoreOptions { Data = "x", Engine = EngineKind.Database, Database = new() { ConnectionString = connection, Schema = schema } };
+        var line = Assert.Single(options.Validate("Store"));
+        Assert.StartsWith("Store:Database:" + problem, line, StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", line, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_server_that_is_away_is_a_clear_error()
+    {
+        using var port = new HeldPort();
+        using var folder = new TempDirectory();
+        var refusal = await Assert.ThrowsAsync<StoreUnusableException>(() => OpenAsync(options =>
+            (options.Data, options.Database.ConnectionString) = (folder.Path, $"Host=127.0.0.1;Port={port.Port};Username=x;Password=secret")));
+        Assert.StartsWith("The database of Store:Database:ConnectionString cannot be used: Failed to connect", refusal.Message, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,195 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using Npgsql;
+
+namespace MailProxy.Testing;
+
+/// <summary>
+/// A real PostgreSQL server with a fixed port for its lifetime and a temporary folder. It refuses to run as root, so root starts it as the package's user.
+/// </summary>
+public sealed class PostgresServer : IAsyncDisposable
+{
+    private static readonly string? Programs = Directory.Exists("/usr/lib/postgresql")
+        ? Directory.GetDirectories("/usr/lib/postgresql").Order().Select(folder => Path.Combine(folder, "bin"))
+            .LastOrDefault(folder => File.Exists(Path.Combine(folder, "initdb")))
+        : null;
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("mailproxy-postgres-").FullName;
+    private readonly List<string> _settings = [];
+    private Process? _process;
+
+    private PostgresServer()
+    {
+    }
+
+    public int Port { get; } = HeldPort.Take();
+
+    public static bool IsInstalled => Programs is not null;
+
+    public string Owner => $"Host=127.0.0.1;Port={Port};Username=owner;Database=postgres;Pooling=false;SSL Mode=Disable";
+
+    private string Data => Path.Combine(_folder, "data");
+
+    /// <summary>A running server. Check <see cref="IsInstalled"/> first.</summary>
+    public static async Task<PostgresServer> StartAsync(params string[] settings)
+    {
+        var server = new PostgresServer();
+        server._settings.AddRange(settings);
+        try
+        {
+            if (Environment.IsPrivilegedProcess)
+            {
+                await RunAsync("chown", "postgres", server._folder);
+            }
+
+            var (program, arguments) = AsUser("initdb", "-D", server.Data, "-U", "owner", "--auth=trust", "--no-sync", "-E", "UTF8", "--locale=C");
+            await RunAsync(program, arguments);
+            await File.WriteAllTextAsync(
+                Path.Combine(server.Data, "pg_hba.conf"), "host all owner 127.0.0.1/32 trust\nhost all all 127.0.0.0/8 scram-sha-256\n");
+            await server.LaunchAsync();
+            return server;
+        }
+        catch
+        {
+            await server.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Starts it and waits until it answers. Can be repeated.</summary>
+    public async Task LaunchAsync()
+    {
+        string[] settings =
+            ["fsync=off", "listen_addresses=127.0.0.1,127.0.0.2", "unix_socket_directories=", $"port={Port}", "log_min_messages=panic", .. _settings];
+        var (program, arguments) = AsUser("postgres", ["-D", Data, .. settings.SelectMany(setting => new[] { "-c", setting })]);
+        _process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardError = true, RedirectStandardOutput = true })!;
+        var errors = _process.StandardError.ReadToEndAsync();
+        for (var attempt = 0; ; attempt++)
+        {
+            try
+            {
+                await ExecuteAsync("SELECT 1");
+                return;
+            }
+            catch (NpgsqlException) when (attempt < 200 && !_process.HasExited)
+            {
+                // Poll until the server answers.
+                await Beat.WaitAsync(50);
+            }
+            catch (NpgsqlException exception)
+            {
+                throw new InvalidOperationException($"postgres does not start: {(_process.HasExited ? await errors : "no answer")}", exception);
+            }
+        }
+    }
+
+    /// <summary>Kills it, like a power failure.</summary>
+    public async Task KillAsync()
+    {
+        int[] all = [.. Children(_process!.Id), _process.Id];
+        foreach (var id in all)
+        {
+            _ = Kill(id, 9);
+        }
+
+        await _process.WaitForExitAsync();
+        _process.Dispose();
+        _process = null;
+        File.Delete(Path.Combine(Data, "postmaster.pid"));
+    }
+
+    /// <summary>Freezes the whole server. The kernel still accepts connections.</summary>
+    public void Freeze() => Signal(19);
+
+    /// <summary>Ends the freeze.</summary>
+    public void Thaw() => Signal(18);
+
+    /// <summary>Runs a script as the superuser, in one transaction.</summary>
+    public async Task<object?> ExecuteAsync(string sql)
+    {
+        await using var connection = new NpgsqlConnection(Owner);
+        await connection.OpenAsync();
+        await using var command = new NpgsqlCommand(sql, connection);
+        return await command.ExecuteScalarAsync();
+    }
+
+    /// <summary>Writes a file that the server can read into its folder.</summary>
+    public string WriteFile(string name, string text)
+    {
+        var path = Path.Combine(_folder, name);
+        File.WriteAllText(path, text);
+        if (Environment.IsPrivilegedProcess)
+        {
+            RunAsync("chown", "postgres", path).GetAwaiter().GetResult();
+        }
+
+        if (!OperatingSystem.IsWindows())
+        {
+            SetMode(path);
+        }
+
+        return path;
+    }
+
+    [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
+    private static void SetMode(string path) => File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_process is not null)
+        {
+            Thaw();
+            await KillAsync();
+        }
+
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    /// <summary>Starts another program as the server's user.</summary>
+    public static Process Start(string program, params string[] arguments)
+    {
+        var (file, all) = AsUser(program, arguments);
+        return Process.Start(new ProcessStartInfo(file, all) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+    }
+
+    private static (string Program, string[] Arguments) AsUser(string program, params string[] arguments)
+    {
+        var file = Path.Combine(Programs!, program);
+        return Environment.IsPrivilegedProcess
+            ? ("setpriv", ["--reuid=postgres", "--regid=postgres", "--clear-groups", "--", file, .. arguments])
+            : (file, arguments);
+    }
+
+    private static async Task RunAsync(string program, params string[] arguments)
+    {
+        using var process =
+            Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = "/" })!;
+        var output = process.StandardOutput.ReadToEndAsync();
+        var errors = await process.StandardError.ReadToEndAsync();
+        await process.WaitForExitAsync();
+        if (process.ExitCode != 0)
+        {
+            throw new InvalidOperationException($"{program} ended with {process.ExitCode}: {await output} {errors}");
+        }
+    }
+
+    private static List<int> Children(int parent)
+    {
+        var file = $"/proc/{parent}/task/{parent}/children";
+        return File.Exists(file)
+            ? File.ReadAllText(file).Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse).ToList()
+            : [];
+    }
+
+    private void Signal(int signal)
+    {
+        foreach (var id in Children(_process!.Id).Append(_process.Id))
+        {
+            _ = Kill(id, signal);
+        }
+    }
+
+    [DllImport("libc", EntryPoint = "kill", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Kill(int id, int signal);
+}
