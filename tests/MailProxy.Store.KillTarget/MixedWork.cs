@@ -26,7 +26,7 @@ public static class MixedWork
 
     public static IReadOnlyList<string> UsersOf(int number) => [.. NumberedMessage.Recipients(number).Take(number % 6 < 2 ? 2 : 1)];
 
-    /// <summary>Some messages are too large for memory, and have several blobs.</summary>
+    /// <summary>Some messages are too large for memory, and have several blobs, of which they share one.</summary>
     public static byte[] ContentOf(int number) => [.. NumberedMessage.Content(number), .. new byte[number % 37 == 0 ? 600_000 : 0]];
 
     /// <summary>The settings of the store. Its segments are small, so that the heap has many.</summary>
@@ -34,6 +34,7 @@ public static class MixedWork
     {
         Data = data,
         Engine = engine,
+        SingleInstance = engine is EngineKind.Heap or EngineKind.Database ? SingleInstance.Content : SingleInstance.Delivery,
         Heap = new() { SegmentOctets = 64 * 1024, QuietUntil = TimeSpan.FromHours(1), DeletedPercent = 5 },
         Database = new() { ConnectionString = connection, Schema = schema },
     };

@@ -94,6 +94,11 @@ public sealed class StoreEngine : IStoreEngine
         var file = (MessageDraft)draft;
         List<string> names = [.. users.Distinct(StringComparer.Ordinal)];
         names.ForEach(CheckUser);
+        foreach (var name in id is null ? [] : names)
+        {
+            _parts.Deliveries.Expect(name, id!.Digest);
+        }
+
         List<UserState> states = new(names.Count);
         try
         {

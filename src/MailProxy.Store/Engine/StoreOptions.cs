@@ -17,6 +17,11 @@ public sealed class StoreOptions
         + "and as Maildirs that Dovecot can read. auto: heap. A folder with mail keeps its engine until `mailproxy store convert` changes it.")]
     public EngineKind Engine { get; set; }
 
+    [Description(
+        "What messages share on the disk. delivery: a message with several recipients, and its copies, are stored once. content: so are equal bodies of "
+        + "different deliveries. parts: so are equal attachments, and everything is decoded and compressed. content and parts need the engine heap or database.")]
+    public SingleInstance SingleInstance { get; set; }
+
     [Description("When the engine heap wins back the space of deleted mail.")]
     public HeapOptions Heap { get; set; } = new();
 
@@ -95,6 +100,24 @@ public sealed class StoreOptions
     }
 
     /// <summary>Returns the setting that an engine cannot work with, and what to do. Returns null if all is well.</summary>
-    internal string? ProblemWith(EngineKind engine) =>
-        engine == EngineKind.Database && Database.FindProblem() is { } problem ? $"{nameof(Database)}:{problem}" : null;
+    internal string? ProblemWith(EngineKind engine) => engine switch
+    {
+        EngineKind.Database when Database.FindProblem() is { } problem => $"{nameof(Database)}:{problem}",
+        EngineKind.Hashed or EngineKind.Maildir when SingleInstance != SingleInstance.Delivery =>
+            $"{nameof(SingleInstance)}: the engine {EngineChoice.NameOf(engine)} keeps each message in a plain file; use delivery, or the engine heap.",
+        _ => null,
+    };
+}
+
+/// <summary>What messages share on the disk. Each setting includes the ones before it.</summary>
+public enum SingleInstance
+{
+    /// <summary>The recipients of one delivery, and copies, share the message.</summary>
+    Delivery,
+
+    /// <summary>Messages share an equal body.</summary>
+    Content,
+
+    /// <summary>Messages share equal MIME parts. Base64 is decoded, and everything is compressed.</summary>
+    Parts,
 }

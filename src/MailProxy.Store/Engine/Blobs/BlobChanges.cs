@@ -7,6 +7,9 @@ internal sealed class BlobChanges(BlobContents contents, StoreDatabase database,
     private readonly Dictionary<ulong, Piece[]?> _links = [];
     private readonly Dictionary<ulong, BlobRow> _blobs = [];
 
+    // The new blobs that other messages can share, by digest.
+    private readonly Dictionary<byte[], ulong> _instances = new(KeyComparer.Instance);
+
     private readonly Dictionary<MessageDraft, Piece[]> _drafts = [];
 
     public void Add(ulong link, MessageDraft draft)
@@ -58,6 +61,11 @@ internal sealed class BlobChanges(BlobContents contents, StoreDatabase database,
         foreach ((var blob, var row) in _blobs)
         {
             batch.Set(StoreTable.Blobs, StoreKeys.Number(blob), row.Uses > 0 ? row.Write() : null);
+            if (row.Digest.Length > 0 && (row.Uses == 0 || _instances.ContainsKey(row.Digest)))
+            {
+                batch.Set(StoreTable.Instances, row.Digest, row.Uses > 0 ? StoreKeys.Number(blob) : null);
+            }
+
             if (row.Uses == 0)
             {
                 store.Delete(blob, row);
@@ -103,13 +111,19 @@ internal sealed class BlobChanges(BlobContents contents, StoreDatabase database,
         {
             foreach (var piece in draft.Pieces)
             {
-                var blob = contents.TakeBlob();
-                added.Add((blob, new(0, piece.StoredLength, false, store.Add(blob, draft.OctetsOf(piece, buffer)), [])));
-                pieces.Add(new(blob, piece.Length, 0));
+                if (Find(piece.Digest) is not { } blob)
+                {
+                    blob = contents.TakeBlob();
+                    added.Add((blob, new(0, piece.StoredLength, piece.IsCompressed, store.Add(blob, draft.OctetsOf(piece, buffer)), piece.Digest)));
+                    _instances[piece.Digest] = blob;
+                }
+
+                pieces.Add(new(blob, piece.Length, piece.LineLength));
             }
         }
         catch (Exception error) when (error is IOException or StoreFaultException)
         {
+            added.ForEach(one => _instances.Remove(one.Row.Digest));
             store.TakeBack(added);
             throw;
         }
@@ -121,6 +135,10 @@ internal sealed class BlobChanges(BlobContents contents, StoreDatabase database,
         added.ForEach(one => _blobs.Add(one.Blob, one.Row));
         return [.. pieces];
     }
+
+    private ulong? Find(byte[] digest) => digest.Length == 0 ? null
+        : _instances.TryGetValue(digest, out var blob) ? blob
+        : database.Get(StoreTable.Instances, digest) is { } value ? StoreKeys.NumberOf(value) : null;
 
     private Piece[]? PiecesOf(ulong link) =>
         _links.TryGetValue(link, out var pieces) ? pieces : database.Get(StoreTable.Pieces, StoreKeys.Number(link)) is { } value ? Piece.Read(value) : null;

@@ -9,12 +9,19 @@ internal sealed class BlobContents(StoreBase store, IBlobStore blobs) : IMessage
 
     public ulong NextBlob => _nextBlob;
 
+    private SingleInstance Setting => store.Options.SingleInstance;
+
     public MessageDraft NewDraft() => new BlobDraft(store.Folders, store.Analyzer, store.Options.MaxMessageOctets);
 
-    public bool NeedsPreparing(MessageDraft draft, int links) => false;
+    public bool NeedsPreparing(MessageDraft draft, int links) =>
+        Setting == SingleInstance.Parts || (Setting == SingleInstance.Content && draft.Size >= PieceSplitter.SharedFrom);
 
     public void Prepare(MessageDraft draft)
     {
+        if (NeedsPreparing(draft, 1))
+        {
+            ((BlobDraft)draft).Split(Setting);
+        }
     }
 
     public IContentChanges BeginChanges()

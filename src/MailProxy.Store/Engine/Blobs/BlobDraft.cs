@@ -3,16 +3,27 @@ namespace MailProxy.Store.Engine.Blobs;
 /// <summary>A draft that becomes blobs.</summary>
 internal sealed class BlobDraft(StoreFolders folders, IMessageAnalyzer analyzer, long maxOctets) : MessageDraft(folders, analyzer, maxOctets, Piece.MaxOctets)
 {
+    private List<DraftPiece>? _split;
+
+    // Decoded and compressed pieces of a large message follow the message in its file.
+    private long _keptOctets;
+
     /// <summary>The pieces of the message, in their order.</summary>
-    public IEnumerable<DraftPiece> Pieces
+    public IEnumerable<DraftPiece> Pieces => _split ?? WholePieces();
+
+    /// <summary>Cuts the message into pieces that other messages can share.</summary>
+    /// <exception cref="StoreFaultException">The draft's file cannot be read or written.</exception>
+    public void Split(SingleInstance setting)
     {
-        get
+        MustBeComplete();
+        try
         {
-            for (long offset = 0; offset < Size; offset += Piece.MaxOctets)
-            {
-                var length = (int)Math.Min(Piece.MaxOctets, Size - offset);
-                yield return new(length, offset, length);
-            }
+            using var content = OpenContent();
+            _split ??= new PieceSplitter(content, setting, Keep).Split();
+        }
+        catch (IOException error)
+        {
+            throw Fault = StoreFaultException.From(error, "splitting a message");
         }
     }
 
@@ -23,16 +34,48 @@ internal sealed class BlobDraft(StoreFolders folders, IMessageAnalyzer analyzer,
         MustBeComplete();
         if (Spilled is not { } spilled)
         {
-            return Content.Slice((int)piece.Offset, piece.StoredLength);
+            return piece.Octets ?? Content.Slice((int)piece.Offset, piece.StoredLength);
         }
 
         return Folders.Files.Read(spilled.File, buffer[..piece.StoredLength], piece.Offset) == piece.StoredLength
             ? buffer[..piece.StoredLength] : throw new IOException($"{spilled.Path} has become shorter.");
     }
+
+    private IEnumerable<DraftPiece> WholePieces()
+    {
+        for (long offset = 0; offset < Size; offset += Piece.MaxOctets)
+        {
+            var length = (int)Math.Min(Piece.MaxOctets, Size - offset);
+            yield return new(length, offset, length);
+        }
+    }
+
+    private DraftPiece Keep(DraftPiece piece, ReadOnlySpan<byte> octets)
+    {
+        if (Spilled is not { } spilled)
+        {
+            return piece with { StoredLength = octets.Length, Octets = octets.ToArray() };
+        }
+
+        var offset = Size + _keptOctets;
+        Folders.Files.Write(spilled.File, octets, offset);
+        _keptOctets += octets.Length;
+        return piece with { StoredLength = octets.Length, Offset = offset };
+    }
 }
 
 /// <summary>A piece that has no blob yet.</summary>
 /// <param name="Length">The number of octets in the message.</param>
-/// <param name="Offset">The position of the blob's octets in the draft.</param>
+/// <param name="Offset">The position of the blob's octets in the draft, unless <see cref="Octets"/> has them.</param>
 /// <param name="StoredLength">The number of the blob's octets.</param>
-internal sealed record DraftPiece(int Length, long Offset, int StoredLength);
+internal sealed record DraftPiece(int Length, long Offset, int StoredLength)
+{
+    public byte LineLength { get; init; }
+
+    public bool IsCompressed { get; init; }
+
+    /// <summary>The SHA-256 digest of the uncompressed blob, or an empty array if the blob is not shared.</summary>
+    public byte[] Digest { get; init; } = [];
+
+    public byte[]? Octets { get; init; }
+}

@@ -1,3 +1,5 @@
+using System.IO.Compression;
+
 namespace MailProxy.Store.Engine.Blobs;
 
 /// <summary>Puts a message together from its pieces. Only the piece that is being read is in memory.</summary>
@@ -45,13 +47,37 @@ internal sealed class PieceContent(Piece[] pieces, StoreDatabase database, IBlob
             var stored = ArrayPool<byte>.Shared.Rent(row.Length);
             if (blobs.TryRead(piece.Blob, row, stored.AsSpan(0, row.Length)))
             {
-                return stored;
+                return Restore(stored, row, piece);
             }
 
             ArrayPool<byte>.Shared.Return(stored);
         }
 
         throw new IOException($"Blob {piece.Blob} of a message is missing.");
+    }
+
+    // Undoes compression and decoding. Each step returns the array of the step before to the pool.
+    private static byte[] Restore(byte[] octets, BlobRow row, Piece piece)
+    {
+        var length = row.Length;
+        if (row.IsCompressed)
+        {
+            var plain = ArrayPool<byte>.Shared.Rent(piece.Length);
+            length = BrotliDecoder.TryDecompress(octets.AsSpan(0, length), plain, out var written) ? written : throw new IOException("A blob is damaged.");
+            ArrayPool<byte>.Shared.Return(octets);
+            octets = plain;
+        }
+
+        if (piece.LineLength > 0)
+        {
+            var lines = ArrayPool<byte>.Shared.Rent(piece.Length + 2);
+            length = Base64Lines.Encode(octets.AsSpan(0, length), piece.LineLength, lines);
+            ArrayPool<byte>.Shared.Return(octets);
+            octets = lines;
+        }
+
+        // The rest of a pooled array has other people's mail.
+        return length >= piece.Length ? octets : throw new IOException($"Blob {piece.Blob} is too short for its message.");
     }
 
     private void Unload()

@@ -57,7 +57,9 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
             throw new StoreUnusableException($"{Before} has the mail from before the last conversion. Remove it or move it away first.");
         }
 
-        await using var source = StoreEngine.Open(options.With(_folders.Data, EngineKind.Auto), analyzer, isCopy: false, logger, time);
+        var sourceOptions = options.With(_folders.Data, EngineKind.Auto);
+        sourceOptions.SingleInstance = SingleInstance.Delivery;
+        await using var source = StoreEngine.Open(sourceOptions, analyzer, isCopy: false, logger, time);
         await source.DrainGarbageAsync();
         if (EngineChoice.Read(_new) is { } begun && begun != engine)
         {
@@ -114,14 +116,7 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
     {
         using var content = source.Open(link)!;
         counts.Add(content.Length);
-        if (source.FindEqual(link, content) is { } equal)
-        {
-            links.Add(new(link, null, equal));
-            return;
-        }
-
-        links.Add(new(link, copy.NewDraft(), 0));
-        links[^1].Draft!.CopyFrom(content, content.Length);
+        links.Add(source.FindEqual(link, content) is { } equal ? new(link, null, equal) : new(link, copy.Receive(content, content.Length), 0));
     }
 
     private void Compare(StoreParts source, StoreParts target, CancellationToken stop)

@@ -14,7 +14,26 @@ internal sealed class StoreCopy(StoreParts parts)
     private readonly Dictionary<ulong, bool> _inGroup = [];
     private CommitGroup? _group;
 
-    public MessageDraft NewDraft() => parts.Contents.NewDraft();
+    /// <summary>Reads the content of a link. The caller must dispose the draft.</summary>
+    public MessageDraft Receive(Stream content, long length)
+    {
+        var draft = parts.Contents.NewDraft();
+        try
+        {
+            draft.CopyFrom(content, length);
+            if (parts.Contents.NeedsPreparing(draft, 1))
+            {
+                parts.Contents.Prepare(draft);
+            }
+
+            return draft;
+        }
+        catch
+        {
+            draft.Dispose();
+            throw;
+        }
+    }
 
     /// <summary>Marks the store as incomplete, so that it cannot be served before <see cref="EndAsync"/>.</summary>
     /// <exception cref="StoreUnusableException">The store has mail that is not the source's.</exception>

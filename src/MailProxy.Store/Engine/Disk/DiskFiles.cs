@@ -64,6 +64,9 @@ internal sealed class DiskFiles
     /// <summary>Returns the names of the files in a folder.</summary>
     public string[] List(string folder) => Counted(DiskCount.FoldersRead, Array.ConvertAll(Directory.GetFiles(folder), path => Path.GetFileName(path)));
 
+    /// <summary>Returns the paths of the folders in a folder whose names match a pattern.</summary>
+    public string[] ListFolders(string folder, string pattern) => Counted(DiskCount.FoldersRead, Directory.GetDirectories(folder, pattern));
+
     /// <summary>Makes a file's content and length durable.</summary>
     public void Sync(SafeFileHandle file)
     {

@@ -33,8 +33,9 @@ internal sealed class HashedContents : IMessageContents
 
     public MessageDraft NewDraft() => new HashedDraft(Folders, _store.Sequences.Links, _store.Analyzer, _store.Options.MaxMessageOctets);
 
-    // A small message for a single mailbox needs no sync of its own, because the database batch contains its content.
-    public bool NeedsPreparing(MessageDraft draft, int links) => links != 1 || !draft.IsInMemory || !_deferredSync.HasRoom;
+    // A small message for a single mailbox needs no sync of its own, because the database batch contains its content. In a copy of another store, only
+    // the change knows the number of a small message's file.
+    public bool NeedsPreparing(MessageDraft draft, int links) => !draft.IsInMemory || (!_store.IsCopy && (links != 1 || !_deferredSync.HasRoom));
 
     public void Prepare(MessageDraft draft) => ((HashedDraft)draft).MakeDurable();
 

@@ -26,8 +26,9 @@ internal sealed class HeapFiles(StoreFolders folders) : IDisposable
     /// <summary>The numbers of all files of one kind, in ascending order.</summary>
     public List<uint> Numbers(string kind) =>
     [
-        .. Directory.EnumerateFiles(Folder, "????????" + kind)
-            .Select(path => uint.TryParse(Path.GetFileName(path)[..8], NumberStyles.AllowHexSpecifier, null, out var number) ? number : 0)
+        .. Disk.List(Folder)
+            .Select(name => name.Length == 8 + kind.Length && name.EndsWith(kind, StringComparison.Ordinal)
+                && uint.TryParse(name[..8], NumberStyles.AllowHexSpecifier, null, out var number) ? number : 0)
             .Where(number => number > 0)
             .Order(),
     ];

@@ -23,7 +23,7 @@ internal sealed class UserMaildir(StoreParts parts, UserState user, bool isSuspe
             Update(folder, name, node);
         }
 
-        foreach (var folder in Directory.Exists(_root) ? [.. Directory.GetDirectories(_root, ".*"), _root] : Array.Empty<string>())
+        foreach (var folder in Directory.Exists(_root) ? [.. _files.ListFolders(_root, ".*"), _root] : Array.Empty<string>())
         {
             if (!wanted.ContainsKey(folder) && IsOurs(folder))
             {

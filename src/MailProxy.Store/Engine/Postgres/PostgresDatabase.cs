@@ -23,6 +23,8 @@ internal sealed class PostgresDatabase : StoreDatabase
         _tables = [.. Enum.GetNames<StoreTable>().Select(name => $"\"{schema}\".\"{name.ToLowerInvariant()}\"")];
     }
 
+    public override bool IsRemote => true;
+
     public override Task Lost => _writer.Lost;
 
     /// <summary>Connects, and creates the tables that are missing.</summary>

@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
+
 namespace MailProxy.Store.Engine.Repeats;
 
 /// <summary>
 /// Remembers recent deliveries, so that a message is stored only once even if its sender got no reply and repeats it. An entry is written in the same batch as
 /// its delivery, so a crash keeps both or neither. Each batch also removes some old entries, so that no single delivery has to remove many. Only the
-/// committer's thread may use this class, except for IsOn, Now, DigestOf and Read. DigestOf and Read see only durable entries.
+/// committer's thread may use this class, except for IsOn, Now, Expect, DigestOf and Read. DigestOf and Read see only durable entries.
 /// </summary>
 internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, TimeProvider time)
 {
@@ -19,6 +21,10 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
 
     // No entry with this time or an earlier one is left. Until the next second begins, there is nothing to search for.
     private long? _removedUntil;
+
+    // The keys that waiting changes will look for, and the rows that the current group has read.
+    private readonly ConcurrentQueue<byte[]> _expected = [];
+    private readonly Dictionary<byte[], byte[]?> _read = new(KeyComparer.Instance);
 
     public bool IsOn => window > TimeSpan.Zero;
 
@@ -40,9 +46,18 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
             return present.Copy;
         }
 
-        return database.Get(StoreTable.Taken, key) is { } value && IsFresh(RecentDeliveryKeys.ReadTime(value))
+        return ReadRow(key) is { } value && IsFresh(RecentDeliveryKeys.ReadTime(value))
             ? RecentDeliveryKeys.ReadValue(digest, value)
             : null;
+    }
+
+    /// <summary>Announces a call of <see cref="Find"/>, so that a database on another machine is asked once for a whole group.</summary>
+    public void Expect(string user, byte[] digest)
+    {
+        if (IsOn && database.IsRemote)
+        {
+            _expected.Enqueue(RecentDeliveryKeys.OfDelivery(user, digest));
+        }
     }
 
     /// <summary>Records a delivery in the current group of changes, even if the user already has the message.</summary>
@@ -134,7 +149,30 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
     }
 
     /// <summary>Drops the entries of the current group of changes. Call this after each group, even if the group could not be written.</summary>
-    public void Forget() => _pending.Clear();
+    public void Forget()
+    {
+        _pending.Clear();
+        _read.Clear();
+    }
+
+    private byte[]? ReadRow(byte[] key)
+    {
+        if (!_read.ContainsKey(key))
+        {
+            List<byte[]> keys = [key];
+            while (_expected.TryDequeue(out var expected))
+            {
+                keys.Add(expected);
+            }
+
+            foreach ((var wanted, var value) in keys.Zip(database.Get(StoreTable.Taken, keys)))
+            {
+                _read[wanted] = value;
+            }
+        }
+
+        return _read[key];
+    }
 
     // True if the entry's time is near enough to the current time. The entry may be from the future, because the clock may have been set back.
     private bool IsFresh(long seconds) => Math.Abs(Now - seconds) < window.TotalSeconds;

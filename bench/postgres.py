@@ -1,0 +1,34 @@
+"""A PostgreSQL server of Debian's package in a folder of its own. It syncs before it answers."""
+import contextlib
+import os
+import pathlib
+import shutil
+import subprocess
+
+import loopback
+
+PROGRAMS = max(pathlib.Path("/usr/lib/postgresql").glob("*/bin/initdb"), default=None)
+
+
+@contextlib.contextmanager
+def server(folder: pathlib.Path):
+    """Gives the connection string, or None if PostgreSQL is not installed."""
+    if PROGRAMS is None:
+        print("postgresql is not installed: the engine database is left out")
+        yield None
+        return
+
+    def run(program, *arguments):
+        subprocess.run([PROGRAMS.parent / program, "-D", data, *arguments], check=True, stdout=subprocess.DEVNULL, cwd="/", **owner)
+
+    data, port, owner = folder / "postgres", loopback.free_port(), {"user": "postgres"} if os.geteuid() == 0 else {}
+    data.mkdir()
+    if owner:
+        folder.chmod(0o755)
+        shutil.chown(data, "postgres")
+    run("initdb", "-U", "store", "--auth=trust", "--no-sync", "-E", "UTF8", "--locale=C")
+    run("pg_ctl", "start", "-w", "-l", data / "log", "-o", f"-p {port} -c listen_addresses=127.0.0.1 -c unix_socket_directories=")
+    try:
+        yield f"Host=127.0.0.1;Port={port};Username=store;Database=postgres;SSL Mode=Disable"
+    finally:
+        run("pg_ctl", "stop", "-m", "immediate")

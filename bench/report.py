@@ -1,0 +1,64 @@
+"""An HTML page with tables and plots. It needs no script and no other file."""
+import html
+import math
+import pathlib
+
+STYLE = """
+:root { color-scheme: light dark; --bar: #2f6fb3; --faint: #8884 }
+body { font: 15px/1.45 system-ui, sans-serif; max-width: 75em; margin: 2em auto; padding: 0 1em }
+.plots { display: grid; gap: 1em 2em; grid-template-columns: repeat(auto-fill, minmax(min(22em, 100%), 1fr)) }
+.table { overflow-x: auto } figure { margin: 0 } figcaption { font-weight: 600 }
+svg { width: 100%; font-size: 12px } svg text { fill: currentColor } svg rect { fill: var(--bar) } svg line { stroke: var(--faint) }
+table { border-collapse: collapse; margin: 1em 0 } th, td { padding: .2em .7em; border-bottom: 1px solid var(--faint); text-align: right }
+th:first-child, td:first-child { text-align: left; white-space: nowrap }
+"""
+
+
+def number(value) -> str:
+    """At least three digits, and no more than are needed."""
+    if isinstance(value, str):
+        return value
+    return f"{value:,.0f}" if abs(value) >= 100 else f"{value:.3g}" if abs(value) >= 0.001 else "0"
+
+
+def markdown(head, rows) -> str:
+    return "\n".join("| " + " | ".join(map(number, row)) + " |" for row in [head, ["---"] * len(head), *rows])
+
+
+class Report:
+    def __init__(self, title: str):
+        self.title, self.parts = html.escape(title), []
+
+    def heading(self, text: str):
+        self.parts.append(f"<h2>{html.escape(text)}</h2>")
+
+    def text(self, text: str):
+        self.parts.append(f"<p>{html.escape(text)}</p>")
+
+    def table(self, head, rows):
+        def line(cells, tag):
+            return "<tr>" + "".join(f"<{tag}>{html.escape(number(cell))}</{tag}>" for cell in cells) + "</tr>"
+        self.parts.append(f'<div class="table" tabindex="0"><table>{line(head, "th")}{"".join(line(row, "td") for row in rows)}</table></div>')
+
+    def plots(self, plots: dict[str, dict[str, float]], logarithmic: bool = False):
+        """A plot of bars for each title. On a logarithmic scale, lines mark the powers of ten."""
+        self.parts.append('<div class="plots">' + "".join(bars(title, values, logarithmic) for title, values in plots.items()) + "</div>")
+
+    def save(self, path: pathlib.Path):
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(f'<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>{self.title}</title>'
+                        f"<style>{STYLE}</style><main><h1>{self.title}</h1>{''.join(self.parts)}</main></html>\n")
+        print(f"\nThe page with the plots: {path}")
+
+
+def bars(title: str, values: dict[str, float], logarithmic: bool) -> str:
+    left, width, row = 175, 140, 20
+    scale = (lambda value: math.log10(1 + value)) if logarithmic else float
+    most = max(map(scale, values.values())) or 1
+    shapes = [f'<line x1="{(x := left + width * power / most):.1f}" x2="{x:.1f}" y2="{row * len(values)}"/>' for power in range(int(most) + 1 if logarithmic else 1)]
+    for index, (name, value) in enumerate(values.items()):
+        length, y = width * scale(value) / most, index * row
+        shapes.append(f'<text x="{left - 6}" y="{y + 14}" text-anchor="end">{html.escape(name)}</text><rect x="{left}" y="{y + 3}" width="{length:.1f}" height="14"/>'
+                      f'<text x="{left + length + 5:.1f}" y="{y + 14}">{number(value)}</text>')
+    label = html.escape(title + (" (logarithmic)" if logarithmic else ""))
+    return f'<figure><figcaption>{label}</figcaption><svg role="img" aria-label="{label}" viewBox="0 0 380 {row * len(values)}">{"".join(shapes)}</svg></figure>'

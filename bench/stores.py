@@ -1,0 +1,176 @@
+"""Mail stores as processes: the reference store and Debian's Dovecot. Both serve every user, whose password is "secret"."""
+import base64
+import contextlib
+import json
+import os
+import pathlib
+import pwd
+import shutil
+import socket
+import subprocess
+import tempfile
+import time
+import types
+
+import loopback
+
+PROGRAM = loopback.ROOT / "src/MailProxy/bin/Release/net10.0/mailproxy.dll"
+DOVECOT = "/usr/sbin/dovecot"
+
+
+def tree(process: int) -> list[int]:
+    """A process and everything below it."""
+    found = [process]
+    for parent in found:
+        for children in pathlib.Path(f"/proc/{parent}/task").glob("*/children"):
+            with contextlib.suppress(OSError):
+                found += map(int, children.read_text().split())
+    return found
+
+
+def cpu_of_tree(process: int) -> float:
+    """Seconds of CPU of a process and those below it, the reaped ones included."""
+    ticks = 0
+    for number in tree(process):
+        with contextlib.suppress(OSError):
+            ticks += sum(map(int, pathlib.Path(f"/proc/{number}/stat").read_text().rpartition(")")[2].split()[11:15]))
+    return ticks / loopback.TICKS
+
+
+@contextlib.contextmanager
+def running(command, port: int, **more):
+    """A server; gives its process number once it listens."""
+    with tempfile.TemporaryFile(mode="w+") as words:
+        process = subprocess.Popen(command, stdout=words, stderr=subprocess.STDOUT, **more)
+        try:
+            deadline = time.monotonic() + 60
+            while not listens(port):
+                if process.poll() is not None or time.monotonic() > deadline:
+                    words.seek(0)
+                    raise SystemExit(f"{command[0]} did not start: {words.read().strip()}")
+                time.sleep(0.05)
+            yield process.pid
+        finally:
+            process.terminate()
+            process.wait()
+
+
+def listens(port: int) -> bool:
+    with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)):
+        return True
+    return False
+
+
+def memory_of_tree(process: int) -> int:
+    """Octets that a process and those below it keep in memory. What processes share counts once (PSS)."""
+    total = 0
+    for number in tree(process):
+        with contextlib.suppress(OSError):
+            total += sum(int(line.split()[1]) for line in pathlib.Path(f"/proc/{number}/smaps_rollup").read_text().splitlines() if line.startswith("Pss:"))
+    return total * 1024
+
+
+def configure(folder: pathlib.Path, settings: dict | None = None, **sections):
+    """Writes the files of a reference store. Gives its ports, and the arguments that name its configuration."""
+    ports = {protocol: loopback.free_port() for protocol in ("lmtp", "imap", "pop3")}
+    folder.mkdir(exist_ok=True)
+    (folder / "master").write_text("secret\n")
+    (folder / "store.json").write_text(json.dumps({
+        "Node": {"Name": "store-1", "HostName": "localhost", "Address": "127.0.0.1"},
+        "Store": {"Data": str(folder / "mail")} | (settings or {}),
+        "Listeners": [{"Protocol": protocol, "Address": "127.0.0.1", "Port": port, "Tls": "none"} for protocol, port in ports.items()],
+        "Access": {"AllowClearText": True, "MasterUser": "proxy", "MasterPasswordFile": "master"},
+        "Consul": {"Address": f"127.0.0.1:{loopback.free_port()}"},
+        "Log": {"Level": "error"},
+    } | sections))
+    return ports, ["--config", str(folder / "store.json")]
+
+
+@contextlib.contextmanager
+def reference(folder: pathlib.Path, settings: dict | None = None, **sections):
+    ports, config = configure(folder, settings, **sections)
+    with running(["dotnet", str(PROGRAM), "store", *config], ports["pop3"]) as process:
+        yield types.SimpleNamespace(pid=process, master="proxy", **ports)
+
+
+@contextlib.contextmanager
+def dovecot(folder: pathlib.Path, mail_format: str):
+    """Set up for speed, as its documentation advises: processes serve many sessions one after the other. It syncs before it answers."""
+    ports = {protocol: loopback.free_port() for protocol in ("lmtp", "imap", "pop3")}
+    owner = pwd.getpwnam("nobody") if os.geteuid() == 0 else pwd.getpwuid(os.geteuid())
+    (folder / "mail").mkdir(parents=True)
+    shutil.chown(folder / "mail", owner.pw_uid)
+    services = "".join(f"""
+service {name}-login {{
+  service_count = 0
+  process_min_avail = 2
+  client_limit = 5000
+  {"chroot =" if os.geteuid() else ""}
+  inet_listener {name} {{
+    port = {ports[name]}
+  }}
+}}
+service {name} {{
+  service_count = 0
+  process_min_avail = 20
+  process_limit = 5000
+}}""" for name in ("imap", "pop3"))
+    (folder / "dovecot.conf").write_text(f"""
+protocols = lmtp imap pop3
+base_dir = {folder}/run
+state_dir = {folder}/state
+log_path = {folder}/log
+info_log_path = /dev/null
+listen = 127.0.0.1
+ssl = no
+disable_plaintext_auth = no
+default_client_limit = 16000
+{f"default_internal_user = {owner.pw_name}{chr(10)}default_login_user = {owner.pw_name}" if os.geteuid() else ""}
+mail_location = {mail_format}:~/mail
+mail_fsync = optimized
+mail_max_userip_connections = 0
+passdb {{
+  driver = static
+  args = password=secret
+}}
+userdb {{
+  driver = static
+  args = uid={owner.pw_uid} gid={owner.pw_gid} home={folder}/mail/%u allow_all_users=yes
+}}
+service lmtp {{
+  process_min_avail = 20
+  inet_listener lmtp {{
+    port = {ports["lmtp"]}
+  }}
+}}{services}
+""")
+    with running([DOVECOT, "-F", "-c", str(folder / "dovecot.conf")], ports["pop3"]) as process:
+        yield types.SimpleNamespace(pid=process, master="", **ports)
+
+
+def plain(store, user: str) -> str:
+    """The answer for SASL PLAIN."""
+    return base64.b64encode((f"{user}\0{store.master}\0secret" if store.master else f"\0{user}\0secret").encode()).decode()
+
+
+class Imap:
+    """A session that is logged in."""
+
+    def __init__(self, store, user: str):
+        self.socket = socket.create_connection(("127.0.0.1", store.imap))
+        self.lines = self.socket.makefile("rb")
+        self.lines.readline()
+        self.ask(f"AUTHENTICATE PLAIN {plain(store, user)}")
+
+    def ask(self, command: str, done: bytes = b"a OK") -> list[bytes]:
+        self.socket.sendall(f"a {command}\r\n".encode())
+        answer = [self.lines.readline()]
+        while answer[-1].startswith(b"*"):
+            answer.append(self.lines.readline())
+        if not answer[-1].startswith(done):
+            raise SystemExit(f"{command[:40]}: {answer[-1]}")
+        return answer
+
+    def close(self):
+        self.lines.close()
+        self.socket.close()

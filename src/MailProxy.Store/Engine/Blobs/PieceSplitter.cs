@@ -1,0 +1,98 @@
+using System.IO.Compression;
+
+namespace MailProxy.Store.Engine.Blobs;
+
+/// <summary>Cuts a message into pieces so that other messages can share them (<see cref="SingleInstance"/>).</summary>
+/// <param name="keep">Stores octets that differ from the message's own, and returns the piece with their place.</param>
+internal sealed class PieceSplitter(Stream content, SingleInstance setting, PieceSplitter.Keep keep)
+{
+    /// <summary>Smaller bodies and parts are not shared. The rows of a shared blob take about 150 octets, and a lookup.</summary>
+    public const int SharedFrom = 2_048;
+
+    private readonly List<DraftPiece> _pieces = [];
+    private long _done;
+
+    public delegate DraftPiece Keep(DraftPiece piece, ReadOnlySpan<byte> octets);
+
+    public List<DraftPiece> Split()
+    {
+        var buffer = ArrayPool<byte>.Shared.Rent(Base64Lines.MaxEncodedOctets);
+        try
+        {
+            foreach ((var begin, var end) in SharedRanges().Where(range => range.End - range.Begin >= SharedFrom))
+            {
+                if (begin >= _done && end <= content.Length)
+                {
+                    AddUntil(begin, isShared: false, buffer);
+                    AddEncodedUntil(end, buffer);
+                    AddUntil(end, isShared: true, buffer);
+                }
+            }
+
+            AddUntil(content.Length, isShared: false, buffer);
+            return _pieces;
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+    }
+
+    // Each delivery has trace fields of its own, so the header is never shared.
+    private IEnumerable<(long Begin, long End)> SharedRanges() => setting == SingleInstance.Content
+        ? [(MimeTreeReader.ReadHeaderEnd(content, CancellationToken.None), content.Length)]
+        : Leaves(MimeTreeReader.Read(content, CancellationToken.None));
+
+    private static IEnumerable<(long Begin, long End)> Leaves(MimeNode node) =>
+        node.Children.Count == 0 ? [(node.HeaderEnd, node.End)] : node.Children.SelectMany(Leaves);
+
+    private void AddUntil(long end, bool isShared, byte[] buffer)
+    {
+        while (_done < end)
+        {
+            var octets = Read(buffer, Math.Min(Piece.MaxOctets, end - _done));
+            Add(octets, octets.Length, 0, isShared);
+        }
+    }
+
+    // Stops at the first stretch that would not come back octet for octet.
+    private void AddEncodedUntil(long end, byte[] buffer)
+    {
+        if (setting != SingleInstance.Parts || Base64Lines.LineLengthOf(Read(buffer, Math.Min(256, end - _done))) is not { } lineLength)
+        {
+            return;
+        }
+
+        using var decoded = MemoryPool<byte>.Shared.Rent(Piece.MaxOctets);
+        while (_done < end)
+        {
+            var lines = Base64Lines.WithoutBlankLines(Read(buffer, Math.Min(Base64Lines.EncodedOctets(lineLength), end - _done)));
+            if (Base64Lines.Decode(lines, lineLength, decoded.Memory.Span) is not { } length)
+            {
+                return;
+            }
+
+            Add(decoded.Memory.Span[..length], lines.Length, lineLength, isShared: true);
+        }
+    }
+
+    private void Add(ReadOnlySpan<byte> octets, int length, byte lineLength, bool isShared)
+    {
+        var piece = new DraftPiece(length, _done, octets.Length) { LineLength = lineLength, Digest = isShared ? SHA256.HashData(octets) : [] };
+        _done += length;
+
+        // Compression must save a tenth, because each reader pays for it.
+        using var compressed = MemoryPool<byte>.Shared.Rent(octets.Length);
+        _pieces.Add(
+            setting == SingleInstance.Parts && BrotliEncoder.TryCompress(octets, compressed.Memory.Span[..(octets.Length / 10 * 9)], out var written, 1, 18)
+                ? keep(piece with { IsCompressed = true }, compressed.Memory.Span[..written])
+                : lineLength > 0 ? keep(piece, octets) : piece);
+    }
+
+    private Span<byte> Read(byte[] buffer, long length)
+    {
+        content.Position = _done;
+        content.ReadExactly(buffer, 0, (int)length);
+        return buffer.AsSpan(0, (int)length);
+    }
+}
