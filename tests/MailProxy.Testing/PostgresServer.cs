@@ -45,7 +45,7 @@ public sealed class PostgresServer : IAsyncDisposable
             var (program, arguments) = AsUser("initdb", "-D", server.Data, "-U", "owner", "--auth=trust", "--no-sync", "-E", "UTF8", "--locale=C");
             await RunAsync(program, arguments);
             await File.WriteAllTextAsync(
-                Path.Combine(server.Data, "pg_hba.conf"), "host all owner 127.0.0.1/32 trust\nhost all all 127.0.0.0/8 scram-sha-256\n");
+                Path.Combine(server.Data, "pg_hba.conf"), "host all,replication owner 127.0.0.1/32 trust\nhost all all 127.0.0.0/8 scram-sha-256\n");
             await server.LaunchAsync();
             return server;
         }
@@ -54,6 +54,29 @@ public sealed class PostgresServer : IAsyncDisposable
             await server.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>Starts a second server that follows this one. From then on, this one commits only what both have.</summary>
+    public async Task<PostgresServer> StartStandbyAsync()
+    {
+        var standby = new PostgresServer();
+        if (Environment.IsPrivilegedProcess)
+        {
+            await RunAsync("chown", "postgres", standby._folder);
+        }
+
+        var (program, arguments) =
+            AsUser("pg_basebackup", "-h", "127.0.0.1", "-p", $"{Port}", "-U", "owner", "-D", standby.Data, "-R", "-c", "fast", "--no-sync");
+        await RunAsync(program, arguments);
+        await standby.LaunchAsync();
+        await ExecuteAsync("ALTER SYSTEM SET synchronous_standby_names = '*'");
+        await ExecuteAsync("SELECT pg_reload_conf()");
+        while (await ExecuteAsync("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync'") is null)
+        {
+            await Beat.WaitAsync(50);
+        }
+
+        return standby;
     }
 
     /// <summary>Starts it and waits until it answers. Can be repeated.</summary>

@@ -33,6 +33,8 @@ internal sealed record ConsulKeys(string Prefix)
 
     public string StoreState(string store) => Stores + store;
 
+    public string Pair(string store) => $"{Prefix}/pairs/{store}";
+
     public string Pin(string user) => Pins + user;
 
     /// <summary>The key with the table that assigns the store's users to its servers.</summary>

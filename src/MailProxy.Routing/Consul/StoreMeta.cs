@@ -5,6 +5,8 @@ internal static class StoreMeta
 {
     public const string Login = "login";
 
+    public const string Term = "term";
+
     public const string Tls = "tls";
 
     public static string PortKey(StoreService service) => service.ToString().ToLowerInvariant();

@@ -1,4 +1,3 @@
-using System.Net.Security;
 using System.Net.Sockets;
 using MailProxy.Store.Moves;
 using MailProxy.Transport.Serving;
@@ -135,25 +134,7 @@ public sealed class StoreHttpServer : IAsyncDisposable
         }
 
         // The certificate is read again for each handshake, because it can be renewed while the server runs.
-        listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(OptionsFor(tls)) });
-    }
-
-    private static SslServerAuthenticationOptions OptionsFor(ServerTls tls)
-    {
-        var isRequired = tls.Current.RequireClientCertificate;
-        var common = tls.OptionsFor(null);
-        return new SslServerAuthenticationOptions
-        {
-            ServerCertificateContext = common.ServerCertificateContext,
-            EnabledSslProtocols = common.EnabledSslProtocols,
-            CipherSuitesPolicy = common.CipherSuitesPolicy,
-            ClientCertificateRequired = true,
-            CertificateChainPolicy = PullClients.TrustOnly(tls.Current.ClientAuthorities),
-            RemoteCertificateValidationCallback = (_, certificate, _, errors) => certificate is null ? !isRequired : errors == SslPolicyErrors.None,
-
-            // TLS sessions are not resumed, because a resumed session skips the check of the client's certificate.
-            AllowTlsResume = false,
-        };
+        listen.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(PullClients.ServerOptions(tls)) });
     }
 
     private static async ValueTask<(int Status, string User)> AuthenticateAsync(HttpContext context, StoreAccess access, string authorization, ILogger logger)

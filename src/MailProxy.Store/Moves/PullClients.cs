@@ -16,8 +16,14 @@ public static class PullClients
 
     /// <param name="certificate">This store's certificate with its key, or null if the client shows no certificate to other stores.</param>
     /// <param name="authorities">The CAs of the other stores' certificates, or null if no store is trusted.</param>
+    public static SslClientAuthenticationOptions ClientOptions(X509Certificate2? certificate, X509Certificate2Collection? authorities) => new()
+    {
+        CertificateChainPolicy = TrustOnly(authorities),
+        ClientCertificateContext = certificate is null ? null : SslStreamCertificateContext.Create(certificate, null, offline: true),
+    };
+
     /// <param name="connections">The maximum number of connections at the same time.</param>
-    public static HttpClient Create(X509Certificate2? certificate, X509Certificate2Collection? authorities, int connections)
+    public static HttpClient Create(SslClientAuthenticationOptions tls, int connections)
     {
         var handler = new SocketsHttpHandler
         {
@@ -26,13 +32,28 @@ public static class PullClients
             UseCookies = false,
             ConnectTimeout = ConnectLimit,
             MaxConnectionsPerServer = connections,
-            SslOptions = new SslClientAuthenticationOptions
-            {
-                CertificateChainPolicy = TrustOnly(authorities),
-                ClientCertificateContext = certificate is null ? null : SslStreamCertificateContext.Create(certificate, null, offline: true),
-            },
+            SslOptions = tls,
         };
         return new HttpClient(handler) { MaxResponseContentBufferSize = PullSource.MaxAnswerOctets, Timeout = AnswerLimit };
+    }
+
+    /// <summary>The settings with which a store asks proxies and other stores for their certificates.</summary>
+    internal static SslServerAuthenticationOptions ServerOptions(ServerTls tls)
+    {
+        var isRequired = tls.Current.RequireClientCertificate;
+        var common = tls.OptionsFor(null);
+        return new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = common.ServerCertificateContext,
+            EnabledSslProtocols = common.EnabledSslProtocols,
+            CipherSuitesPolicy = common.CipherSuitesPolicy,
+            ClientCertificateRequired = true,
+            CertificateChainPolicy = TrustOnly(tls.Current.ClientAuthorities),
+            RemoteCertificateValidationCallback = (_, certificate, _, errors) => certificate is null ? !isRequired : errors == SslPolicyErrors.None,
+
+            // TLS sessions are not resumed, because a resumed session skips the check of the client's certificate.
+            AllowTlsResume = false,
+        };
     }
 
     /// <summary>

@@ -34,7 +34,8 @@ internal static class MailProxyCommand
             DevCommand.Create(),
             NodeCommand.Create<ProxyConfig>("proxy", "Run one proxy node.", ProxyHost.StartAsync),
             NodeCommand.Create<StoreConfig>(
-                "store", "Run one reference store node, or work on its mail.", StoreHost.StartAsync, StoreConvertCommand.Create(), StoreImportCommand.Create()),
+                "store", "Run one reference store node, or work on its mail.", PairedStoreHost.StartAsync,
+                StoreConvertCommand.Create(), StoreImportCommand.Create(), StorePromoteCommand.Create()),
             CheckCommand.Create(),
             RouteCommand.Create(),
             new Command("user", "Commands about one user, for example why the user cannot log in.")

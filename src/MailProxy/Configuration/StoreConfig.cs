@@ -1,5 +1,6 @@
 using MailProxy.Store.Engine;
 using MailProxy.Store.Moves;
+using MailProxy.Store.Pairs;
 
 namespace MailProxy.Configuration;
 
@@ -44,12 +45,18 @@ public sealed class StoreConfig : INodeConfig
     [RestartOnly]
     public MoveOptions Moves { get; set; } = new();
 
+    [Description("A second node that has a copy of all mail, and takes over by itself.")]
+    [RestartOnly]
+    public PairOptions Pair { get; set; } = new();
+
     [Description("Connection to Consul, where this store registers itself. Settings that are left empty come from Consul's own environment variables.")]
     [RestartOnly]
     public ConsulOptions Consul { get; set; } = new();
 
     [Description("What is logged. The log always goes to standard output.")]
     public LogOptions Log { get; set; } = new();
+
+    internal bool UsesTls => Listeners.Exists(listener => listener.Tls != ListenerTlsMode.None);
 
     IList<string> INodeConfig.Warnings { get; } = [];
 
@@ -82,7 +89,7 @@ public sealed class StoreConfig : INodeConfig
             errors.AddRange(Listeners[i].Validate($"{nameof(Listeners)}:{i}"));
         }
 
-        if (Listeners.Exists(listener => listener.Tls != ListenerTlsMode.None))
+        if (UsesTls)
         {
             errors.AddRange(Tls.Validate(nameof(Tls)));
         }
@@ -123,6 +130,13 @@ public sealed class StoreConfig : INodeConfig
         if (Access.TrustedStores.Count > 0 && string.IsNullOrEmpty(Tls.ClientAuthorities))
         {
             errors.Add($"{nameof(Tls)}:ClientAuthorities: other stores are trusted by certificate, so name the PEM file of the CAs that sign theirs.");
+        }
+
+        errors.AddRange(SettingRanges.Validate(Pair, nameof(Pair)));
+        if (Pair.Role != PairRole.None && Store.Engine != EngineKind.Database
+            && (UsesTls ? Access.TrustedStores.Count == 0 : !IPAddress.TryParse(Node.ReachableAddress, out var own) || !IPAddress.IsLoopback(own)))
+        {
+            errors.Add($"{nameof(Pair)}:{nameof(Pair.Role)}: the standby gets all mail, so use TLS on the listeners, and name both nodes' certificates in Access:TrustedStores.");
         }
 
         errors.AddRange(Moves.Validate(nameof(Moves)));

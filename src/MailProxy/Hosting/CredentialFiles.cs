@@ -1,3 +1,4 @@
+using System.Net.Security;
 using MailProxy.Store.Moves;
 
 namespace MailProxy.Hosting;
@@ -27,16 +28,18 @@ internal static class CredentialFiles
     /// of the listeners.
     /// </summary>
     /// <exception cref="CertificateFileException">A certificate cannot be used.</exception>
-    public static HttpClient MoveClient(StoreConfig config)
+    public static HttpClient MoveClient(StoreConfig config) => PullClients.Create(StoreClientTls(config), config.Moves.PullConnections);
+
+    /// <summary>Reads the certificate that a store shows to other stores, and their CAs.</summary>
+    public static SslClientAuthenticationOptions StoreClientTls(StoreConfig config)
     {
         var (certificate, key) = config.Moves.ClientCertificate.Length > 0
             ? (config.Moves.ClientCertificate, config.Moves.ClientKey)
             : (config.Tls.Certificate, config.Tls.Key ?? config.Tls.Certificate);
         var authorities = config.Moves.Authorities.Length > 0 ? config.Moves.Authorities : config.Tls.ClientAuthorities;
-        return PullClients.Create(
+        return PullClients.ClientOptions(
             string.IsNullOrEmpty(certificate) ? null : PemFiles.LoadWithKey(certificate, key!),
-            string.IsNullOrEmpty(authorities) ? null : PemFiles.LoadCertificates(authorities),
-            config.Moves.PullConnections);
+            string.IsNullOrEmpty(authorities) ? null : PemFiles.LoadCertificates(authorities));
     }
 
     private static MasterAccount Account(string user, string passwordFile) => new(user, new Secret(Encoding.UTF8.GetBytes(PasswordFile.Read(passwordFile))));

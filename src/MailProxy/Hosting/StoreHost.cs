@@ -5,6 +5,7 @@ using MailProxy.Store.Imap;
 using MailProxy.Store.Lmtp;
 using MailProxy.Store.Mime;
 using MailProxy.Store.Moves;
+using MailProxy.Store.Pairs;
 using MailProxy.Store.Pop3;
 using MailProxy.Transport.Portable;
 using MailProxy.Warmup;
@@ -32,6 +33,7 @@ internal sealed class StoreHost : INode
     private CertificateWatch? _certificates;
     private StoreTokenVerifier? _tokens;
     private StoreEngine? _engine;
+    private ServingNode? _pair;
     private StoreMoves? _moves;
     private StoreRegistration? _registration;
     private bool _isStopped;
@@ -45,7 +47,8 @@ internal sealed class StoreHost : INode
     public Task Failed => Task.WhenAny(_registration!.NameTaken, _engine!.MustRestart);
 
     public string Status =>
-        string.Join("; ", new[] { $"{_servers.Sum(server => server.Count)} sessions", _reload?.Notice, _certificates?.Notice }.OfType<string>());
+        string.Join(
+            "; ", new[] { $"{_servers.Sum(server => server.Count)} sessions", _reload?.Notice, _certificates?.Notice, _pair?.Trouble }.OfType<string>());
 
     /// <summary>Starts a store from its configuration file. The store reads the file again when it changes.</summary>
     public static async Task<INode> StartAsync(StoreConfig config, ConfigSource<StoreConfig> source, CancellationToken cancellationToken) =>
@@ -54,10 +57,12 @@ internal sealed class StoreHost : INode
     /// <summary>
     /// Starts a store in a process that it shares with other nodes. If <paramref name="source"/> is null, the store never reads its configuration again.
     /// </summary>
+    /// <param name="pair">The open store of a node that has a standby. The caller disposes it.</param>
     public static async Task<StoreHost> StartAsync(
-        StoreConfig config, ConfigSource<StoreConfig>? source, ILoggerFactory loggers, bool ownsLoggers, TimeProvider time, CancellationToken cancellationToken)
+        StoreConfig config, ConfigSource<StoreConfig>? source, ILoggerFactory loggers, bool ownsLoggers, TimeProvider time, CancellationToken cancellationToken,
+        ServingNode? pair = null)
     {
-        var host = new StoreHost(config, source, loggers, ownsLoggers, time);
+        var host = new StoreHost(config, source, loggers, ownsLoggers, time) { _pair = pair };
         try
         {
             await host.StartAsync(cancellationToken);
@@ -75,8 +80,7 @@ internal sealed class StoreHost : INode
     {
         using var tokens = StoreTokenFile.Verifier(config.Access, config.Node.Name, NullLogger.Instance, TimeProvider.System);
         _ = new StoreAccess(config.Access, tokens);
-        using var tls = config.Listeners.Exists(listener => listener.Tls != ListenerTlsMode.None)
-            ? new ServerTlsFiles(config.Tls, NullLogger.Instance, TimeProvider.System) : null;
+        using var tls = config.UsesTls ? new ServerTlsFiles(config.Tls, NullLogger.Instance, TimeProvider.System) : null;
         using var pulls = CredentialFiles.MoveClient(config);
     }
 
@@ -129,7 +133,7 @@ internal sealed class StoreHost : INode
         _tokens?.Dispose();
 
         // The storage is disposed last, because everything above may still write to it.
-        await (_engine?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await ((_pair is null ? _engine : null)?.DisposeAsync() ?? ValueTask.CompletedTask);
         if (_ownsLoggers)
         {
             _loggers.Dispose();
@@ -145,14 +149,14 @@ internal sealed class StoreHost : INode
             OpenFiles.CheckStore(_logger);
         }
 
-        _engine = await StoreEngine.OpenAsync(_config.Store, new MimeKitMessageAnalyzer(), _logger, _time, cancellationToken);
+        _engine = _pair?.Engine ?? await StoreEngine.OpenAsync(_config.Store, new MimeKitMessageAnalyzer(), _logger, _time, cancellationToken);
         _tokens = StoreTokenFile.Verifier(_config.Access, _config.Node.Name, _logger, _time);
         var access = new StoreAccess(_config.Access, _tokens);
         _moves = new StoreMoves(
             _engine, _config.Moves, _config.Node.Name, () => CredentialFiles.MoveClient(_reload?.Running ?? _config), _loggers.CreateLogger<StoreMoves>(),
             _time);
         _moves.Start();
-        _tls = _config.Listeners.Exists(listener => listener.Tls != ListenerTlsMode.None) ? new ServerTlsFiles(_config.Tls, _logger, _time) : null;
+        _tls = _config.UsesTls ? new ServerTlsFiles(_config.Tls, _logger, _time) : null;
         _certificates = new CertificateWatch(UsedCertificates.Of(_tls, _config), _logger, _time);
         _reload = new StoreReload(_config, _source, _tls, _tokens, _loggers, _time, _logger);
         foreach (var listener in _config.Listeners)
@@ -225,7 +229,8 @@ internal sealed class StoreHost : INode
         StoreId = _config.Node.Name,
         Address = _config.Node.ReachableAddress,
         Ports = ports,
-        Trouble = () => _engine!.Examine() ?? OpenFiles.Trouble,
+        Trouble = () => _engine!.Examine() ?? OpenFiles.Trouble ?? _pair?.Trouble,
+        Term = _pair?.Term ?? 0,
         Listening = [.. _servers.Select(server => (IPEndPoint)server.BoundEndPoint)],
         Tls = TlsMode(),
         Login = _config.Access.TrustedClients.Count > 0 ? "external" : _tokens is not null ? "token" : "master",

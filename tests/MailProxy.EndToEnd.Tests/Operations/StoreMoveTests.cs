@@ -80,7 +80,7 @@ public sealed class StoreMoveTests : IDisposable
 
     private HttpClient Client(int port)
     {
-        var client = PullClients.Create(_authority.Client("proxy-1"), _authority.Authorities, 2);
+        var client = PullClients.Create(PullClients.ClientOptions(_authority.Client("proxy-1"), _authority.Authorities), 2);
         client.BaseAddress = new Uri($"https://localhost:{port}/");
         return client;
     }

@@ -52,6 +52,9 @@ internal sealed class TestStore : IAsyncDisposable
         return store;
     }
 
+    /// <summary>Wraps an engine that somebody else has opened, and will close.</summary>
+    public static TestStore Around(StoreEngine engine, StoreOptions options) => new(options, TimeProvider.System) { _engine = engine };
+
     public async Task CloseAsync()
     {
         if (_engine is not null)

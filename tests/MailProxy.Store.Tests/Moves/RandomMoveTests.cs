@@ -56,7 +56,7 @@ public abstract class RandomMoveTests(EngineKind engine) : EngineTests(engine)
         Assert.Equal(source.Store.StoredLinks(), target.Store.StoredLinks());
     }
 
-    private static async Task ActAsync(TestStore store, Random random, int count)
+    internal static async Task ActAsync(TestStore store, Random random, int count)
     {
         var mail = await store.Engine.OpenUserAsync(Alice, Stop);
         for (var number = 0; number < count; number++)

@@ -116,7 +116,7 @@ public sealed class TlsMoveTests : IAsyncLifetime
 
     private HttpClient Client(X509Certificate2? certificate)
     {
-        var client = PullClients.Create(certificate, Certificates.Authorities, 2);
+        var client = PullClients.Create(PullClients.ClientOptions(certificate, Certificates.Authorities), 2);
         client.BaseAddress = new Uri(Address);
         return client;
     }
@@ -132,7 +132,8 @@ public sealed class TlsMoveTests : IAsyncLifetime
     private async Task<PullProgress> PullAsync(X509Certificate2? certificate, X509Certificate2Collection? authorities)
     {
         await using var moves = new StoreMoves(
-            _target.Engine, new MoveOptions(), "store-2", () => PullClients.Create(certificate, authorities, 2), NullLogger.Instance, TimeProvider.System);
+            _target.Engine, new MoveOptions(), "store-2", () =>
+                PullClients.Create(PullClients.ClientOptions(certificate, authorities), 2), NullLogger.Instance, TimeProvider.System);
         await moves.PullAsync(Alice, "m-1", new Uri(Address), Stop);
         PullProgress progress;
         do

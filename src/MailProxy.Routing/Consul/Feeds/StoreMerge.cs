@@ -7,6 +7,12 @@ internal static class StoreMerge
     /// settings.</param>
     public static StoreNode Of(IReadOnlyList<StoreInstance> instances, StoreHealth health, ISet<string> problems)
     {
+        if (instances.Any(instance => instance.Term > 0))
+        {
+            // Only one node of a pair serves. The registration of the node before it stays in Consul if that node has died.
+            instances = [instances.OrderBy(instance => instance.IsOut).ThenByDescending(instance => instance.Term).First()];
+        }
+
         if (!instances.All(instance => instance.IsSilent))
         {
             // If a Consul agent does not answer, its machine may be gone and the store may run elsewhere. The address of such a machine is not used if the
@@ -57,6 +63,9 @@ internal sealed record StoreInstance(
 {
     /// <summary>True if the operator allows a user to be on several servers of the store at the same time.</summary>
     public bool IsSpreadFree { get; init; }
+
+    /// <summary>Above 0 for a node of a pair. The node with the highest term has served last.</summary>
+    public ulong Term { get; init; }
 
     /// <summary>The kind of PROXY header at the start of connections to the store (meta key <c>proxy</c>).</summary>
     public StoreProxyHeader ProxyHeader { get; init; }

@@ -3,6 +3,7 @@ namespace MailProxy.Routing.Consul.Registration;
 /// <summary>
 /// Finds another process that uses the same store id at another address, for example because a configuration was copied. Proxies would treat both processes as
 /// one store, and each process would get only a part of the mail. Old registrations are ignored if nothing answers at their address.
+/// The nodes of a pair settle between themselves which of them serves.
 /// </summary>
 internal sealed class DuplicateStoreFinder(IConsulClient consul, string serviceName, StoreRegistrationOptions own, IGreetingProbe probe)
 {
@@ -19,7 +20,7 @@ internal sealed class DuplicateStoreFinder(IConsulClient consul, string serviceN
         var mine = instances.Find(one => one.Read!.Id == own.StoreId && IsAt(one.Read, own.Address, own.Ports.Values));
         foreach (var (said, other) in instances)
         {
-            if (other!.Id != own.StoreId || said == mine.Said || (isRegistered && IsLater(said, mine.Said))
+            if (other!.Id != own.StoreId || said == mine.Said || (other.Term > 0 && own.Term > 0) || (isRegistered && IsLater(said, mine.Said))
                 || IsOutdated(other, instances.Select(one => one.Read!)))
             {
                 continue;

@@ -96,6 +96,11 @@ public sealed class StoreRegistration : IAsyncDisposable
             meta[StoreMeta.Login] = login;
         }
 
+        if (options.Term > 0)
+        {
+            meta[StoreMeta.Term] = options.Term.ToString(CultureInfo.InvariantCulture);
+        }
+
         return new ServiceDefinition
         {
             Id = options.StoreId,

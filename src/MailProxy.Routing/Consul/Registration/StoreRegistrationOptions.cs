@@ -20,6 +20,9 @@ public sealed record StoreRegistrationOptions
     /// </summary>
     public IReadOnlyList<IPEndPoint> Listening { get; init; } = [];
 
+    /// <summary>For a node of a pair: a number that is higher than that of each node that has served before. Otherwise 0.</summary>
+    public ulong Term { get; init; }
+
     public StoreTlsMode Tls { get; init; } = StoreTlsMode.StartTls;
 
     /// <summary>The method with which proxies log in at the store, e.g. <c>external</c> or <c>master</c>. Null if each proxy's own setting decides.</summary>

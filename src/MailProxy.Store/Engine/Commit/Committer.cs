@@ -64,7 +64,7 @@ internal sealed class Committer : IDisposable
         }
     }
 
-    /// <summary>Adds a watcher. Call this before the first change.</summary>
+    /// <summary>Adds a watcher for all later groups.</summary>
     public void Watch(ICommitWatcher watcher) => _watchers = _watchers.Add(watcher);
 
     /// <summary>Submits a change. The change fails if the store is stopping.</summary>
@@ -260,15 +260,25 @@ internal sealed class Committer : IDisposable
 
     private StoreFaultException Break(Exception error)
     {
+        if (_broken is { } earlier)
+        {
+            Restart(error);
+            return earlier;
+        }
+
         var fault = new StoreFaultException(
             "The store's database failed; nothing more is written until the store is restarted on a healthy disk.", error);
         _broken = fault;
         _logger.LogCritical(error, "The store's database failed; all further writes are refused until a restart");
+        Restart(error);
+        return fault;
+    }
+
+    private void Restart(Exception error)
+    {
         if (error is DatabaseException { Fault: DatabaseFault.Unknown })
         {
             _mustRestart.TrySetResult();
         }
-
-        return fault;
     }
 }

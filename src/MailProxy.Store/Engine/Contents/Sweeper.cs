@@ -47,6 +47,16 @@ internal sealed class Sweeper(StoreDatabase database, IMessageContents contents,
         return _queue.TryAdd(() => Finish(drained.SetResult)) ? drained.Task : Task.FromException(StoreFaultException.Stopping());
     }
 
+    /// <summary>Waits for what <see cref="DrainAsync"/> waits for.</summary>
+    public void Drain()
+    {
+        using var drained = new ManualResetEventSlim();
+        if (_queue.TryAdd(() => Finish(drained.Set)))
+        {
+            drained.Wait();
+        }
+    }
+
     /// <summary>Removes what is queued, and stops. Call this while the committer still accepts changes.</summary>
     public void Dispose()
     {

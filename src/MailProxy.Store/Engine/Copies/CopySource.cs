@@ -13,19 +13,15 @@ internal sealed class CopySource(StoreParts parts)
     private byte[] _start = [];
 
     /// <summary>Returns the store's id, and gives the store one if it has none.</summary>
-    public Task<ulong> IdAsync(CancellationToken stop) => parts.Committer.SubmitAsync(
-        group =>
+    public ulong TakeId()
+    {
+        if (parts.Database.GetNumber(StoreKeys.StoreId) is null)
         {
-            if (group.Database.GetNumber(StoreKeys.StoreId) is { } known)
-            {
-                return known;
-            }
+            parts.Committer.Commit(group => group.SetRow(StoreTable.Default, StoreKeys.StoreId, RandomNumberGenerator.GetBytes(sizeof(ulong))));
+        }
 
-            var id = RandomNumberGenerator.GetBytes(sizeof(ulong));
-            group.SetRow(StoreTable.Default, StoreKeys.StoreId, id);
-            return BinaryPrimitives.ReadUInt64LittleEndian(id);
-        },
-        stop);
+        return parts.Database.GetNumber(StoreKeys.StoreId)!.Value;
+    }
 
     /// <summary>Reads the next page. Returns null after the last one. If the store can change meanwhile, call this on the committer's thread.</summary>
     public TablePage? NextPage()

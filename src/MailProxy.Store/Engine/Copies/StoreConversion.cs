@@ -69,7 +69,7 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
         var targetOptions = options.With(_new.Data, engine);
         await using (var target = StoreEngine.Open(targetOptions, analyzer, isCopy: true, logger, time))
         {
-            await CopyAsync(new CopySource(source.Parts), new StoreCopy(target.Parts), stop);
+            Copy(new CopySource(source.Parts), new StoreCopy(target.Parts), stop);
             Compare(source.Parts, target.Parts, stop);
         }
 
@@ -86,18 +86,19 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
         _folders.Files.Replace(_folders.EngineFile, Encoding.ASCII.GetBytes(Mark + "\n"), durable: true);
     }
 
-    private async Task CopyAsync(CopySource source, StoreCopy copy, CancellationToken stop)
+    private void Copy(CopySource source, StoreCopy copy, CancellationToken stop)
     {
-        await copy.BeginAsync(await source.IdAsync(stop), stop);
+        copy.Begin(source.TakeId());
         while (source.NextPage() is { } page)
         {
-            foreach (var wanted in (await copy.ApplyAsync(page, stop)).Chunk(Together))
+            foreach (var wanted in copy.Apply(page).Chunk(Together))
             {
                 List<NewLink> links = [];
                 try
                 {
                     Array.ForEach(wanted, link => Read(source, copy, link, links));
-                    await copy.AddAsync(links, stop);
+                    copy.Add(links);
+                    stop.ThrowIfCancellationRequested();
                 }
                 finally
                 {
@@ -106,7 +107,7 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
             }
         }
 
-        if (!await copy.EndAsync(stop))
+        if (!copy.TryEnd())
         {
             throw new IOException("Some messages were not copied.");
         }

@@ -42,6 +42,9 @@ internal static class StoreKeys
     /// <summary>This key exists while the database is a copy of another store that still lacks some of its mail.</summary>
     public static readonly byte[] Incomplete = "incomplete"u8.ToArray();
 
+    /// <summary>The key of the number of times that a node of a pair has taken the tables in PostgreSQL.</summary>
+    public static readonly byte[] Term = "term"u8.ToArray();
+
     /// <summary>
     /// Returns the key of a mailbox name: <c>user NUL name</c>. If <paramref name="name"/> is empty, returns the prefix that all keys of this user have in
     /// common.

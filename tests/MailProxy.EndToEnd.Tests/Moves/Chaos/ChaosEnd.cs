@@ -54,7 +54,7 @@ internal sealed class ChaosEnd(ChaosCluster cluster, IReadOnlyList<ChaosUser> us
 
     private HttpClient Client(int store)
     {
-        var client = PullClients.Create(cluster.Authority.Client("proxy"), cluster.Authority.Authorities, 2);
+        var client = PullClients.Create(PullClients.ClientOptions(cluster.Authority.Client("proxy"), cluster.Authority.Authorities), 2);
         client.BaseAddress = new Uri($"https://localhost:{cluster.StoreHttpPort(store)}/");
         return client;
     }

@@ -1,0 +1,114 @@
+using System.Net.Security;
+using System.Net.Sockets;
+
+namespace MailProxy.Store.Pairs;
+
+/// <summary>
+/// The connection between the nodes of a pair. It carries frames: an octet for the kind, then numbers (8 octets, little-endian) and byte strings (a number,
+/// then so many octets). One thread reads, and any thread may send. All calls block. Each side sends a frame at least every second.
+/// </summary>
+internal sealed class PairWire : IDisposable
+{
+    /// <summary>The first number that each side sends.</summary>
+    public const ulong Version = 1;
+
+    /// <summary>A node that is silent for so long counts as dead.</summary>
+    public static readonly TimeSpan Silence = TimeSpan.FromSeconds(3);
+
+    private const int BufferOctets = 64 * 1024;
+
+    private readonly Socket _socket;
+    private readonly BinaryReader _reader;
+    private readonly BinaryWriter _writer;
+    private readonly Lock _sending = new();
+    private readonly ManualResetEventSlim _closed = new();
+
+    public PairWire(Socket socket, SslStream? tls)
+    {
+        (_socket, socket.NoDelay, socket.ReceiveTimeout) = (socket, true, (int)Silence.TotalMilliseconds);
+        var stream = tls ?? (Stream)new NetworkStream(socket);
+        _reader = new(new BufferedStream(stream, BufferOctets));
+        _writer = new(new BufferedStream(stream, BufferOctets));
+    }
+
+    public Stream Input => _reader.BaseStream;
+
+    public bool IsClosed => _closed.IsSet;
+
+    /// <summary>True if an exception means that the connection has ended.</summary>
+    public static bool IsEnd(Exception error) => error is IOException or SocketException or ObjectDisposedException;
+
+    public static void Write(BinaryWriter writer, ReadOnlySpan<byte> octets)
+    {
+        writer.Write((ulong)octets.Length);
+        writer.Write(octets);
+    }
+
+    /// <summary>Sends a frame. If that fails, the connection is closed, so that the reading thread notices it.</summary>
+    public void Send(PairFrame kind, Action<BinaryWriter>? write = null)
+    {
+        lock (_sending)
+        {
+            var isSent = false;
+            try
+            {
+                _writer.Write((byte)kind);
+                write?.Invoke(_writer);
+                _writer.Flush();
+                isSent = true;
+            }
+            catch (Exception error) when (IsEnd(error))
+            {
+                // The reading thread reports the end.
+            }
+            finally
+            {
+                if (!isSent)
+                {
+                    Dispose();
+                }
+            }
+        }
+    }
+
+    /// <summary>Sends a heartbeat every second, on a thread of its own, as long as the node is well.</summary>
+    public void StartHeartbeat(Func<bool> isWell) => new Thread(() =>
+    {
+        while (!_closed.Wait(Silence / 3))
+        {
+            if (isWell())
+            {
+                Send(PairFrame.Heartbeat);
+            }
+        }
+    })
+    { IsBackground = true, Name = "pair heartbeat" }.Start();
+
+    /// <summary>Reads the kind of the next frame that is not a heartbeat.</summary>
+    public PairFrame ReadFrame()
+    {
+        while (true)
+        {
+            if ((PairFrame)_reader.ReadByte() is not PairFrame.Heartbeat and var kind)
+            {
+                return kind;
+            }
+        }
+    }
+
+    public ulong ReadNumber() => _reader.ReadUInt64();
+
+    public byte[] ReadOctets()
+    {
+        var octets = ReadNumber() is var length && length <= (ulong)Array.MaxLength ? new byte[length] : throw new IOException("A frame is too long.");
+        Input.ReadExactly(octets);
+        return octets;
+    }
+
+    /// <summary>Closes the connection. Calls that wait for it end.</summary>
+    public void Dispose()
+    {
+        _closed.Set();
+        _socket.Dispose();
+    }
+}

@@ -1,0 +1,196 @@
+using System.Net.Sockets;
+
+namespace MailProxy.Store.Pairs;
+
+/// <summary>The node of a pair whose turn it is. It accepts one standby at a time, and keeps the book's record of that standby true.</summary>
+public sealed class ServingNode : IAsyncDisposable
+{
+    // The book is read again after this time, in case an operator has promoted the other node.
+    private static readonly TimeSpan CheckEvery = TimeSpan.FromSeconds(5);
+
+    private readonly PairPartner? _partner;
+    private readonly Socket? _listener;
+    private readonly StandbyFeed _feed;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly TaskCompletionSource _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly SemaphoreSlim _oneStandby = new(1);
+    private readonly Task _running = Task.CompletedTask;
+    private volatile PairWire? _wire;
+
+    /// <param name="partner">Null for the engine <c>database</c>, whose server keeps the second copy.</param>
+    internal ServingNode(StoreEngine engine, ulong term, PairPartner? partner, Socket? listener)
+    {
+        (Engine, Term, _partner, _listener, _feed) = (engine, term, partner, listener, new(engine.Parts.Base.Time));
+        if (partner is not null)
+        {
+            Trouble = NoStandby;
+            engine.Parts.Committer.Watch(_feed);
+            _running = Task.WhenAll(Task.Run(AcceptAsync), Task.Run(CheckAsync));
+        }
+    }
+
+    /// <summary>The open store. Disposing this node closes it.</summary>
+    public StoreEngine Engine { get; }
+
+    /// <summary>Proxies use the node with the highest term.</summary>
+    public ulong Term { get; }
+
+    /// <summary>Completes if the other node serves now. This process must then stop.</summary>
+    public Task Lost => _lost.Task;
+
+    /// <summary>A sentence for operators if no standby could take over, otherwise null.</summary>
+    public string? Trouble { get; private set; }
+
+    private static string NoStandby => "No standby has all mail.";
+
+    private ILogger Logger => Engine.Parts.Base.Logger;
+
+    /// <summary>Closes the store, and then the connection. A standby that has all mail takes over at once.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+
+        // The last changes may wait for a standby that is gone, while Consul does not answer.
+        await using (TimeProvider.System.CreateTimer(_ => _feed.GiveUp(), null, PairWire.Silence, Timeout.InfiniteTimeSpan))
+        {
+            await Task.Run(Engine.Close);
+        }
+
+        _listener?.Dispose();
+        _wire?.Dispose();
+        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task AcceptAsync()
+    {
+        while (!_stop.IsCancellationRequested)
+        {
+            try
+            {
+                _ = ServeAsync(await OwnThread.RunAsync(_listener!.Accept));
+            }
+            catch (SocketException)
+            {
+                await Task.Delay(PairWire.Silence, _stop.Token);
+            }
+        }
+    }
+
+    private async Task ServeAsync(Socket socket)
+    {
+        var peer = socket.RemoteEndPoint;
+        try
+        {
+            using var wire = await OwnThread.RunAsync(() => _partner!.Network.Admit(socket));
+            wire.StartHeartbeat(() => _feed.IsWell);
+            var name = await OwnThread.RunAsync(() => wire.ReadFrame() == PairFrame.Hello && wire.ReadNumber() == PairWire.Version
+                ? Encoding.UTF8.GetString(wire.ReadOctets()).ReplaceLineEndings(" ") : throw new IOException("It has another version."));
+            if (!await _oneStandby.WaitAsync(PairWire.Silence, _stop.Token))
+            {
+                throw new IOException("The store has a standby already.");
+            }
+
+            await FeedAsync(wire, name);
+        }
+        catch (Exception error) when (PairWire.IsEnd(error))
+        {
+            Logger.LogWarning("A standby at {Address} was not accepted: {Problem}", peer, error.Message);
+        }
+        catch (OperationCanceledException)
+        {
+            return;
+        }
+    }
+
+    private async Task FeedAsync(PairWire wire, string name)
+    {
+        _wire = wire;
+        var catchUp = new StandbyCatchUp(Engine.Parts, _feed, wire);
+        var listening = OwnThread.RunAsync(catchUp.Listen);
+        var isRequired = false;
+        try
+        {
+            Logger.LogInformation("The standby {Standby} catches up", name);
+            if (await OwnThread.RunAsync(catchUp.Run))
+            {
+                isRequired = true;
+                if (await SetStandbyAsync(name))
+                {
+                    Trouble = null;
+                    Logger.LogInformation("The standby {Standby} has all mail, and can take over", name);
+                }
+
+                await listening;
+            }
+        }
+        catch (Exception error) when (error is IOException or StoreFaultException or ObjectDisposedException)
+        {
+            Logger.LogWarning("The standby {Standby} could not catch up: {Problem}", name, error.Message);
+        }
+
+        wire.Dispose();
+        await listening;
+        if (isRequired)
+        {
+            _stop.Token.ThrowIfCancellationRequested();
+            Logger.LogWarning("The standby {Standby} is gone. Changes wait until Consul has recorded that", name);
+            Trouble = NoStandby;
+            if (!await SetStandbyAsync(null))
+            {
+                return;
+            }
+
+            Logger.LogWarning("This node goes on without a standby");
+        }
+
+        _feed.Release();
+        _oneStandby.Release();
+    }
+
+    // Returns false if the other node serves. The record is always written, so that an earlier write that is still on its way fails.
+    private async Task<bool> SetStandbyAsync(string? name)
+    {
+        while (await ReadOwnAsync() is { } record)
+        {
+            if (await _partner!.TryWriteAsync(record with { Standby = name }, _stop.Token))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private async Task CheckAsync()
+    {
+        do
+        {
+            await Task.Delay(CheckEvery, _stop.Token);
+        }
+        while (await ReadOwnAsync() is not null);
+    }
+
+    private async Task<PairRecord?> ReadOwnAsync()
+    {
+        // If Consul has lost the record, the serving node writes it again.
+        var record = await _partner!.ReadAsync(_stop.Token);
+        if (record is null)
+        {
+            await _partner.TryWriteAsync(_partner.AsServing(null) with { Term = Term }, _stop.Token);
+            return await ReadOwnAsync();
+        }
+
+        if (record.Serving == _partner.Name && record.Term == Term)
+        {
+            return record;
+        }
+
+        _feed.GiveUp();
+        if (_lost.TrySetResult())
+        {
+            Logger.LogError("This node stops, because {Serving} has taken the store over. Start it again: it becomes the standby", record.Serving);
+        }
+
+        return null;
+    }
+}

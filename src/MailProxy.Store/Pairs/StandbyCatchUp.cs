@@ -1,0 +1,125 @@
+using System.Collections.Concurrent;
+using MailProxy.Store.Engine.Copies;
+
+namespace MailProxy.Store.Pairs;
+
+/// <summary>
+/// Brings a standby up to date while the store serves. The standby gets all rows, and the contents that it lacks. Pages are read on the committer's thread,
+/// so each has its exact place between the groups that <see cref="StandbyFeed"/> sends.
+/// </summary>
+internal sealed class StandbyCatchUp(StoreParts parts, StandbyFeed feed, PairWire wire)
+{
+    // The standby writes up to so many contents, or about so many octets, with one sync. The store's own changes wait while they are sent.
+    private const int LinksTogether = 64;
+    private const int OctetsTogether = 1 << 20;
+
+    private readonly CopySource _source = new(parts);
+    private readonly ConcurrentQueue<ulong> _wanted = [];
+    private readonly WorkQueue<bool> _answers = new();
+
+    /// <summary>Reads what the standby sends, until the connection ends.</summary>
+    public void Listen()
+    {
+        try
+        {
+            while (true)
+            {
+                var (kind, number) = (wire.ReadFrame(), wire.ReadNumber());
+                if (kind == PairFrame.Written)
+                {
+                    feed.NoteWritten(number);
+                }
+                else if (kind == PairFrame.Done)
+                {
+                    _answers.TryAdd(number == 1);
+                }
+
+                for (; kind == PairFrame.Wanted && number > 0; number--)
+                {
+                    _wanted.Enqueue(wire.ReadNumber());
+                }
+            }
+        }
+        catch (Exception error) when (PairWire.IsEnd(error))
+        {
+            wire.Dispose();
+            _answers.Complete();
+        }
+    }
+
+    /// <summary>Returns true when the standby has everything and is required. Returns false if the connection has ended.</summary>
+    /// <exception cref="IOException">A message cannot be read, or the connection has ended.</exception>
+    /// <exception cref="StoreFaultException">The store accepts no changes.</exception>
+    public bool Run()
+    {
+        var id = _source.TakeId();
+        wire.Send(PairFrame.Hello, writer =>
+        {
+            writer.Write(PairWire.Version);
+            writer.Write(id);
+        });
+        parts.Committer.Commit(_ => feed.Attach(wire));
+        while (TrySendPage())
+        {
+            ReadAnswer();
+            SendWanted();
+        }
+
+        for (wire.Send(PairFrame.End); !ReadAnswer(); wire.Send(PairFrame.End))
+        {
+            SendWanted();
+        }
+
+        return feed.Require(wire);
+    }
+
+    private bool TrySendPage()
+    {
+        TablePage? page = null;
+        parts.Committer.Commit(_ =>
+        {
+            if ((page = _source.NextPage()) is not null)
+            {
+                wire.Send(PairFrame.Page, writer =>
+                {
+                    writer.Write((ulong)page.Table);
+                    Array.ForEach([page.Start, page.End ?? [], page.Rows], octets => PairWire.Write(writer, octets));
+                });
+            }
+        });
+        return page is not null;
+    }
+
+    private void SendWanted()
+    {
+        while (!_wanted.IsEmpty)
+        {
+            List<(ulong Link, Stream Content, ulong? Equal)> links = [];
+            try
+            {
+                while (links.Count < LinksTogether && links.Sum(one => one.Content.Length) < OctetsTogether && _wanted.TryDequeue(out var link))
+                {
+                    if (_source.Open(link) is { } content)
+                    {
+                        links.Add((link, content, null));
+                        links[^1] = (link, content, _source.FindEqual(link, content));
+                    }
+                }
+
+                wire.Send(PairFrame.Heartbeat, writer =>
+                {
+                    links.ForEach(one => StandbyFeed.WriteLink(writer, one.Link, one.Equal is null ? one.Content : null, one.Equal ?? 0));
+                    writer.Write((byte)PairFrame.Contents);
+                });
+            }
+            finally
+            {
+                links.ForEach(one => one.Content.Dispose());
+            }
+
+            ReadAnswer();
+        }
+    }
+
+    private bool ReadAnswer() => _answers.Take(out var isComplete) ? isComplete : throw new IOException("The connection has ended.");
+}

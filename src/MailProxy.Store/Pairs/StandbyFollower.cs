@@ -1,0 +1,102 @@
+using MailProxy.Store.Engine.Copies;
+
+namespace MailProxy.Store.Pairs;
+
+/// <summary>The standby's side of one connection: writes what the serving node sends, and answers when it is durable.</summary>
+internal sealed class StandbyFollower(StoreParts parts, PairWire wire)
+{
+    private readonly StoreCopy _copy = new(parts);
+    private readonly List<NewLink> _links = [];
+
+    /// <summary>True if the copy has everything but the groups that are on their way.</summary>
+    public bool IsCaughtUp { get; private set; }
+
+    /// <summary>Returns when the connection ends.</summary>
+    /// <exception cref="StoreUnusableException">This node cannot be the other one's standby.</exception>
+    /// <exception cref="StoreFaultException">This node's disk has failed.</exception>
+    public void Run(string name)
+    {
+        try
+        {
+            wire.Send(PairFrame.Hello, writer =>
+            {
+                writer.Write(PairWire.Version);
+                PairWire.Write(writer, Encoding.UTF8.GetBytes(name));
+            });
+            wire.StartHeartbeat(() => true);
+            if (wire.ReadFrame() != PairFrame.Hello || wire.ReadNumber() != PairWire.Version)
+            {
+                throw new StoreUnusableException("The serving node has a version that this one cannot follow. Give both nodes the same version.");
+            }
+
+            _copy.Begin(wire.ReadNumber());
+            while (true)
+            {
+                Apply(wire.ReadFrame());
+            }
+        }
+        catch (Exception error) when (PairWire.IsEnd(error))
+        {
+            return;
+        }
+        finally
+        {
+            wire.Dispose();
+            ForgetLinks();
+        }
+    }
+
+    private void Apply(PairFrame kind)
+    {
+        switch (kind)
+        {
+            case PairFrame.Content:
+                _links.Add(new(wire.ReadNumber(), _copy.Receive(wire.Input, (long)wire.ReadNumber()), 0));
+                return;
+            case PairFrame.Copy:
+                _links.Add(new(wire.ReadNumber(), null, wire.ReadNumber()));
+                return;
+            case PairFrame.Group:
+                var number = wire.ReadNumber();
+                Answer(_copy.Apply(_links, wire.ReadOctets()), PairFrame.Written, number);
+                break;
+            case PairFrame.Contents:
+                Answer(_copy.Add(_links), PairFrame.Done, 0);
+                break;
+            case PairFrame.Page:
+                var (table, start, end) = ((StoreTable)wire.ReadNumber(), wire.ReadOctets(), wire.ReadOctets());
+                Answer(_copy.Apply(new TablePage(table, start, end.Length > 0 ? end : null, wire.ReadOctets())), PairFrame.Done, 0);
+                break;
+            case PairFrame.End:
+                // The serving node skips a wanted link if it has not written that link itself yet, so missing links are asked for again.
+                IsCaughtUp = _copy.TryEnd();
+                Answer([.. _copy.Missing], PairFrame.Done, IsCaughtUp ? 1u : 0);
+                break;
+            default:
+                throw new IOException("The serving node has sent an unknown frame.");
+        }
+
+        ForgetLinks();
+    }
+
+    private void Answer(List<ulong> wanted, PairFrame kind, ulong number)
+    {
+        if (wanted.Count > 0 && IsCaughtUp)
+        {
+            throw new StoreFaultException("This standby lacks a message that it should have.");
+        }
+
+        if (wanted.Count > 0)
+        {
+            wire.Send(PairFrame.Wanted, writer => wanted.Prepend((ulong)wanted.Count).ToList().ForEach(writer.Write));
+        }
+
+        wire.Send(kind, writer => writer.Write(number));
+    }
+
+    private void ForgetLinks()
+    {
+        _links.ForEach(link => link.Draft?.Dispose());
+        _links.Clear();
+    }
+}

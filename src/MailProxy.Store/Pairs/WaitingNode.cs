@@ -1,0 +1,197 @@
+namespace MailProxy.Store.Pairs;
+
+/// <summary>A node of a pair until its turn comes. Meanwhile it follows the serving node as its standby (docs/store-standby.md).</summary>
+public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork network, IPairBook book, ILogger logger, TimeProvider time)
+{
+    // The new serving node skips so many link numbers. The old node may have used some that the standby has never seen.
+    private const ulong LinkGap = 1 << 22;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+
+    private readonly MimeKitMessageAnalyzer _analyzer = new();
+    private StoreEngine? _copy;
+
+    /// <summary>What the node does, for operators.</summary>
+    public string Status { get; private set; } = "Starting";
+
+    /// <summary>How long a node that has served waits after its restart, so that its standby can take over.</summary>
+    internal TimeSpan HandOver { get; init; } = TimeSpan.FromSeconds(6);
+
+    /// <summary>Completes when this node serves. It uses real time, because it talks to other processes.</summary>
+    /// <exception cref="StoreUnusableException">The node cannot take part in the pair.</exception>
+    public async Task<ServingNode> WaitForTurnAsync(CancellationToken stop)
+    {
+        var folders = new StoreFolders(options.Data);
+        if ((EngineChoice.Read(folders) ?? options.Engine) == EngineKind.Database)
+        {
+            return await WaitForTablesAsync(stop);
+        }
+
+        // The port and the folder are tried first. A node that cannot use them must not take over.
+        network.Listen().Dispose();
+        var copyOptions = options.With(options.Data, options.Engine);
+        _copy = await Task.Run(() => StoreEngine.Open(copyOptions, _analyzer, isCopy: true, logger, time), stop);
+        PairPartner partner;
+        ulong term;
+        try
+        {
+            partner = new(folders, role, network, book, logger);
+            term = await WaitForRecordAsync(partner, stop);
+        }
+        finally
+        {
+            await _copy.DisposeAsync();
+        }
+
+        partner.Remember(isServing: true);
+        Tell($"This node serves the store, in term {term}");
+        var listener = network.Listen();
+        try
+        {
+            return new(await StoreEngine.OpenAsync(options, _analyzer, logger, time, stop), term, partner, listener);
+        }
+        catch
+        {
+            listener.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Lets this stopped node serve at its next start, even if it lacks mail that the other node has acknowledged.</summary>
+    /// <exception cref="StoreUnusableException">The node runs, or has no complete copy.</exception>
+    /// <exception cref="IOException">The book cannot be written.</exception>
+    public async Task PromoteAsync(CancellationToken stop)
+    {
+        var folders = new StoreFolders(options.Data);
+        if (EngineChoice.Read(folders) is null or EngineKind.Database)
+        {
+            throw new StoreUnusableException($"{folders.Data} has no mail of its own, so there is nothing to promote.");
+        }
+
+        // Opening the store refuses an incomplete copy.
+        await (await StoreEngine.OpenAsync(options, _analyzer, logger, time, stop)).DisposeAsync();
+        await using (_copy = StoreEngine.Open(options, _analyzer, isCopy: true, logger, time))
+        {
+            SkipLinks();
+            var partner = new PairPartner(folders, role, network, book, logger);
+            if (!await book.TryWriteAsync(partner.AsServing(await book.ReadAsync(stop)), stop))
+            {
+                throw new IOException("The other node has just changed the pair's record, so it is alive. Nothing was changed.");
+            }
+        }
+    }
+
+    private async Task<ulong> WaitForRecordAsync(PairPartner partner, CancellationToken stop)
+    {
+        var began = TimeProvider.System.GetTimestamp();
+        PairRecord? hasFailedIn = null;
+        while (true)
+        {
+            var record = await partner.ReadAsync(stop);
+            var isOwn = record is null ? partner.HasServedLast : record.Serving == partner.Name;
+            var mayServe = isOwn
+                ? record?.Standby is null || TimeProvider.System.GetElapsedTime(began) > HandOver
+                : record?.Standby == partner.Name && record.Term == hasFailedIn?.Term;
+            if (mayServe)
+            {
+                if (!isOwn)
+                {
+                    SkipLinks();
+                }
+
+                if (partner.AsServing(record) is var own && await partner.TryWriteAsync(own, stop))
+                {
+                    return own.Term;
+                }
+
+                continue;
+            }
+
+            if (record is null || isOwn)
+            {
+                Tell(isOwn ? "This node waits for its standby to take over" : "This node waits for the first node of its pair");
+            }
+            else
+            {
+                await FollowAsync(partner, record, stop);
+
+                // The book is read at once after each new failure, so that a standby takes over without a pause.
+                (var earlier, hasFailedIn) = (hasFailedIn, record);
+                if (earlier != record || await partner.ReadAsync(stop) != record)
+                {
+                    continue;
+                }
+            }
+
+            await Task.Delay(Pause, stop);
+        }
+    }
+
+    // Returns when the serving node does not answer any more.
+    private async Task FollowAsync(PairPartner partner, PairRecord record, CancellationToken stop)
+    {
+        if (partner.HasServedLast)
+        {
+            partner.Remember(isServing: false);
+        }
+
+        try
+        {
+            using var wire = await OwnThread.RunAsync(() => network.Connect(record.Host, record.Port));
+            await using var abort = stop.Register(wire.Dispose);
+            Tell($"This node is the standby of {record.Serving}");
+            await OwnThread.RunAsync(() => new StandbyFollower(_copy!.Parts, wire).Run(partner.Name));
+        }
+        catch (IOException error)
+        {
+            Tell($"This node waits for {record.Serving}, which serves the store: {error.Message}");
+        }
+        catch (StoreFaultException fault)
+        {
+            throw new StoreUnusableException($"This standby stops: {fault.Message}", fault);
+        }
+
+        stop.ThrowIfCancellationRequested();
+    }
+
+    private void SkipLinks()
+    {
+        var next = new byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(next, (_copy!.Parts.Database.GetNumber(StoreKeys.NextLink) ?? 0) + LinkGap);
+        _copy.Parts.Committer.Commit(group => group.SetRow(StoreTable.Default, StoreKeys.NextLink, next));
+    }
+
+    // PostgreSQL gives its lock to one node at a time.
+    private async Task<ServingNode> WaitForTablesAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            StoreEngine? engine = null;
+            try
+            {
+                engine = await StoreEngine.OpenAsync(options, _analyzer, logger, time, stop);
+                var term = new byte[sizeof(ulong)];
+                var number = (engine.Parts.Database.GetNumber(StoreKeys.Term) ?? 0) + 1;
+                BinaryPrimitives.WriteUInt64LittleEndian(term, number);
+                engine.Parts.Committer.Commit(group => group.SetLocalRow(StoreTable.Default, StoreKeys.Term, term));
+                Tell($"This node serves the store, in term {number}");
+                return new(engine, number, null, null);
+            }
+            catch (Exception error) when (error is StoreBusyException or StoreFaultException or StoreUnusableException { InnerException: DatabaseException })
+            {
+                engine?.Close();
+                Tell(error is StoreBusyException { InnerException: null }
+                    ? "This node is the standby: another node has the tables" : $"This node waits: {error.Message}");
+                await Task.Delay(Pause, stop);
+            }
+        }
+    }
+
+    private void Tell(string status)
+    {
+        if (status != Status)
+        {
+            logger.LogInformation("{Status}", Status = status);
+        }
+    }
+}

@@ -1,0 +1,27 @@
+using MailProxy.Store.Engine;
+using MailProxy.Store.Pairs;
+
+namespace MailProxy.Commands;
+
+/// <summary><c>mailproxy store promote</c>: lets a standby serve although it may lack mail. See docs/store-standby.md.</summary>
+internal static class StorePromoteCommand
+{
+    public static Command Create()
+    {
+        var accept = new Option<bool>("--accept-loss") { Description = "Mail that only the other node has is lost.", Required = true };
+        return StoreDataCommand.With(
+            new Command("promote", "Let this stopped standby serve at its next start. Only for a pair whose serving node is lost for good.") { accept },
+            async (parsed, config, _, logger, stop) =>
+            {
+                if (config.Pair.Role == PairRole.None || !parsed.GetValue(accept))
+                {
+                    throw new StoreUnusableException("Only a node with Pair:Role can be promoted, and only with --accept-loss.");
+                }
+
+                StoreDataCommand.RequireOwner(config.Store);
+                using var book = new ConsulPairBook(config);
+                await PairedStoreHost.Waiting(config, null, book, logger).PromoteAsync(stop);
+                return $"This node serves {config.Node.Name} when you start it. If the other node comes back, it loses the mail that only it has.";
+            });
+    }
+}

@@ -1,0 +1,67 @@
+using System.Security.Cryptography.X509Certificates;
+using MailProxy.Store.Access;
+using MailProxy.Store.Engine;
+using MailProxy.Store.Moves;
+using MailProxy.Store.Pairs;
+using MailProxy.Store.Tests.Engine;
+using MailProxy.Store.Tests.Serving;
+using MailProxy.Testing;
+using MailProxy.Transport.Tls;
+
+namespace MailProxy.Store.Tests.Pairs;
+
+/// <summary>A node of a pair in this process, with mutual TLS.</summary>
+internal sealed class PairNode(PairRole role, EngineKind engine, MemoryPairBook.Pages pages) : IAsyncDisposable
+{
+    private readonly TempDirectory _folder = new();
+    private readonly int _port = HeldPort.Take();
+    private CancellationTokenSource _stop = new();
+
+    public MemoryPairBook Book { get; } = new(pages);
+
+    public RecordingLogger Log { get; } = new();
+
+    public X509Certificate2 Certificate { get; set; } = Certificates.StoreClient;
+
+    public StoreOptions Options => new() { Data = _folder.Path, Engine = engine };
+
+    public WaitingNode Waiting => new(
+        Options,
+        role,
+        new PairNetwork(
+            "127.0.0.1", _port, new StoreAccess(new AccessOptions { TrustedStores = { "store-2" } }),
+            new ServerTls(Certificates.ServerSettings with { Certificates = [Certificates.LocalServer] }),
+            () => PullClients.ClientOptions(Certificate, Certificates.Authorities)),
+        Book,
+        Log,
+        TimeProvider.System);
+
+    /// <summary>Completes when the node serves.</summary>
+    public Task<ServingNode> Turn { get; private set; } = Task.FromCanceled<ServingNode>(new(canceled: true));
+
+    public PairNode Start()
+    {
+        _stop = new();
+        Turn = Waiting.WaitForTurnAsync(_stop.Token);
+        return this;
+    }
+
+    public async Task<TestStore> StoreAsync() => TestStore.Around((await Turn.WaitAsync(TestStore.Stop)).Engine, Options);
+
+    public async Task StopAsync()
+    {
+        await _stop.CancelAsync();
+        await ((Task)Turn).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (Turn.IsCompletedSuccessfully)
+        {
+            await (await Turn).DisposeAsync();
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        _stop.Dispose();
+        _folder.Dispose();
+    }
+}

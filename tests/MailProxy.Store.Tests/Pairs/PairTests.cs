@@ -1,0 +1,157 @@
+using MailProxy.Store.Engine;
+using MailProxy.Store.Pairs;
+using MailProxy.Store.Tests.Engine;
+using MailProxy.Store.Tests.Moves;
+using MailProxy.Store.Tests.Serving;
+using MailProxy.Testing;
+using Xunit;
+using static MailProxy.Store.Tests.Engine.TestStore;
+
+namespace MailProxy.Store.Tests.Pairs;
+
+public sealed class PairTests
+{
+    private readonly MemoryPairBook.Pages _book = new();
+
+    [Theory]
+    [InlineData(EngineKind.Heap, EngineKind.Heap)]
+    [InlineData(EngineKind.Hashed, EngineKind.Hashed)]
+    [InlineData(EngineKind.Maildir, EngineKind.Heap)]
+    public async Task The_nodes_take_turns_while_mail_changes_and_each_has_all_of_it(EngineKind one, EngineKind other)
+    {
+        await using var first = new PairNode(PairRole.First, one, _book).Start();
+        await using var second = new PairNode(PairRole.Second, other, _book);
+        var random = new Random((int)one);
+        var (serving, standby) = (first, second);
+        for (var turn = 0; turn < 3; turn++)
+        {
+            // Changes while the standby is away, while it catches up, and while it follows.
+            var store = await serving.StoreAsync();
+            await RandomMoveTests.ActAsync(store, random, 60);
+            await store.DeliverAsync($"Subject: {turn}\r\n" + new string('x', 600_000), Alice, Bob);
+            standby.Start();
+            for (var round = 0; _book.Record!.Standby is null; round++)
+            {
+                Assert.True(
+                    round < 300 && !standby.Turn.IsCompleted, $"{standby.Turn.Exception} {string.Join('\n', serving.Log.Entries.Concat(standby.Log.Entries))}");
+                await RandomMoveTests.ActAsync(store, random, 5);
+                await store.DeliverAsync("for two", Alice, Bob);
+            }
+
+            await RandomMoveTests.ActAsync(store, random, 60);
+            await store.DeliverAsync("for two", Alice, Bob);
+            await store.Engine.DrainGarbageAsync();
+            var expected = (await MailDump.OfAsync(store, Alice), await MailDump.OfAsync(store, Bob), store.StoredLinks());
+            await serving.StopAsync();
+
+            (serving, standby) = (standby, serving);
+            store = await serving.StoreAsync();
+            await store.Engine.DrainGarbageAsync();
+            Assert.Equal(expected, (await MailDump.OfAsync(store, Alice), await MailDump.OfAsync(store, Bob), store.StoredLinks()));
+            Assert.Equal((ulong)turn + 2, (await serving.Turn).Term);
+        }
+    }
+
+    [Fact]
+    public async Task Without_its_standby_a_node_answers_only_when_the_book_knows_it()
+    {
+        await using var first = new PairNode(PairRole.First, EngineKind.Heap, _book).Start();
+        await using var second = new PairNode(PairRole.Second, EngineKind.Heap, _book).Start();
+        var store = await first.StoreAsync();
+        await UntilAsync(() => _book.Record!.Standby is not null);
+
+        // With both nodes, the book is not needed.
+        first.Book.IsAway = true;
+        await store.DeliverAsync("one", Alice);
+        await second.StopAsync();
+        var delivery = store.DeliverAsync("two", Alice);
+        await UntilAsync(() => Has(first, "cannot be used"));
+        Assert.False(delivery.IsCompleted);
+        (first.Book.AnswersToLose, first.Book.IsAway) = (1, false);
+        await delivery;
+        Assert.Null(_book.Record!.Standby);
+
+        // The standby lacks a message, so it waits for an operator.
+        await first.StopAsync();
+        second.Start();
+        await UntilAsync(() => Has(second, "which serves the store: Connection refused"));
+        Assert.False(second.Turn.IsCompleted);
+        await second.StopAsync();
+        await second.Waiting.PromoteAsync(Stop);
+        var promoted = await second.Start().StoreAsync();
+        await promoted.DeliverAsync("three", Alice);
+
+        first.Start();
+        await UntilAsync(() => _book.Record!.Standby is not null);
+        await second.StopAsync();
+        await using var inbox = await (await first.StoreAsync()).MailboxAsync(Alice);
+        Assert.Equal(("one", "three", 2), (await ContentAsync(inbox, 1), await ContentAsync(inbox, 2), Uids(inbox).Count));
+    }
+
+    [Fact]
+    public async Task A_node_that_was_cut_off_acknowledges_nothing_more_and_stops()
+    {
+        await using var first = new PairNode(PairRole.First, EngineKind.Heap, _book).Start();
+        await using var second = new PairNode(PairRole.Second, EngineKind.Heap, _book).Start();
+        var store = await first.StoreAsync();
+        await UntilAsync(() => _book.Record!.Standby is not null);
+        await store.DeliverAsync("one", Alice);
+
+        first.Book.IsAway = true;
+        await second.StopAsync();
+        var cutOff = store.DeliverAsync("never acknowledged", Alice);
+        await (await second.Start().StoreAsync()).DeliverAsync("two", Alice);
+        first.Book.IsAway = false;
+
+        Assert.True((await Assert.ThrowsAsync<StoreFaultException>(() => cutOff)).IsTemporary);
+        await (await first.Turn).Lost.WaitAsync(Stop);
+        await first.StopAsync();
+        first.Start();
+        await UntilAsync(() => _book.Record!.Standby is not null);
+        await second.StopAsync();
+        var back = await first.StoreAsync();
+        await back.Engine.DrainGarbageAsync();
+        await using var inbox = await back.MailboxAsync(Alice);
+        Assert.Equal(("one", "two", 2), (await ContentAsync(inbox, 1), await ContentAsync(inbox, 2), back.StoredLinks()));
+    }
+
+    [Fact]
+    public async Task A_second_node_does_not_begin_alone_and_never_loses_mail_of_its_own()
+    {
+        await using var second = new PairNode(PairRole.Second, EngineKind.Heap, _book);
+        await using (var own = await StoreEngine.OpenAsync(second.Options, new SizeAnalyzer(), second.Log, TimeProvider.System, Stop))
+        {
+            await Around(own, second.Options).DeliverAsync("mine", Bob);
+        }
+
+        second.Start();
+        await UntilAsync(() => Has(second, "waits for the first node"));
+        await using var first = new PairNode(PairRole.First, EngineKind.Heap, _book).Start();
+        Assert.Contains("mail of another store", (await Assert.ThrowsAsync<StoreUnusableException>(() => second.Turn)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Only_a_trusted_store_gets_the_mail()
+    {
+        await using var first = new PairNode(PairRole.First, EngineKind.Heap, _book).Start();
+        await (await first.StoreAsync()).DeliverAsync("secret", Alice);
+        await using var second = new PairNode(PairRole.Second, EngineKind.Heap, _book) { Certificate = Certificates.OtherClient }.Start();
+
+        await UntilAsync(() => Has(first, "Access:TrustedStores does not name"));
+
+        Assert.Null(_book.Record!.Standby);
+        Assert.False(Has(first, "catches up"));
+    }
+
+    private static bool Has(PairNode node, string text) => node.Log.Entries.Any(entry => entry.Text.Contains(text, StringComparison.Ordinal));
+
+    private static async Task UntilAsync(Func<bool> condition)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while (!condition())
+        {
+            await Beat.WaitAsync(20);
+            patience.Token.ThrowIfCancellationRequested();
+        }
+    }
+}
