@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using MailProxy.Store.Engine;
+using MailProxy.Store.Engine.Archive;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MailProxy.Store.KillTarget;
@@ -30,10 +31,11 @@ public static class MixedWork
     public static byte[] ContentOf(int number) => [.. NumberedMessage.Content(number), .. new byte[number % 37 == 0 ? 600_000 : 0]];
 
     /// <summary>The settings of the store. Its segments are small, so that the heap has many.</summary>
-    public static StoreOptions OptionsOf(string data, EngineKind engine, string connection, string schema) => new()
+    public static StoreOptions OptionsOf(string data, EngineKind engine, string connection, string schema, bool isArchived) => new()
     {
         Data = data,
         Engine = engine,
+        Archive = new() { Target = isArchived ? ArchiveTarget.Store : ArchiveTarget.None },
         SingleInstance = engine is EngineKind.Heap or EngineKind.Database ? SingleInstance.Content : SingleInstance.Delivery,
         Heap = new() { SegmentOctets = 64 * 1024, QuietUntil = TimeSpan.FromHours(1), DeletedPercent = 5 },
         Database = new() { ConnectionString = connection, Schema = schema },

@@ -15,10 +15,11 @@ if (args[0] == "node")
     return;
 }
 
-// Or "mixed", data folder, engine, connection string, schema, first number: see MixedWork.
+// Or "mixed", data folder, engine, connection string, schema, first number, archive or not: see MixedWork.
 if (args[0] == "mixed")
 {
-    await MixedWork.RunAsync(MixedWork.OptionsOf(args[1], Enum.Parse<EngineKind>(args[2]), args[3], args[4]), int.Parse(args[5], CultureInfo.InvariantCulture));
+    await MixedWork.RunAsync(
+        MixedWork.OptionsOf(args[1], Enum.Parse<EngineKind>(args[2]), args[3], args[4], bool.Parse(args[6])), int.Parse(args[5], CultureInfo.InvariantCulture));
     return;
 }
 

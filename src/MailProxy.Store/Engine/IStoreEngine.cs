@@ -38,6 +38,12 @@ public interface IStoreEngine : IAsyncDisposable
     /// <exception cref="StoreFaultException">The exception's kind is UserHeld or UserMoved, or Limit if the user's name is invalid.</exception>
     void MustServe(string user);
 
+    /// <summary>True if the user has a limit of mail. This method does not wait for the disk.</summary>
+    bool HasQuota(string user);
+
+    /// <summary>Returns how much mail a user has and may have, or null if the user has no limit. This method may wait for the disk.</summary>
+    ValueTask<QuotaState?> ReadQuotaAsync(string user, CancellationToken cancellationToken);
+
     /// <summary>Opens a user's mail. The user's name must be canonical.</summary>
     ValueTask<IUserMail> OpenUserAsync(string user, CancellationToken cancellationToken);
 }

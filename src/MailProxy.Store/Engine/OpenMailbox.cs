@@ -49,7 +49,17 @@ internal sealed class OpenMailbox : IMailbox
         var file = (MessageDraft)draft;
         var words = Keywords.From(keywords, _parts.Options.MaxKeywords);
         var entry = new MessageEntry(0, 0, flags, words, internalDate, file.Size);
-        return await SubmitAsync(group => AddMessages.Append(group, file, _state, entry), cancellationToken, file);
+        var (uid, mustWarn) = await SubmitAsync(
+            group =>
+            {
+                _parts.Quotas.MustHaveRoom(group, _user, new(1, file.Size));
+                return (AddMessages.Append(group, file, _state, entry, () => _parts.Archive.Add(group, file, [_user.Name])),
+                    _parts.Quotas.NeedsWarning(group, _user, file.Size));
+            },
+            cancellationToken,
+            file);
+        await (mustWarn ? _parts.Quotas.WarnAsync(_user.Name) : Task.CompletedTask);
+        return uid;
     }
 
     public async ValueTask<IReadOnlyList<uint>> StoreFlagsAsync(
@@ -68,7 +78,7 @@ internal sealed class OpenMailbox : IMailbox
 
     public async ValueTask<CopyResult?> CopyAsync(IReadOnlyList<uint> uids, string targetName, CancellationToken cancellationToken)
         => MailboxName.TryNormalize(targetName, out var target)
-            ? await SubmitAsync(group => TransferMessages.Copy(group, _user, _state, uids, target), cancellationToken)
+            ? await SubmitAsync(group => TransferMessages.Copy(group, _parts.Quotas, _user, _state, uids, target), cancellationToken)
             : null;
 
     public async ValueTask<CopyResult?> MoveAsync(IReadOnlyList<uint> uids, string targetName, CancellationToken cancellationToken)
@@ -134,7 +144,7 @@ internal sealed class OpenMailbox : IMailbox
         {
             return await (draft is null
                 ? _parts.Committer.SubmitAsync(Change, cancellationToken)
-                : _parts.SubmitAsync(draft, links: 1, prepare: null, Change, cancellationToken));
+                : _parts.SubmitAsync(draft, _parts.Archive.LinksFor(1), prepare: null, Change, cancellationToken));
         }
         finally
         {

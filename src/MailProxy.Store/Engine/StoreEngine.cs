@@ -1,6 +1,6 @@
+using MailProxy.Store.Engine.Archive;
 using MailProxy.Store.Engine.Heap;
 using MailProxy.Store.Engine.Maildir;
-using MailProxy.Store.Engine.Transfer;
 
 namespace MailProxy.Store.Engine;
 
@@ -31,6 +31,11 @@ public sealed class StoreEngine : IStoreEngine
             _workers.Add(Reclaimer = new(parts, heap));
         }
 
+        if (!parts.Base.IsCopy && (parts.Options.Archive.Target != ArchiveTarget.None || parts.Archive.HasEntries))
+        {
+            _workers.Add(Archivist = new(parts));
+        }
+
         parts.Sweeper.Start(parts.Committer, removesMailboxes: !parts.Base.IsCopy);
     }
 
@@ -52,6 +57,8 @@ public sealed class StoreEngine : IStoreEngine
 
     internal HeapReclaimer? Reclaimer { get; }
 
+    internal Archivist? Archivist { get; }
+
     internal MaildirWriter? Maildirs { get; }
 
     /// <summary>Opens the store in <see cref="StoreOptions.Data"/>, or creates it, and cleans up after a crash.</summary>
@@ -72,7 +79,7 @@ public sealed class StoreEngine : IStoreEngine
         try
         {
             _parts.Base.Room.KeepReserve();
-            return _parts.Committer.Trouble ?? (_parts.Base.Room.IsNearlyFull ? "The disk is nearly full: new mail is refused." : null);
+            return _parts.Committer.Trouble ?? (_parts.Base.Room.IsNearlyFull ? "The disk is nearly full: new mail is refused." : Archivist?.Trouble);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -99,7 +106,7 @@ public sealed class StoreEngine : IStoreEngine
             _parts.Deliveries.Expect(name, id!.Digest);
         }
 
-        List<UserState> states = new(names.Count);
+        List<UserState> states = new(names.Count), toWarn = [];
         try
         {
             if (names.Count == 1 && _parts.Users.TryAcquire(names[0]) is { } known)
@@ -109,15 +116,22 @@ public sealed class StoreEngine : IStoreEngine
 
             var repeats = await _parts.SubmitAsync(
                 file,
-                names.Count,
+                _parts.Archive.LinksFor(names.Count),
                 states.Count > 0 ? null : () => names.ForEach(name => states.Add(_parts.Users.Acquire(name))),
                 group =>
                 {
                     states.ForEach(group.MustAccept);
-                    return AddMessages.Deliver(group, file, states, id, _parts.Base.Time.GetUtcNow());
+                    var had = AddMessages.Deliver(group, file, states, id, _parts.Base.Time.GetUtcNow(), _parts.Archive);
+                    toWarn = states.FindAll(state => !had.Contains(state.Name) && _parts.Quotas.NeedsWarning(group, state, file.Size));
+                    return had;
                 },
                 cancellationToken);
             Counters.AddRepeats(repeats.Count);
+            foreach (var state in toWarn)
+            {
+                await Task.Run(() => _parts.Quotas.WarnAsync(state.Name), CancellationToken.None);
+            }
+
             return repeats;
         }
         finally
@@ -172,11 +186,9 @@ public sealed class StoreEngine : IStoreEngine
         return new UserMail(_parts, user);
     }
 
-    /// <summary>Adds the mail of a Maildir to a user's mail. The Maildir is only read.</summary>
-    /// <exception cref="IOException">The Maildir cannot be read.</exception>
-    /// <exception cref="StoreFaultException">The store has refused something. Everything before it is imported.</exception>
-    public Task ImportAsync(string maildir, string user, TransferCounts counts, CancellationToken cancellationToken) =>
-        new MailImport(this, counts).RunAsync(MaildirReader.Read(maildir, CanonicalUser.Require(user)), cancellationToken);
+    public bool HasQuota(string user) => _parts.Quotas.HasLimit(user);
+
+    public ValueTask<QuotaState?> ReadQuotaAsync(string user, CancellationToken cancellationToken) => _parts.Quotas.ReadAsync(user, cancellationToken);
 
     public void MustServe(string user)
     {

@@ -1,5 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using MailProxy.Configuration;
+using MailProxy.Store.Engine.Archive;
 using MailProxy.Store.Engine.Heap;
 using MailProxy.Store.Engine.Postgres;
 
@@ -27,6 +28,12 @@ public sealed class StoreOptions
 
     [Description("Connection to PostgreSQL for the engine database.")]
     public PostgresOptions Database { get; set; } = new();
+
+    [Description("How much mail each user may keep.")]
+    public QuotaOptions Quota { get; set; } = new();
+
+    [Description("A copy of every message that the store accepts. Users cannot delete it.")]
+    public ArchiveOptions Archive { get; set; } = new();
 
     // The default, 150 MB, is the maximum of Exchange Online. LMTP announces the limit as SIZE, and IMAP as APPENDLIMIT.
     [Description("Maximum size of a message in bytes. The limit applies to mail by LMTP, by IMAP and from other stores.")]
@@ -80,7 +87,8 @@ public sealed class StoreOptions
             yield return $"{path}:{nameof(Data)} holds a NUL character.";
         }
 
-        foreach (var error in SettingRanges.Validate(this, path).Concat(SettingRanges.Validate(Heap, $"{path}:{nameof(Heap)}")))
+        foreach (var error in SettingRanges.Validate(this, path).Concat(SettingRanges.Validate(Heap, $"{path}:{nameof(Heap)}"))
+            .Concat(Quota.Validate($"{path}:{nameof(Quota)}")).Concat(Archive.Validate($"{path}:{nameof(Archive)}")))
         {
             yield return error;
         }

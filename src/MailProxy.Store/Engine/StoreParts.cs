@@ -1,3 +1,5 @@
+using MailProxy.Store.Engine.Archive;
+
 namespace MailProxy.Store.Engine;
 
 /// <summary>The parts that all engines have, on top of the contents and the database of one engine.</summary>
@@ -13,6 +15,8 @@ internal sealed class StoreParts : IDisposable
         Sessions = new(store.Time);
         Loaded = new(store.Database, store.Options.MaxIdleEntries);
         Users = new(store.Database, Loaded, store.Options.MaxIdleUsers);
+        Quotas = new(this);
+        Archive = new(store);
         Contents = store.OpenContents();
         Readers = new(Contents);
         Sweeper = new(store.Database, Contents, Readers, store.Logger);
@@ -47,6 +51,10 @@ internal sealed class StoreParts : IDisposable
     public LoadedMailboxes Loaded { get; }
 
     public UserCache Users { get; }
+
+    public Quotas Quotas { get; }
+
+    public ArchiveIndex Archive { get; }
 
     /// <summary>Does the slow part of adding a draft. Do not use the draft until the task completes.</summary>
     /// <exception cref="StoreFaultException">The draft cannot be added.</exception>

@@ -34,10 +34,16 @@ internal sealed class LmtpTransaction(LmtpSession session)
         return session.Reply(reply);
     }
 
-    public ValueTask Recipient(ReadOnlySequence<byte> argument) =>
-        _envelope is null || _chunked is not null
-            ? session.Refuse(503, "5.5.1 Send MAIL first.")
-            : session.Reply(_envelope.Add(argument, session.Options.RecipientLimit, session.Engine));
+    public ValueTask Recipient(ReadOnlySequence<byte> argument)
+    {
+        if (_envelope is null || _chunked is not null)
+        {
+            return session.Refuse(503, "5.5.1 Send MAIL first.");
+        }
+
+        var reply = _envelope.Add(argument, session.Options.RecipientLimit, session.Engine);
+        return reply.IsPositive && session.Engine.HasQuota(_envelope.Recipients[^1]) ? CheckQuotaAsync(_envelope, reply) : session.Reply(reply);
+    }
 
     public async ValueTask DataAsync(ReadOnlySequence<byte> argument)
     {
@@ -107,6 +113,33 @@ internal sealed class LmtpTransaction(LmtpSession session)
         {
             await session.Say(250, string.Create(CultureInfo.InvariantCulture, $"2.0.0 {chunk.Size} octets received"));
         }
+    }
+
+    // The quota is checked only here, so a user's last message may exceed it. After the message, an MX could not refuse one recipient alone.
+    private async ValueTask CheckQuotaAsync(LmtpEnvelope envelope, LmtpReply reply)
+    {
+        var user = envelope.Recipients[^1];
+        await session.Peer.LeaveHomeAsync();
+        try
+        {
+            if (await session.Engine.ReadQuotaAsync(user, CancellationToken.None) is { } quota && quota.Used.Reaches(quota.Limit))
+            {
+                reply = new(552, "5.2.2 The mailbox is full.");
+                LmtpLog.Excluded(session.Logger, user, reply.Code, reply.Text);
+            }
+        }
+        catch (StoreFaultException fault)
+        {
+            LogFault(fault, "reading a quota", user);
+            reply = LmtpMessage.Describe(fault);
+        }
+
+        if (!reply.IsPositive)
+        {
+            envelope.Recipients.RemoveAt(envelope.Recipients.Count - 1);
+        }
+
+        await session.Reply(reply);
     }
 
     // Begins to receive a message. If the engine fails, this method skips the chunk, ends the transaction, sends the error and returns null.

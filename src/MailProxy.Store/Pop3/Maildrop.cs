@@ -5,18 +5,18 @@ internal sealed class Maildrop : IAsyncDisposable
 {
     private readonly MaildropLocks _locks;
     private readonly string _user;
-    private readonly IMailbox _inbox;
+    private readonly IUserMail _mail;
     private readonly MailboxSnapshot _snapshot;
     private readonly HashSet<int> _deleted = [];
     private readonly HashSet<int> _retrieved = [];
+
+    // An early login opens the INBOX only when it needs a message.
+    private IMailbox? _inbox;
     private bool _isReleased;
 
-    private Maildrop(MaildropLocks locks, string user, IMailbox inbox)
+    private Maildrop(MaildropLocks locks, IUserMail mail, IMailbox? inbox, MailboxSnapshot snapshot)
     {
-        _locks = locks;
-        _user = user;
-        _inbox = inbox;
-        _snapshot = inbox.Snapshot;
+        (_locks, _user, _mail, _inbox, _snapshot) = (locks, mail.User, mail, inbox, snapshot);
         Reset();
     }
 
@@ -42,9 +42,17 @@ internal sealed class Maildrop : IAsyncDisposable
 
         try
         {
+            MailboxSnapshot? known = null;
+            if (locks.Recent?.IsEarly(user, out known) == true && known is null)
+            {
+                throw new StoreFaultException(StoreFaultKind.TooEarly, "The last login was too short a time ago.");
+            }
+
             var mail = await engine.OpenUserAsync(user, cancellationToken);
-            var inbox = await mail.OpenAsync("INBOX", cancellationToken) ?? throw new StoreFaultException($"{user} has no INBOX.");
-            return new(locks, user, inbox);
+            var inbox = known is null ? await OpenInboxAsync(mail, cancellationToken) : null;
+            var maildrop = new Maildrop(locks, mail, inbox, known ?? inbox!.Snapshot);
+            locks.Recent?.Add(user, maildrop._snapshot);
+            return maildrop;
         }
         catch
         {
@@ -64,8 +72,8 @@ internal sealed class Maildrop : IAsyncDisposable
         string.Create(CultureInfo.InvariantCulture, $"{_snapshot.UidValidity:x}.{_snapshot.Messages[number - 1].Uid:x}");
 
     /// <summary>Opens a message's content. Returns null if another session has expunged the message by IMAP.</summary>
-    public ValueTask<Stream?> OpenContentAsync(int number, CancellationToken cancellationToken) =>
-        _inbox.OpenContentAsync(_snapshot.Messages[number - 1].Uid, cancellationToken);
+    public async ValueTask<Stream?> OpenContentAsync(int number, CancellationToken cancellationToken) =>
+        await (await InboxAsync(cancellationToken)).OpenContentAsync(_snapshot.Messages[number - 1].Uid, cancellationToken);
 
     public void Delete(int number)
     {
@@ -94,12 +102,13 @@ internal sealed class Maildrop : IAsyncDisposable
         var seen = UidsOf(_retrieved.Where(number => !_deleted.Contains(number) && !_snapshot.Messages[number - 1].Flags.HasFlag(MessageFlags.Seen)));
         if (seen.Length > 0)
         {
-            await _inbox.StoreFlagsAsync(seen, FlagChange.Add, MessageFlags.Seen, [], null, cancellationToken);
+            await (await InboxAsync(cancellationToken)).StoreFlagsAsync(seen, FlagChange.Add, MessageFlags.Seen, [], null, cancellationToken);
         }
 
         if (_deleted.Count > 0)
         {
-            await _inbox.ExpungeAsync(UidsOf(_deleted), cancellationToken);
+            await (await InboxAsync(cancellationToken)).ExpungeAsync(UidsOf(_deleted), cancellationToken);
+            _locks.Recent?.Remove(_user, UidsOf(_deleted).ToHashSet());
         }
 
         return _deleted.Count;
@@ -114,8 +123,16 @@ internal sealed class Maildrop : IAsyncDisposable
 
         _isReleased = true;
         _locks.Release(_user);
-        await _inbox.DisposeAsync();
+        await (_inbox?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
+
+    private static async ValueTask<IMailbox> OpenInboxAsync(IUserMail mail, CancellationToken cancellationToken) =>
+        await mail.OpenAsync("INBOX", cancellationToken) ?? throw new StoreFaultException($"{mail.User} has no INBOX.");
+
+    // If the user has moved away and back since the snapshot, its UIDs may mean other messages.
+    private async ValueTask<IMailbox> InboxAsync(CancellationToken cancellationToken) =>
+        (_inbox ??= await OpenInboxAsync(_mail, cancellationToken)).Snapshot.UidValidity == _snapshot.UidValidity
+            ? _inbox : throw new StoreFaultException("The INBOX is another one now.");
 
     private uint[] UidsOf(IEnumerable<int> numbers) => [.. numbers.Order().Select(number => _snapshot.Messages[number - 1].Uid)];
 }

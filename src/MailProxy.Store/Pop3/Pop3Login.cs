@@ -105,6 +105,10 @@ internal sealed class Pop3Login(Pop3Session session)
                 : fault.Referral is { Pop3Port: { } port } to ? $"-ERR {Referrals.Pop3(fault.User, to.Host, port)} Your mail is on another server."
                 : "-ERR [SYS/TEMP] Your mail is on another server, please try again later.");
         }
+        catch (StoreFaultException fault) when (fault.Kind == StoreFaultKind.TooEarly)
+        {
+            await session.Say("-ERR [LOGIN-DELAY] You look for mail too often, please try again later.");
+        }
         catch (Exception exception)
         {
             session.ReportFault(exception, "opening a maildrop");

@@ -6,7 +6,7 @@ namespace MailProxy.Store.Pop3;
 /// </summary>
 public sealed class Pop3Server(IStoreEngine engine, StoreAccess access, Pop3ServerOptions options, ILogger logger, TimeProvider time)
 {
-    private readonly MaildropLocks _locks = new();
+    private readonly MaildropLocks _locks = new(options.Logins.LoginDelay > TimeSpan.Zero ? new(options.Logins, time) : null);
 
     /// <summary>
     /// Serves one connection until it ends. For implicit TLS, the handshake must be done before the call. If the token is cancelled, the session ends between

@@ -9,6 +9,8 @@ public sealed record Pop3ServerOptions
     /// <summary>The certificate and settings for STLS, or null if STLS is not offered.</summary>
     public ServerTls? StartTls { get; init; }
 
+    public Pop3Options Logins { get; init; } = new();
+
     /// <summary>The longest allowed silence of a client. RFC 1939 3 requires at least 10 minutes after login.</summary>
     public TimeSpan IdleLimit { get; init; } = TimeSpan.FromMinutes(10);
 

@@ -219,6 +219,11 @@ internal sealed class Pop3Session(
     private ValueTask ListCapabilities()
     {
         Peer.Write("+OK\r\nUIDL\r\nTOP\r\nRESP-CODES\r\nAUTH-RESP-CODE\r\nPIPELINING\r\n");
+        if (options.Logins.LoginDelay > TimeSpan.Zero)
+        {
+            Peer.Write(string.Create(CultureInfo.InvariantCulture, $"LOGIN-DELAY {Math.Ceiling(options.Logins.LoginDelay.TotalSeconds)}\r\n"));
+        }
+
         if (_transaction is null)
         {
             var mechanisms = access.Mechanisms(Peer.Tls);

@@ -35,6 +35,7 @@ internal static class MailProxyCommand
             NodeCommand.Create<ProxyConfig>("proxy", "Run one proxy node.", ProxyHost.StartAsync),
             NodeCommand.Create<StoreConfig>(
                 "store", "Run one reference store node, or work on its mail.", PairedStoreHost.StartAsync,
+                StoreBackupCommand.CreateBackup(), StoreBackupCommand.CreateRestore(), StoreArchiveCommand.Create(),
                 StoreConvertCommand.Create(), StoreImportCommand.Create(), StorePromoteCommand.Create()),
             CheckCommand.Create(),
             RouteCommand.Create(),

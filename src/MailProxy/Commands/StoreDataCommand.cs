@@ -1,6 +1,7 @@
 using MailProxy.Directory.Editing;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Transfer;
+using MailProxy.Store.Mime;
 
 namespace MailProxy.Commands;
 
@@ -9,8 +10,8 @@ internal static class StoreDataCommand
 {
     private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(2);
 
-    /// <param name="run">Does the work, and returns a sentence about the result.</param>
-    public static Command With(Command command, Func<ParseResult, StoreConfig, TransferCounts, ILogger, CancellationToken, Task<string>> run)
+    /// <param name="run">Does the work, and returns a sentence about the result. It returns null if it has used standard output itself.</param>
+    public static Command With(Command command, Func<ParseResult, StoreConfig, TransferCounts, ILogger, CancellationToken, Task<string?>> run)
     {
         var arguments = ConfigArguments.OfNode();
         var json = new Option<bool>("--json") { Description = "JSON instead of text." };
@@ -21,15 +22,18 @@ internal static class StoreDataCommand
             try
             {
                 var config = arguments.Source<StoreConfig>(parsed).Load();
-                using var loggers = LoggingSetup.Create(new LogOptions { Level = parsed.GetValue(json) ? LogEventLevel.Fatal : LogEventLevel.Warning });
                 var counts = new TransferCounts();
-                string result;
+                string? result;
                 await using (TimeProvider.System.CreateTimer(_ => Terminal.Error.WriteLine(Describe(counts) + " ..."), null, ProgressEvery, ProgressEvery))
                 {
-                    result = await run(parsed, config, counts, loggers.CreateLogger("store"), stop);
+                    result = await run(parsed, config, counts, new ErrorLines(), stop);
                 }
 
-                Terminal.Out.WriteLine(parsed.GetValue(json) ? OperatorCommand.Json(counts) : result);
+                if (result is not null)
+                {
+                    Terminal.Out.WriteLine(parsed.GetValue(json) ? OperatorCommand.Json(counts) : result);
+                }
+
                 return 0;
             }
             catch (Exception exception) when ((exception is StoreFaultException ? exception.Message : StartFailure.Explain(exception)) is { } sentence)
@@ -46,6 +50,33 @@ internal static class StoreDataCommand
         $"{counts.Messages:N0} {(counts.Messages == 1 ? "message" : "messages")} ({counts.Octets / 1e6:N1} MB)"
         + $"{(counts.Skipped > 0 ? $", and {counts.Skipped:N0} that were there already" : "")}{(counts.Checked > 0 ? $", {counts.Checked:N0} checked" : "")}");
 
+    /// <summary>Reaches the running store. If it does not run, opens its mail in this process.</summary>
+    /// <param name="mayCreate">False if a data folder without mail is an error.</param>
+    public static async Task<IMailDesk> OpenDeskAsync(StoreOptions store, bool mayCreate, ILogger logger, CancellationToken stop)
+    {
+        if (await DeskClient.TryConnectAsync(store.Data, stop) is { } running)
+        {
+            return running;
+        }
+
+        RequireOwner(store);
+        return mayCreate || System.IO.Directory.Exists(Path.Combine(store.Data, "db"))
+            ? new MailDesk(await StoreEngine.OpenAsync(store, new MimeKitMessageAnalyzer(), logger, TimeProvider.System, stop), ownsEngine: true)
+            : throw new StoreUnusableException($"{store.Data} has no mail, or this user may not read it.");
+    }
+
+    /// <summary>Creates a file that only its owner can read. Throws if the file exists.</summary>
+    public static FileStream CreatePrivate(string path)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 64 * 1024 };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        return new(path, options);
+    }
+
     /// <summary>Refuses root in the folder of another user, because the store could not open the files that root makes.</summary>
     /// <exception cref="StoreUnusableException">The command must run as another user.</exception>
     public static void RequireOwner(StoreOptions store)
@@ -53,6 +84,23 @@ internal static class StoreDataCommand
         if (Environment.IsPrivilegedProcess && FileOwner.Of(store.Data) is { User: not 0 and var owner })
         {
             throw new StoreUnusableException($"{store.Data} belongs to another user. Run the command as that user: sudo -u '#{owner}' mailproxy store ...");
+        }
+    }
+
+    // The log of a node goes to standard output, which these commands need for their results.
+    private sealed class ErrorLines : ILogger
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            if (IsEnabled(logLevel))
+            {
+                Terminal.Error.WriteLine($"{formatter(state, exception)} {exception?.Message}".TrimEnd());
+            }
         }
     }
 }

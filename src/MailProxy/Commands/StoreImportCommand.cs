@@ -1,5 +1,4 @@
-using MailProxy.Store.Engine;
-using MailProxy.Store.Mime;
+using MailProxy.Store.Engine.Maildir;
 
 namespace MailProxy.Commands;
 
@@ -14,9 +13,9 @@ internal static class StoreImportCommand
             new Command("import", "Add a Maildir of Dovecot or Courier to a user's mail. A second run adds only what is new.") { user, maildir },
             async (parsed, config, counts, logger, stop) =>
             {
-                StoreDataCommand.RequireOwner(config.Store);
-                await using var engine = await StoreEngine.OpenAsync(config.Store, new MimeKitMessageAnalyzer(), logger, TimeProvider.System, stop);
-                await engine.ImportAsync(parsed.GetRequiredValue(maildir).FullName, parsed.GetRequiredValue(user), counts, stop);
+                await using var desk = await StoreDataCommand.OpenDeskAsync(config.Store, mayCreate: true, logger, stop);
+                await desk.ImportAsync(
+                    MaildirReader.Read(parsed.GetRequiredValue(maildir).FullName, parsed.GetRequiredValue(user)).ToAsyncEnumerable(), counts, stop);
                 return $"Imported {StoreDataCommand.Describe(counts)}.";
             });
     }

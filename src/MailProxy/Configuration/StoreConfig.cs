@@ -1,6 +1,7 @@
 using MailProxy.Store.Engine;
 using MailProxy.Store.Moves;
 using MailProxy.Store.Pairs;
+using MailProxy.Store.Pop3;
 
 namespace MailProxy.Configuration;
 
@@ -40,6 +41,10 @@ public sealed class StoreConfig : INodeConfig
     [Description("How the store recognises proxies: by certificate, by token or by a master account. A proxy can log in as any user.")]
     [Required, RestartOnly]
     public AccessOptions Access { get; set; } = new();
+
+    [Description("How often users may look for mail by POP3.")]
+    [RestartOnly]
+    public Pop3Options Pop3 { get; set; } = new();
 
     [Description("How this store copies users from other stores.")]
     [RestartOnly]
@@ -132,6 +137,7 @@ public sealed class StoreConfig : INodeConfig
             errors.Add($"{nameof(Tls)}:ClientAuthorities: other stores are trusted by certificate, so name the PEM file of the CAs that sign theirs.");
         }
 
+        errors.AddRange(SettingRanges.Validate(Pop3, nameof(Pop3)));
         errors.AddRange(SettingRanges.Validate(Pair, nameof(Pair)));
         if (Pair.Role != PairRole.None && Store.Engine != EngineKind.Database
             && (UsesTls ? Access.TrustedStores.Count == 0 : !IPAddress.TryParse(Node.ReachableAddress, out var own) || !IPAddress.IsLoopback(own)))

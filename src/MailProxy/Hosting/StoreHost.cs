@@ -1,5 +1,6 @@
 using MailProxy.Routing.Consul.Registration;
 using MailProxy.Store.Engine;
+using MailProxy.Store.Engine.Transfer;
 using MailProxy.Store.Http;
 using MailProxy.Store.Imap;
 using MailProxy.Store.Lmtp;
@@ -34,6 +35,7 @@ internal sealed class StoreHost : INode
     private StoreTokenVerifier? _tokens;
     private StoreEngine? _engine;
     private ServingNode? _pair;
+    private DeskServer? _desk;
     private StoreMoves? _moves;
     private StoreRegistration? _registration;
     private bool _isStopped;
@@ -126,6 +128,8 @@ internal sealed class StoreHost : INode
 
         (_lmtpTransport as IDisposable)?.Dispose();
 
+        await (_desk?.DisposeAsync() ?? ValueTask.CompletedTask);
+
         // _moves copies users' mail to the storage, so it is disposed before the storage.
         await (_moves?.DisposeAsync() ?? ValueTask.CompletedTask);
         _certificates?.Dispose();
@@ -174,6 +178,7 @@ internal sealed class StoreHost : INode
             await BindAsync(listener, access, cancellationToken);
         }
 
+        _desk = DeskServer.TryStart(_engine);
         _warmup.Start(_config, _logger, _time);
         _registration = Register();
         _reload.Follow();
@@ -211,7 +216,8 @@ internal sealed class StoreHost : INode
             StoreProtocol.Imap =>
                 new ImapServer(
                     _engine!, access, new ImapServerOptions { HostName = host, StartTls = startTls, MessageLimit = limit }, _logger, _time).ServeAsync,
-            StoreProtocol.Pop3 => new Pop3Server(_engine!, access, new Pop3ServerOptions { HostName = host, StartTls = startTls }, _logger, _time).ServeAsync,
+            StoreProtocol.Pop3 => new Pop3Server(
+                _engine!, access, new Pop3ServerOptions { HostName = host, StartTls = startTls, Logins = _config.Pop3 }, _logger, _time).ServeAsync,
             _ => new LmtpServer(
                 _engine!, access, new LmtpServerOptions { HostName = host, StartTls = startTls, MessageSizeLimit = limit }, _logger, _time).ServeAsync,
         };

@@ -67,8 +67,9 @@ public sealed class MaildirTests() : EngineTests(EngineKind.Maildir)
         await using var store = await OpenAsync(options => options.Engine = engine);
 
         var (first, second) = (new TransferCounts(), new TransferCounts());
-        await store.Engine.ImportAsync(folder.Path, "Alice@Example.org", first, Stop);
-        await store.Engine.ImportAsync(folder.Path, Alice, second, Stop);
+        await using var desk = new MailDesk(store.Engine, ownsEngine: false);
+        await desk.ImportAsync(MaildirReader.Read(folder.Path, "Alice@Example.org").ToAsyncEnumerable(), first, Stop);
+        await desk.ImportAsync(MaildirReader.Read(folder.Path, Alice).ToAsyncEnumerable(), second, Stop);
 
         Assert.Equal((3, 0, 0, 3), (first.Messages, first.Skipped, second.Messages, second.Skipped));
         await using var mailbox = await store.MailboxAsync(Alice, "Würzburg/Mai");

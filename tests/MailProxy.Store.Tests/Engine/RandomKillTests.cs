@@ -1,8 +1,10 @@
 using System.Diagnostics;
 using System.Globalization;
 using MailProxy.Store.Engine;
+using MailProxy.Store.Engine.Archive;
 using MailProxy.Store.Engine.Blobs;
 using MailProxy.Store.Engine.Database;
+using MailProxy.Store.Engine.Transfer;
 using MailProxy.Store.KillTarget;
 using MailProxy.Testing;
 using Xunit;
@@ -14,6 +16,7 @@ namespace MailProxy.Store.Tests.Engine;
 public abstract class RandomKillTests(EngineKind engine) : EngineTests(engine)
 {
     private const int Kills = 20;
+    private const int ArchivedKills = 5;
     private const int NumbersPerKill = 1_000_000;
 
     // The steps that each message has certainly taken, and those that it may have taken.
@@ -24,10 +27,13 @@ public abstract class RandomKillTests(EngineKind engine) : EngineTests(engine)
     {
         using var folder = new TempDirectory();
         var database = Kind == EngineKind.Database ? await SharedPostgres.NewAsync() : new();
-        var options = MixedWork.OptionsOf(folder.Path, Kind, database.ConnectionString, database.Schema);
+        var options = MixedWork.OptionsOf(folder.Path, Kind, database.ConnectionString, database.Schema, isArchived: false);
         var random = new Random(int.Parse(Environment.GetEnvironmentVariable("MAILPROXY_KILL_SERIES") ?? "0", CultureInfo.InvariantCulture));
         for (var kill = 1; kill <= Kills; kill++)
         {
+            // The first quarter has an archive. It keeps what users delete, so the heap needs the others to have something to reclaim.
+            options.Archive.Target = kill <= ArchivedKills ? ArchiveTarget.Store : ArchiveTarget.None;
+
             // Every fifth kill comes while the store recovers from the one before.
             await RunAndKillAsync(options, kill * NumbersPerKill, kill % 5 == 3 ? 0 : random.Next(1, 150), random.Next(kill % 5 == 3 ? 150 : 5));
             if (kill % 5 != 0)
@@ -51,7 +57,8 @@ public abstract class RandomKillTests(EngineKind engine) : EngineTests(engine)
     {
         using var process = Process.Start(new ProcessStartInfo(
             Path.Combine(AppContext.BaseDirectory, "MailProxy.Store.KillTarget" + (OperatingSystem.IsWindows() ? ".exe" : "")),
-            ["mixed", options.Data, options.Engine.ToString(), options.Database.ConnectionString, options.Database.Schema, $"{first}"])
+            ["mixed", options.Data, options.Engine.ToString(), options.Database.ConnectionString, options.Database.Schema, $"{first}",
+                $"{first <= ArchivedKills * NumbersPerKill}"])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -110,16 +117,32 @@ public abstract class RandomKillTests(EngineKind engine) : EngineTests(engine)
             _steps[number] = (step, step);
         }
 
-        await CheckLeftOversAsync(store, data, found.Count);
+        await CheckLeftOversAsync(store, data, found.Count, await CheckArchiveAsync(store));
     }
 
-    private static async Task CheckLeftOversAsync(StoreEngine store, string data, int messages)
+    // Each message that a user got is in the archive once, and no other.
+    private async Task<int> CheckArchiveAsync(StoreEngine store)
+    {
+        var count = 0;
+        foreach (var user in NumberedMessage.Users)
+        {
+            var archived = await new MailDesk(store, ownsEngine: false).ReadAsync(new(MailRequestKind.ReadArchive, user, Until: DateTimeOffset.MaxValue), Stop)
+                .Select(item => NumberedMessage.NumberOf(new BinaryReader(item.Content!).ReadBytes(40))).ToListAsync(Stop);
+            Assert.Equal(_steps.Keys.Where(number => number < (ArchivedKills + 1) * NumbersPerKill && MixedWork.UsersOf(number).Contains(user)).Order(),
+                archived.Order());
+            count += archived.Count;
+        }
+
+        return count;
+    }
+
+    private static async Task CheckLeftOversAsync(StoreEngine store, string data, int messages, int archived)
     {
         await store.DrainGarbageAsync();
         await (store.Maildirs?.RunAsync() ?? Task.CompletedTask);
         var database = store.Parts.Database;
         var pieces = database.ReadAll(StoreTable.Pieces, [], (_, value) => Piece.Read(value));
-        Assert.Equal(messages, pieces.Count + Files("messages").Count());
+        Assert.Equal(messages + archived, pieces.Count + Files("messages").Count());
         Assert.Equal(store.Maildirs is null ? 0 : messages, Files("maildir").Count(file => Path.GetFileName(Path.GetDirectoryName(file)) == "cur"));
         Assert.Equal(
             pieces.SelectMany(all => all).CountBy(piece => piece.Blob).OrderBy(pair => pair.Key).Select(pair => (pair.Key, (long)pair.Value)),

@@ -40,7 +40,7 @@ internal sealed class ImapTestServer : IAsyncDisposable
 
     public static async Task<ImapTestServer> StartAsync(
         bool onSockets = false, Action<ImapServerOptions>? configure = null, Action<AccessOptions>? access = null, TimeProvider? time = null,
-        StoreTokenVerifier? tokens = null)
+        StoreTokenVerifier? tokens = null, Action<StoreOptions>? store = null)
     {
         var folder = Directory.CreateTempSubdirectory("mailproxy-imap-").FullName;
         var passwordFile = Path.Combine(folder, "master-password");
@@ -49,8 +49,9 @@ internal sealed class ImapTestServer : IAsyncDisposable
         access?.Invoke(accessOptions);
         var options = new ImapServerOptions { HostName = "store.test", StartTls = new(Certificates.ServerSettings) };
         configure?.Invoke(options);
-        var engine = await StoreEngine.OpenAsync(
-            new() { Data = Path.Combine(folder, "data") }, new MimeKitMessageAnalyzer(), NullLogger.Instance, TimeProvider.System, CancellationToken.None);
+        var storeOptions = new StoreOptions { Data = Path.Combine(folder, "data") };
+        store?.Invoke(storeOptions);
+        var engine = await StoreEngine.OpenAsync(storeOptions, new MimeKitMessageAnalyzer(), NullLogger.Instance, TimeProvider.System, CancellationToken.None);
         var logger = new FailingLogger();
         var imap = new ImapServer(engine, new StoreAccess(accessOptions, tokens), options, logger, time ?? TimeProvider.System);
         IMailTransport transport = onSockets ? new PortableTransport() : new MemoryTransport();

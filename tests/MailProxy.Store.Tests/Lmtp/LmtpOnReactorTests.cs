@@ -1,6 +1,7 @@
 using System.Net;
 using MailProxy.Store.Access;
 using MailProxy.Store.Engine;
+using MailProxy.Store.Engine.Quota;
 using MailProxy.Store.Lmtp;
 using MailProxy.Store.Tests.Engine;
 using MailProxy.Testing;
@@ -161,6 +162,10 @@ public sealed class LmtpOnReactorTests : IAsyncLifetime
 
         public ValueTask AwaitRepeatAsync(string attempt, IReadOnlyList<string> users, CancellationToken cancellationToken) =>
             engine.AwaitRepeatAsync(attempt, users, cancellationToken);
+
+        public bool HasQuota(string user) => engine.HasQuota(user);
+
+        public ValueTask<QuotaState?> ReadQuotaAsync(string user, CancellationToken cancellationToken) => engine.ReadQuotaAsync(user, cancellationToken);
 
         public void MustServe(string user) => engine.MustServe(user);
 

@@ -6,12 +6,14 @@ internal static class AddMessages
     /// Delivers a message to the INBOX of each user, and creates the mailboxes of new users. Returns the users who already had the message and therefore did
     /// not get it again.
     /// </summary>
-    public static IReadOnlyList<string> Deliver(CommitGroup group, MessageDraft draft, IReadOnlyList<UserState> all, DeliveryId? id, DateTimeOffset now)
+    public static IReadOnlyList<string> Deliver(
+        CommitGroup group, MessageDraft draft, IReadOnlyList<UserState> all, DeliveryId? id, DateTimeOffset now, Archive.ArchiveIndex? archive = null)
     {
         List<UserState> users = [.. all.Where(user => id is null || group.Deliveries.Find(user.Name, id.Digest) is not { IsAwaited: true })];
 
         // All hard links are made first, because only this step can fail.
         ulong[] links = [.. users.Select(_ => group.AddLink(draft))];
+        archive?.Add(group, draft, users.ConvertAll(user => user.Name));
         var entry = new MessageEntry(0, 0, MessageFlags.None, [], now, draft.Size);
         for (var i = 0; i < links.Length; i++)
         {
@@ -31,10 +33,11 @@ internal static class AddMessages
         return users.Count == all.Count ? [] : [.. all.Except(users).Select(user => user.Name)];
     }
 
-    public static uint Append(CommitGroup group, MessageDraft draft, MailboxState mailbox, MessageEntry entry)
+    public static uint Append(CommitGroup group, MessageDraft draft, MailboxState mailbox, MessageEntry entry, Action archive)
     {
         mailbox.MustExist();
         var link = group.AddLink(draft);
+        archive();
         group.SetStructure(link, draft.StructureRecord);
         return Add(group, mailbox, link, entry, mailbox.NextModSeq());
     }
@@ -45,6 +48,7 @@ internal static class AddMessages
         group.Touch(mailbox);
         var uid = mailbox.PendingCounters.UidNext;
         mailbox.PendingCounters = mailbox.PendingCounters with { UidNext = checked(uid + 1) };
+        mailbox.AddPendingUsage(1, entry.Size);
         mailbox.SetPending(uid, new(entry with { Uid = uid, ModSeq = modSeq }, link));
         return uid;
     }

@@ -4,7 +4,7 @@ namespace MailProxy.Store.Engine.Changes;
 internal static class TransferMessages
 {
     /// <summary>Copies messages. Each copy gets its own hard link to the message's file.</summary>
-    public static CopyResult? Copy(CommitGroup group, UserState user, MailboxState source, IReadOnlyList<uint> uids, string targetName)
+    public static CopyResult? Copy(CommitGroup group, Quotas quotas, UserState user, MailboxState source, IReadOnlyList<uint> uids, string targetName)
     {
         source.MustExist();
         if (Target(user, targetName) is not { } target)
@@ -13,6 +13,7 @@ internal static class TransferMessages
         }
 
         var found = Find(group, source, uids);
+        quotas.MustHaveRoom(group, user, new(found.Count, found.Sum(message => message.Entry.Size)));
         ulong[] links = [.. found.Select(message => group.CopyLink(message.Link))];
         return Add(group, target, found, links);
     }
@@ -85,6 +86,7 @@ internal static class TransferMessages
         // An expunge raises HIGHESTMODSEQ like any other change (RFC 7162 3.1.2.2).
         group.Touch(mailbox);
         mailbox.NextModSeq();
+        mailbox.AddPendingUsage(-messages.Count, -messages.Sum(message => message.Entry.Size));
         messages.ForEach(message => mailbox.SetPending(message.Entry.Uid, null));
     }
 }

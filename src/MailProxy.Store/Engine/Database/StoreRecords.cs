@@ -6,7 +6,8 @@ namespace MailProxy.Store.Engine.Database;
 internal static class StoreRecords
 {
     private const int MailboxLength = 13;
-    private const int CountersLength = 16;
+    private const int CountersLength = 32;
+    private const int CountersLengthWithoutUsage = 16;
     private const int CountersLengthWithoutRecent = 12;
     private const int MessageFixedLength = 38;
     private const int MaxKeywordOctets = ushort.MaxValue;
@@ -27,10 +28,16 @@ internal static class StoreRecords
 
     public static byte[] Write(MailboxCounters counters)
     {
-        var value = new byte[CountersLength];
+        var value = new byte[counters.Usage is null ? CountersLengthWithoutUsage : CountersLength];
         BinaryPrimitives.WriteUInt32LittleEndian(value, counters.UidNext);
         BinaryPrimitives.WriteUInt64LittleEndian(value.AsSpan(4), counters.HighestModSeq);
         BinaryPrimitives.WriteUInt32LittleEndian(value.AsSpan(12), counters.FirstRecent);
+        if (counters.Usage is { } usage)
+        {
+            BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(16), usage.Messages);
+            BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(24), usage.Octets);
+        }
+
         return value;
     }
 
@@ -42,7 +49,9 @@ internal static class StoreRecords
         return new(
             uidNext,
             BinaryPrimitives.ReadUInt64LittleEndian(value[4..]),
-            value.Length == CountersLengthWithoutRecent ? uidNext : BinaryPrimitives.ReadUInt32LittleEndian(value[12..]));
+            value.Length == CountersLengthWithoutRecent ? uidNext : BinaryPrimitives.ReadUInt32LittleEndian(value[12..]),
+            value.Length < CountersLength
+                ? null : new(BinaryPrimitives.ReadInt64LittleEndian(value[16..]), BinaryPrimitives.ReadInt64LittleEndian(value[24..])));
     }
 
     public static byte[] Write(in StoredMessage message)

@@ -58,4 +58,7 @@ internal enum StoreTable
 
     /// <summary>Users whose Maildir lacks changes. The key of a row is the user, and the value is empty.</summary>
     Unwritten,
+
+    /// <summary>The archived messages, by user, by age, and those that wait for their upload (<see cref="Engine.Archive.ArchiveEntry"/>).</summary>
+    Archive,
 }

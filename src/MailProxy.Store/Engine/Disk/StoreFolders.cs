@@ -23,6 +23,9 @@ internal sealed class StoreFolders(string data)
     /// <summary>The file that names the folder's engine.</summary>
     public string EngineFile => Path.Combine(Data, "engine");
 
+    /// <summary>The socket at which a running store takes operators' commands.</summary>
+    public string Control => Path.Combine(Data, "control");
+
     public DiskFiles Files { get; } = new();
 
     public string LockFile => Path.Combine(Data, "lock");

@@ -3,7 +3,7 @@ using MailProxy.Store.Engine.Transfer;
 namespace MailProxy.Store.Engine.Maildir;
 
 /// <summary>Reads a user's Maildir++ that Dovecot, Courier or this store has written. Nothing in it is changed.</summary>
-internal static class MaildirReader
+public static class MaildirReader
 {
     /// <exception cref="IOException">The folder is not a Maildir, or cannot be read.</exception>
     public static IEnumerable<MailItem> Read(string root, string user)
@@ -32,7 +32,7 @@ internal static class MaildirReader
             {
                 var (flags, words) = MaildirNames.FlagsOf(file.Name, keywords);
                 using var content = file.OpenRead();
-                yield return new MessageItem(uid ?? next++, flags, words, file.LastWriteTimeUtc, content, HasCrlf: MaildirNames.IsOurs(file.Name));
+                yield return new MessageItem(uid ?? next++, flags, words, file.LastWriteTimeUtc, HasCrlf: MaildirNames.IsOurs(file.Name)) { Content = content };
             }
         }
 

@@ -182,6 +182,27 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
     /// <summary>Adds or replaces the message with this UID. Null removes the message. The change is not durable yet.</summary>
     public void SetPending(uint uid, StoredMessage? message) => _pending[uid] = message;
 
+    /// <summary>Notes that the pending changes add messages, or remove them if the numbers are negative.</summary>
+    public void AddPendingUsage(long messages, long octets) => PendingCounters = PendingCounters with { Usage = PendingCounters.Usage?.Plus(messages, octets) };
+
+    /// <summary>Returns the usage with the pending changes. A mailbox that was never counted is counted now.</summary>
+    public Usage CountPending(CommitGroup group)
+    {
+        if (PendingCounters.Usage is not { } usage)
+        {
+            usage = _pending.Values.OfType<StoredMessage>().Aggregate(default(Usage), (sum, message) => sum.Plus(1, message.Entry.Size));
+            group.Database.Scan(StoreTable.Messages, StoreKeys.Number(Id), (key, value) =>
+            {
+                usage = _pending.ContainsKey(StoreKeys.UidOf(key)) ? usage : usage.Plus(1, StoreRecords.ReadSize(value));
+                return true;
+            });
+            PendingCounters = PendingCounters with { Usage = usage };
+            group.Touch(this);
+        }
+
+        return usage;
+    }
+
     /// <summary>Raises the mailbox's highest mod-sequence by one, and returns the new value.</summary>
     public ulong NextModSeq()
     {

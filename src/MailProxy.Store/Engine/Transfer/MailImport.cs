@@ -4,7 +4,7 @@ namespace MailProxy.Store.Engine.Transfer;
 
 /// <summary>
 /// Adds mail to a store, and deletes nothing. A mailbox that has never had a message takes over UIDVALIDITY and UIDs. A message is left out if its mailbox
-/// already has one with the same size and date, so an import can be repeated.
+/// already has one with the same date and content, so an import can be repeated.
 /// </summary>
 internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
 {
@@ -13,22 +13,23 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
 
     private readonly StoreParts _parts = engine.Parts;
     private readonly List<(MessageDraft Draft, MessageEntry Entry)> _waiting = [];
-    private Dictionary<(long Size, long Seconds), int> _present = [];
+    private Dictionary<(long Size, long Seconds), List<uint>> _present = [];
     private MailboxItem? _source;
     private OpenMailbox? _target;
 
     /// <exception cref="StoreFaultException">The store has refused something. Everything before it is imported.</exception>
-    public async Task RunAsync(IEnumerable<MailItem> items, CancellationToken stop)
+    public async Task RunAsync(IAsyncEnumerable<MailItem> items, CancellationToken stop)
     {
         try
         {
-            foreach (var item in items)
+            await foreach (var item in items.WithCancellation(stop))
             {
                 await (item switch
                 {
-                    MailboxItem mailbox => BeginAsync(mailbox, stop),
-                    MessageItem message => AddAsync(message, stop),
-                    _ => SubscribeAsync((SubscriptionsItem)item, stop),
+                    MailboxItem mailbox => BeginAsync(mailbox with { User = CanonicalUser.Require(mailbox.User) }, stop),
+                    MessageItem message when _target is not null => AddAsync(message, stop),
+                    SubscriptionsItem names => SubscribeAsync(names with { User = CanonicalUser.Require(names.User) }, stop),
+                    _ => throw new IOException("This is no backup of users' mail."),
                 });
             }
 
@@ -54,7 +55,7 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
         await _parts.ChangeUserAsync(source.User, (group, user) => TakeUidValidity(group, user, name, source.UidValidity), stop);
         _target = (OpenMailbox?)await mail.OpenAsync(name, stop)
             ?? throw new StoreFaultException(StoreFaultKind.MailboxGone, "A mailbox was deleted meanwhile.");
-        _present = _target.Snapshot.Messages.CountBy(KeyOf).ToDictionary();
+        _present = _target.Snapshot.Messages.GroupBy(KeyOf, message => message.Uid).ToDictionary(same => same.Key, same => same.ToList());
         _source = source;
         counts.Mailboxes++;
     }
@@ -81,27 +82,44 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
         _waiting.Add((draft, new(message.Uid, 0, message.Flags, Keywords.From(message.Keywords, ushort.MaxValue), message.InternalDate, 0)));
         var lines = new CrlfWriter(draft);
         using var buffer = MemoryPool<byte>.Shared.Rent(64 * 1024);
-        while (await message.Content.ReadAsync(buffer.Memory, stop) is > 0 and var read)
+        while (await message.Content!.ReadAsync(buffer.Memory, stop) is > 0 and var read)
         {
             await (message.HasCrlf ? draft.WriteAsync(buffer.Memory[..read], stop) : lines.WriteAsync(buffer.Memory[..read], stop));
         }
 
         var entry = _waiting[^1].Entry with { Size = draft.Size };
         _waiting[^1] = (draft, entry);
-        if (_present.GetValueOrDefault(KeyOf(entry)) > 0)
+        await draft.CompleteAsync(stop);
+        if (_present.TryGetValue(KeyOf(entry), out var uids) && FindEqual(uids, draft, entry.Uid) is { } equal)
         {
-            _present[KeyOf(entry)]--;
+            uids.Remove(equal);
             _waiting.RemoveAt(_waiting.Count - 1);
             draft.Dispose();
             counts.Skipped++;
             return;
         }
 
-        await draft.CompleteAsync(stop);
         if (_waiting.Count == Together)
         {
             await WriteAsync(uidNext: 0, stop);
         }
+    }
+
+    // A restored message mostly still has its UID, so that one is tried first.
+    private uint? FindEqual(List<uint> uids, MessageDraft draft, uint likely)
+    {
+        using var content = draft.OpenContent();
+        var digest = SHA256.HashData(content);
+        foreach (var uid in uids.Contains(likely) ? uids.Prepend(likely) : uids)
+        {
+            using var other = _parts.OpenContent(_target!.State, uid);
+            if (other is not null && SHA256.HashData(other).AsSpan().SequenceEqual(digest))
+            {
+                return uid;
+            }
+        }
+
+        return null;
     }
 
     private async Task EndAsync(CancellationToken stop)

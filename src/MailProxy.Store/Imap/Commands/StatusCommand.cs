@@ -3,10 +3,10 @@ namespace MailProxy.Store.Imap.Commands;
 /// <summary>STATUS (RFC 9051 6.3.11), with SIZE (RFC 8438) and HIGHESTMODSEQ (RFC 7162).</summary>
 internal static class StatusCommand
 {
-    // The maximum number of items in a command. Only eight items exist.
-    private const int ItemLimit = 8;
+    // The maximum number of items in a command. Only ten items exist.
+    private const int ItemLimit = 10;
 
-    private static readonly string[] Known = ["MESSAGES", "RECENT", "UIDNEXT", "UIDVALIDITY", "UNSEEN", "DELETED", "SIZE", "HIGHESTMODSEQ"];
+    private static readonly string[] Known = ["MESSAGES", "RECENT", "UIDNEXT", "UIDVALIDITY", "UNSEEN", "DELETED", "DELETED-STORAGE", "SIZE", "HIGHESTMODSEQ"];
 
     public static async ValueTask<ImapReply> RunAsync(ImapSession session, ImapCommand command)
     {
@@ -71,6 +71,8 @@ internal static class StatusCommand
         "UIDVALIDITY" => mailbox.UidValidity,
         "UNSEEN" => (ulong)mailbox.Messages.Count(message => !message.Flags.HasFlag(MessageFlags.Seen)),
         "DELETED" => (ulong)mailbox.Messages.Count(message => message.Flags.HasFlag(MessageFlags.Deleted)),
+        "DELETED-STORAGE" =>
+            (ulong)QuotaCommands.Units(mailbox.Messages.Where(message => message.Flags.HasFlag(MessageFlags.Deleted)).Sum(message => message.Size)),
         "SIZE" => (ulong)mailbox.Messages.Sum(message => message.Size),
         "HIGHESTMODSEQ" => mailbox.HighestModSeq,
         _ => 0,

@@ -7,7 +7,8 @@ internal sealed class ImapSession(
 {
     // List only capabilities that are implemented, because clients rely on this list.
     private const string AfterLogin =
-        "IMAP4rev1 LITERAL+ ID ENABLE NAMESPACE IDLE UNSELECT UIDPLUS MOVE CONDSTORE ESEARCH CHILDREN SPECIAL-USE CREATE-SPECIAL-USE LIST-EXTENDED LIST-STATUS STATUS=SIZE";
+        "IMAP4rev1 LITERAL+ ID ENABLE NAMESPACE IDLE UNSELECT UIDPLUS MOVE CONDSTORE ESEARCH CHILDREN SPECIAL-USE CREATE-SPECIAL-USE LIST-EXTENDED LIST-STATUS STATUS=SIZE"
+        + " QUOTA QUOTA=RES-STORAGE QUOTA=RES-MESSAGE";
 
     private uint _treeUid;
     private MimeNode? _tree;

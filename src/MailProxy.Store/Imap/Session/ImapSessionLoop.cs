@@ -95,6 +95,8 @@ internal sealed class ImapSessionLoop(ImapSession session)
         {
             case StoreFaultKind.Limit:
                 return ImapReply.No($"[LIMIT] {fault.Message}");
+            case StoreFaultKind.OverQuota:
+                return ImapReply.No($"[OVERQUOTA] {fault.Message}");
             case StoreFaultKind.UserHeld:
                 return ImapReply.No("[UNAVAILABLE] Your mail is being moved; try again in a moment.");
             case StoreFaultKind.UserMoved:

@@ -1,0 +1,67 @@
+namespace MailProxy.Store.Engine.Archive;
+
+/// <summary>
+/// The list of archived messages. The change that accepts a message also gives it a link and rows for the archive. So after any crash the archive has a message
+/// exactly if its user got it.
+/// </summary>
+internal sealed class ArchiveIndex(StoreBase store)
+{
+    private const int Page = 1_000;
+
+    public bool HasEntries => store.Database.ReadAll(StoreTable.Archive, [], (_, _) => true, 1).Count > 0;
+
+    private ArchiveTarget Target => store.Options.Archive.Target;
+
+    /// <summary>The number of links that a message for so many users gets.</summary>
+    public int LinksFor(int users) => Target == ArchiveTarget.None ? users : 2 * users;
+
+    /// <summary>Archives a message for its users. Call this after the change has made its own links, because nothing may fail afterwards.</summary>
+    public void Add(CommitGroup group, MessageDraft draft, List<string> users)
+    {
+        if (Target == ArchiveTarget.None)
+        {
+            return;
+        }
+
+        var time = store.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        foreach (var entry in users.ConvertAll(user => new ArchiveEntry(user, time, group.AddLink(draft), draft.Size)))
+        {
+            group.SetStructure(entry.Link, draft.StructureRecord);
+            group.SetRow(StoreTable.Archive, entry.UserKey, entry.Value);
+            group.SetRow(StoreTable.Archive, entry.TimeKey(ArchiveEntry.ByAge), []);
+            if (Target == ArchiveTarget.S3)
+            {
+                group.SetRow(StoreTable.Archive, entry.TimeKey(ArchiveEntry.Waiting), []);
+            }
+        }
+    }
+
+    /// <summary>Returns the messages that a user got from a time on and before another, oldest first.</summary>
+    public IEnumerable<ArchiveEntry> Search(string user, DateTimeOffset since, DateTimeOffset until)
+    {
+        var start = ArchiveEntry.KeyOf(user, since.ToUnixTimeMilliseconds());
+        List<ArchiveEntry> page = [];
+        do
+        {
+            page.Clear();
+            store.Database.Scan(StoreTable.Archive, start, ArchiveEntry.KeyOf(user, until.ToUnixTimeMilliseconds()), (key, value) =>
+            {
+                page.Add(ArchiveEntry.Read(key, value));
+                return page.Count < Page;
+            });
+            foreach (var entry in page)
+            {
+                yield return entry;
+                start = [.. entry.UserKey, 0];
+            }
+        }
+        while (page.Count == Page);
+    }
+
+    /// <summary>Returns the oldest entries with a T key or a W key.</summary>
+    public List<ArchiveEntry> Oldest(byte kind, int most) =>
+        [.. store.Database.ReadAll(StoreTable.Archive, [kind], (key, _) => ArchiveEntry.OfTimeKey(key), most).Select(Refresh).OfType<ArchiveEntry>()];
+
+    /// <summary>Reads an entry again. Returns null if it has been deleted.</summary>
+    public ArchiveEntry? Refresh(ArchiveEntry entry) => store.Database.Get(StoreTable.Archive, entry.UserKey) is { } value ? entry.With(value) : null;
+}

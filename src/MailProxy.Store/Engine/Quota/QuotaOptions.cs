@@ -1,0 +1,28 @@
+using System.ComponentModel.DataAnnotations;
+using MailProxy.Configuration;
+
+namespace MailProxy.Store.Engine.Quota;
+
+/// <summary>How much mail each user may keep.</summary>
+public sealed class QuotaOptions
+{
+    [Description("Maximum size of all mail of a user, in bytes. 0: no limit.")]
+    [Range(0, double.PositiveInfinity)]
+    public long Octets { get; set; }
+
+    [Description("Maximum number of messages of a user. 0: no limit.")]
+    [Range(0, double.PositiveInfinity)]
+    public long Messages { get; set; }
+
+    [Description("A user gets a message from the store when new mail brings the user to this percentage of a limit. 0: no warning.")]
+    [Range(0, 100)]
+    public int WarnPercent { get; set; } = 90;
+
+    [Description("Other limits for some users and domains. A user's own entry wins over the domain's.")]
+    public List<QuotaRule> Rules { get; set; } = [];
+
+    internal IEnumerable<string> Validate(string path) => SettingRanges.Validate(this, path).Concat(Rules.Index().SelectMany(rule =>
+        SettingRanges.Validate(rule.Item, $"{path}:{nameof(Rules)}:{rule.Index}")
+            .Concat(rule.Item.For.Length > 1 && rule.Item.For.Contains('@', StringComparison.Ordinal)
+            ? [] : [$"{path}:{nameof(Rules)}:{rule.Index}:{nameof(QuotaRule.For)}: write a user as alice@example.org, and a domain as @example.org."])));
+}

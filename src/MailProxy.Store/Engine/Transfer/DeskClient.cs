@@ -1,0 +1,60 @@
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+
+namespace MailProxy.Store.Engine.Transfer;
+
+/// <summary>The desk of a store that runs in another process (<see cref="DeskServer"/>). It takes one request.</summary>
+public sealed class DeskClient : IMailDesk
+{
+    private readonly NetworkStream _stream;
+
+    private DeskClient(Socket socket) => _stream = new(socket, ownsSocket: true);
+
+    /// <summary>Returns null if no store runs in this data folder, or if this user may not ask it.</summary>
+    public static async Task<DeskClient?> TryConnectAsync(string data, CancellationToken stop)
+    {
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(new StoreFolders(data).Control), stop);
+            return new(socket);
+        }
+        catch (Exception error) when (error is SocketException or ArgumentException)
+        {
+            socket.Dispose();
+            return null;
+        }
+    }
+
+    public async IAsyncEnumerable<MailItem> ReadAsync(MailRequest request, [EnumeratorCancellation] CancellationToken stop)
+    {
+        await AskAsync(request, stop);
+        await foreach (var item in MailTar.ReadAsync(new BufferedStream(_stream, 64 * 1024), null, stop))
+        {
+            yield return item;
+        }
+    }
+
+    public async Task ImportAsync(IAsyncEnumerable<MailItem> items, TransferCounts counts, CancellationToken stop)
+    {
+        await AskAsync(new(MailRequestKind.Import), stop);
+        try
+        {
+            var output = new BufferedStream(_stream, 64 * 1024);
+            await MailTar.WriteAsync(items, output, counts, stop);
+            await output.FlushAsync(stop);
+        }
+        catch (IOException error) when (error.InnerException is SocketException)
+        {
+            // The store has stopped reading. Its answer says why.
+        }
+
+        await MailTar.ReadAsync(_stream, own => (counts.Messages, counts.Octets, counts.Skipped) = (own.Messages, own.Octets, own.Skipped), stop)
+            .CountAsync(stop);
+    }
+
+    public ValueTask DisposeAsync() => _stream.DisposeAsync();
+
+    private ValueTask AskAsync(MailRequest request, CancellationToken stop) =>
+        _stream.WriteAsync((byte[])[.. JsonSerializer.SerializeToUtf8Bytes(request, TransferJson.Default.MailRequest), (byte)'\n'], stop);
+}

@@ -1,0 +1,16 @@
+using System.Runtime.CompilerServices;
+
+namespace MailProxy.Store.Engine.Transfer;
+
+/// <summary>Takes mail out of a store and puts mail in, for operators' commands. The store may be in this process or in another.</summary>
+public interface IMailDesk : IAsyncDisposable
+{
+    /// <exception cref="IOException">The mail cannot be read.</exception>
+    /// <exception cref="StoreFaultException">The store has refused the request.</exception>
+    IAsyncEnumerable<MailItem> ReadAsync(MailRequest request, CancellationToken stop);
+
+    /// <summary>Adds mail, and deletes nothing. If the call fails, everything before the failure is imported.</summary>
+    /// <exception cref="IOException">The mail cannot be read.</exception>
+    /// <exception cref="StoreFaultException">The store has refused something.</exception>
+    Task ImportAsync(IAsyncEnumerable<MailItem> items, TransferCounts counts, CancellationToken stop);
+}

@@ -1,0 +1,51 @@
+using System.Runtime.CompilerServices;
+
+namespace MailProxy.Store.Engine.Transfer;
+
+/// <summary>The desk of a store in this process.</summary>
+/// <param name="ownsEngine">True if disposing the desk closes the store.</param>
+public sealed class MailDesk(StoreEngine engine, bool ownsEngine) : IMailDesk
+{
+    public IAsyncEnumerable<MailItem> ReadAsync(MailRequest request, CancellationToken stop)
+    {
+        var (export, user) = (new MailExport(engine.Parts), request.User is null ? null : CanonicalUser.Require(request.User));
+        return request.Kind == MailRequestKind.Backup
+            ? (user is null ? export.OfAll() : export.Of(user)).ToAsyncEnumerable() : SearchAsync(user!, request, stop);
+    }
+
+    public Task ImportAsync(IAsyncEnumerable<MailItem> items, TransferCounts counts, CancellationToken stop) =>
+        new MailImport(engine, counts).RunAsync(items, stop);
+
+    public ValueTask DisposeAsync() => ownsEngine ? engine.DisposeAsync() : ValueTask.CompletedTask;
+
+    private async IAsyncEnumerable<MailItem> SearchAsync(string user, MailRequest request, [EnumeratorCancellation] CancellationToken stop)
+    {
+        var archivist = engine.Archivist ?? throw new StoreFaultException("This store has no archive. Set Store:Archive:Target.");
+        foreach (var entry in engine.Parts.Archive.Search(user, request.Since, request.Until))
+        {
+            var time = DateTimeOffset.FromUnixTimeMilliseconds(entry.Time);
+            await using var content = request.Kind == MailRequestKind.ReadArchive ? await archivist.OpenAsync(entry, stop) : null;
+            if (content is not null || request.Kind == MailRequestKind.ListArchive)
+            {
+                yield return new ArchivedItem(
+                    string.Create(CultureInfo.InvariantCulture, $"{time:yyyyMMdd-HHmmss}-{entry.Link:x}"), time, entry.Size, entry.Object)
+                {
+                    Content = content,
+                };
+            }
+        }
+    }
+}
+
+/// <param name="User">Null for the mail of all users.</param>
+/// <param name="Since">The first moment of a search of the archive.</param>
+/// <param name="Until">The first moment after that search.</param>
+public sealed record MailRequest(MailRequestKind Kind, string? User = null, DateTimeOffset Since = default, DateTimeOffset Until = default);
+
+public enum MailRequestKind
+{
+    Import,
+    Backup,
+    ListArchive,
+    ReadArchive,
+}

@@ -1,0 +1,76 @@
+namespace MailProxy.Store.Engine.Transfer;
+
+/// <summary>Reads users' mail while they work with it.</summary>
+internal sealed class MailExport(StoreParts parts)
+{
+    // A user's mailboxes are read again for new messages, up to this many times. Otherwise a message could be missed that is moved to a mailbox that was read.
+    private const int Passes = 4;
+
+    private const int UsersPerPage = 1_000;
+
+    public IEnumerable<MailItem> OfAll()
+    {
+        var (after, isLast) = ("", false);
+        while (!isLast)
+        {
+            (var users, isLast) = new UserList(parts).Read(after, UsersPerPage, withSizes: false, CancellationToken.None);
+            foreach (var item in users.SelectMany(user => Of(after = user.User)))
+            {
+                yield return item;
+            }
+        }
+    }
+
+    /// <exception cref="StoreFaultException">The user has no mail here.</exception>
+    public IEnumerable<MailItem> Of(string name)
+    {
+        var user = parts.Users.Acquire(name);
+        try
+        {
+            if (user.Mailboxes.IsEmpty)
+            {
+                throw new StoreFaultException(StoreFaultKind.MailboxGone, $"{name} has no mail on this store.");
+            }
+
+            Dictionary<ulong, uint> readUntil = [];
+            for (var pass = 0; pass < Passes; pass++)
+            {
+                var due = user.Mailboxes.Where(pair => pair.Value.Mailbox is { } mailbox && mailbox.Counters.UidNext > readUntil.GetValueOrDefault(mailbox.Id));
+                foreach (var item in due.SelectMany(pair => Of(name, pair.Key, pair.Value, readUntil)))
+                {
+                    yield return item;
+                }
+            }
+
+            yield return new SubscriptionsItem(name, [.. user.Subscriptions]);
+        }
+        finally
+        {
+            parts.Users.Release(user);
+        }
+    }
+
+    private IEnumerable<MailItem> Of(string user, string name, MailboxNode node, Dictionary<ulong, uint> readUntil)
+    {
+        var mailbox = node.Mailbox!;
+        parts.Loaded.Load(mailbox);
+        try
+        {
+            var (snapshot, first) = (mailbox.Snapshot, readUntil.GetValueOrDefault(mailbox.Id));
+            readUntil[mailbox.Id] = snapshot.UidNext;
+            yield return new MailboxItem(user, name, node.SpecialUse, snapshot.UidValidity, snapshot.UidNext);
+            foreach (var message in snapshot.Messages.Where(message => message.Uid >= first))
+            {
+                using var content = parts.OpenContent(mailbox, message.Uid);
+                if (content is not null)
+                {
+                    yield return new MessageItem(message.Uid, message.Flags, message.Keywords, message.InternalDate) { Content = content };
+                }
+            }
+        }
+        finally
+        {
+            parts.Loaded.Release(mailbox);
+        }
+    }
+}

@@ -1,0 +1,116 @@
+using System.Formats.Tar;
+using System.Runtime.CompilerServices;
+using MailProxy.Store.Engine.Maildir;
+
+namespace MailProxy.Store.Engine.Transfer;
+
+/// <summary>
+/// Mail as a tar file, which is the format of backups. Each item is an entry, whose comment has the item as JSON. A message is a file
+/// <c>USER/MAILBOX/UID.eml</c>,
+/// so <c>tar</c> can unpack it. The names of entries are only for people: nothing is ever written to the path that a name gives.
+/// </summary>
+public static class MailTar
+{
+    private const string Comment = "comment";
+
+    /// <summary>Writes items, and an <see cref="EndItem"/> with what was counted, unless the items have one.</summary>
+    public static async Task WriteAsync(IAsyncEnumerable<MailItem> items, Stream output, TransferCounts counts, CancellationToken stop)
+    {
+        await using var tar = new TarWriter(output, leaveOpen: true);
+        var folder = "archive";
+        await foreach (var item in items.WithCancellation(stop))
+        {
+            folder = item is MailboxItem mailbox ? $"{MaildirNames.OfUser(mailbox.User)}/{MaildirNames.Dotted(mailbox.Name)}" : folder;
+            if (item.Content is { } content)
+            {
+                item.Sha256 ??= Convert.ToHexStringLower(await SHA256.HashDataAsync(content, stop));
+                content.Position = 0;
+            }
+
+            counts.Mailboxes += item is MailboxItem ? 1 : 0;
+            if (item is MessageItem or ArchivedItem)
+            {
+                counts.Add(item.Content?.Length ?? ((ArchivedItem)item).Size);
+            }
+
+            await tar.WriteEntryAsync(EntryOf(item, folder), stop);
+            if (item is EndItem)
+            {
+                return;
+            }
+        }
+
+        await tar.WriteEntryAsync(EntryOf(new EndItem(counts), folder), stop);
+    }
+
+    /// <summary>Reads the items before the end.</summary>
+    /// <param name="ended">Gets what the writer has counted.</param>
+    /// <exception cref="IOException">The stream is damaged or incomplete, or its writer has reported an error.</exception>
+    public static async IAsyncEnumerable<MailItem> ReadAsync(
+        Stream input, Action<TransferCounts>? ended, [EnumeratorCancellation] CancellationToken stop)
+    {
+        await using var tar = new TarReader(input, leaveOpen: true);
+        while (true)
+        {
+            var item = await NextAsync(tar, stop);
+            if (item is EndItem end)
+            {
+                var counts = end.Error is null ? end.Counts : throw new IOException(end.Error);
+                ended?.Invoke(counts);
+                yield break;
+            }
+
+            yield return item;
+        }
+    }
+
+    private static PaxTarEntry EntryOf(MailItem item, string folder)
+    {
+        var (name, time) = item switch
+        {
+            MessageItem message => (string.Create(CultureInfo.InvariantCulture, $"{folder}/{message.Uid}.eml"), message.InternalDate),
+            ArchivedItem archived => ($"{folder}/{archived.Id}.eml", archived.Time),
+            EndItem => ("end", DateTimeOffset.UnixEpoch),
+            _ => (folder + (item is MailboxItem ? "/mailbox" : "/subscriptions"), DateTimeOffset.UnixEpoch),
+        };
+        return new(TarEntryType.RegularFile, name, [KeyValuePair.Create(Comment, JsonSerializer.Serialize(item, TransferJson.Default.MailItem))])
+        {
+            DataStream = item.Content,
+            Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+            ModificationTime = time > DateTimeOffset.UnixEpoch ? time : DateTimeOffset.UnixEpoch,
+        };
+    }
+
+    // One message at a time is in memory, so that a damaged one is noticed before anybody uses it.
+    private static async Task<MailItem> NextAsync(TarReader tar, CancellationToken stop)
+    {
+        try
+        {
+            if (await tar.GetNextEntryAsync(copyData: true, stop) is not { } entry)
+            {
+                throw new EndOfStreamException();
+            }
+
+            var item = entry is PaxTarEntry pax && pax.ExtendedAttributes.TryGetValue(Comment, out var json)
+                ? JsonSerializer.Deserialize(json, TransferJson.Default.MailItem) : null;
+            if ((item ?? throw new InvalidDataException("An entry was not written by MailProxy.")).Sha256 is not null || item is MessageItem)
+            {
+                item.Content = entry.DataStream ?? new MemoryStream();
+                item.Content.Position = 0;
+                if (Convert.ToHexStringLower(await SHA256.HashDataAsync(item.Content, stop)) != item.Sha256)
+                {
+                    throw new InvalidDataException($"{entry.Name.ReplaceLineEndings(" ")} does not match its digest.");
+                }
+
+                item.Content.Position = 0;
+            }
+
+            return item;
+        }
+        catch (Exception error)
+            when (error is InvalidDataException or JsonException or FormatException or NotSupportedException or OverflowException or EndOfStreamException)
+        {
+            throw new IOException(error is EndOfStreamException ? "The mail ends too early." : $"This is no backup, or a damaged one: {error.Message}", error);
+        }
+    }
+}

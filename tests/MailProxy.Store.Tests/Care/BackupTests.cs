@@ -1,0 +1,119 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using MailProxy.Store.Engine;
+using MailProxy.Store.Engine.Transfer;
+using MailProxy.Store.Tests.Engine;
+using MailProxy.Store.Tests.Moves;
+using Xunit;
+using static MailProxy.Store.Tests.Engine.TestStore;
+
+namespace MailProxy.Store.Tests.Care;
+
+public sealed class BackupTests
+{
+    [Theory]
+    [InlineData(EngineKind.Heap, EngineKind.Hashed)]
+    [InlineData(EngineKind.Hashed, EngineKind.Database)]
+    public async Task A_running_store_is_restored_into_an_empty_one_with_its_uids(EngineKind from, EngineKind to)
+    {
+        await using var source = await OpenAsync(options => options.Engine = from);
+        await using var target = await OpenAsync(options => options.Engine = to);
+        await RandomMoveTests.ActAsync(source, new Random(5), 200);
+        await source.DeliverAsync("Subject: large\r\n" + new string('x', 700_000), Alice, Bob);
+        await source.DeliverAsync("", Bob);
+
+        var backup = await BackUpAsync(source, null);
+        var (first, second) = (await RestoreAsync(target, backup), await RestoreAsync(target, backup));
+
+        Assert.Equal((0, first.Messages), (second.Messages, second.Skipped));
+        foreach (var user in new[] { Alice, Bob })
+        {
+            Assert.Subset(await LinesAsync(target, user), await LinesAsync(source, user));
+        }
+    }
+
+    [Fact]
+    public async Task A_restore_brings_back_only_what_was_deleted()
+    {
+        await using var store = await OpenAsync();
+        await using var inbox = await store.MailboxAsync(Alice);
+        foreach (var content in new[] { "one", "two", "two", "six" })
+        {
+            await store.AppendAsync(inbox, content, MessageFlags.Seen, "word");
+        }
+
+        await store.DeliverAsync("Bob's", Bob);
+        var backup = await BackUpAsync(store, Alice);
+        await inbox.ExpungeAsync([1, 3], Stop);
+
+        Assert.Equal(2, (await RestoreAsync(store, backup)).Messages);
+        Assert.Equal([2u, 4u, 5u, 6u], Uids(inbox));
+        Assert.Equal(("one", "two", "word"), (await ContentAsync(inbox, 5), await ContentAsync(inbox, 6), inbox.Snapshot.Messages[3].Keywords[0]));
+        Assert.DoesNotContain("Bob's", Encoding.Latin1.GetString(backup), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_message_that_is_moved_during_the_backup_is_in_it()
+    {
+        await using var store = await OpenAsync();
+        await using var trash = await store.MailboxAsync(Alice, "Trash");
+        await store.AppendAsync(trash, "moving");
+        List<string> found = [];
+        await foreach (var item in new MailDesk(store.Engine, ownsEngine: false).ReadAsync(new(MailRequestKind.Backup), Stop))
+        {
+            if (item is MailboxItem { Name: "Sent" })
+            {
+                await trash.MoveAsync([1], "Archive", Stop);
+            }
+
+            found.AddRange(item.Content is null ? [] : [await new StreamReader(item.Content).ReadToEndAsync(Stop)]);
+        }
+
+        Assert.Equal(["moving"], found);
+    }
+
+    [Fact]
+    public async Task Damage_and_refusals_are_errors_that_say_what_is_wrong()
+    {
+        await using var store = await OpenAsync();
+        await store.DeliverAsync("Subject: the content\r\n", Alice);
+        var backup = await BackUpAsync(store, null);
+        var at = backup.AsSpan().IndexOf("the content"u8);
+        await using var target = await OpenAsync(options => options.MaxMessageOctets = 5);
+
+        Assert.Contains("ends too early", await ErrorAsync(() => RestoreAsync(store, backup[..(at + 3)])), StringComparison.Ordinal);
+        Assert.Contains("ends too early", await ErrorAsync(() => RestoreAsync(store, [])), StringComparison.Ordinal);
+        Assert.Contains("does not match", await ErrorAsync(() => RestoreAsync(store, [.. backup[..at], 0, .. backup[(at + 1)..]])), StringComparison.Ordinal);
+        Assert.Contains("no backup", await ErrorAsync(() => RestoreAsync(store, Encoding.ASCII.GetBytes(new string('x', 2_000)))), StringComparison.Ordinal);
+        Assert.Contains("5 octets at most", await ErrorAsync(() => RestoreAsync(target, backup)), StringComparison.Ordinal);
+        Assert.Contains("has no mail on this store", await ErrorAsync(() => BackUpAsync(store, Carol)), StringComparison.Ordinal);
+        Assert.Equal(1, store.StoredLinks());
+
+        static async Task<string> ErrorAsync(Func<Task> work) => (await Assert.ThrowsAsync<IOException>(work)).Message;
+    }
+
+    // Mod-sequences, \Recent and names without a mailbox are not restored, and a new user's first mailboxes are always there.
+    private static async Task<HashSet<string>> LinesAsync(TestStore store, string user) =>
+    [
+        .. (await MailDump.OfAsync(store, user)).Split('\n').Where(line => !line.StartsWith("MailboxInfo", StringComparison.Ordinal))
+            .Select(line => Regex.Replace(Regex.Replace(line, @"^(  \d+ \d+) \d+ \d+$", "$1"), @"^(  \d+) \d+ (?=.*\[)", "$1 ")),
+    ];
+
+    private static async Task<byte[]> BackUpAsync(TestStore store, string? user)
+    {
+        await using var server = DeskServer.TryStart(store.Engine)!;
+        await using var desk = (await DeskClient.TryConnectAsync(store.Data, Stop))!;
+        using var file = new MemoryStream();
+        await MailTar.WriteAsync(desk.ReadAsync(new(MailRequestKind.Backup, user), Stop), file, new(), Stop);
+        return file.ToArray();
+    }
+
+    private static async Task<TransferCounts> RestoreAsync(TestStore store, byte[] backup)
+    {
+        await using var server = DeskServer.TryStart(store.Engine)!;
+        await using var desk = (await DeskClient.TryConnectAsync(store.Data, Stop))!;
+        var counts = new TransferCounts();
+        await desk.ImportAsync(MailTar.ReadAsync(new MemoryStream(backup), null, Stop), counts, Stop);
+        return counts;
+    }
+}
