@@ -27,6 +27,10 @@ public interface IMailbox : IAsyncDisposable
     ValueTask<uint> AppendAsync(
         IMessageDraft draft, MessageFlags flags, IReadOnlyList<string> keywords, DateTimeOffset internalDate, CancellationToken cancellationToken);
 
+    /// <summary>Appends either all of the messages, or none (RFC 3502). Returns their UIDs.</summary>
+    /// <param name="replaced">A message of the same user that is expunged in the same step (RFC 8508).</param>
+    ValueTask<IReadOnlyList<uint>> AppendAsync(IReadOnlyList<NewMessage> messages, (IMailbox Mailbox, uint Uid)? replaced, CancellationToken cancellationToken);
+
     /// <summary>Changes flags. Skips messages with a mod-sequence above <paramref name="unchangedSince"/> (RFC 7162 3.1.3), and returns their UIDs.</summary>
     ValueTask<IReadOnlyList<uint>> StoreFlagsAsync(
         IReadOnlyList<uint> uids, FlagChange change, MessageFlags flags, IReadOnlyList<string> keywords, ulong? unchangedSince,
@@ -47,6 +51,15 @@ public interface IMailbox : IAsyncDisposable
     /// <summary>Reads the data that FETCH returns for ENVELOPE, BODY and BODYSTRUCTURE. Returns null if the message is gone.</summary>
     ValueTask<MessageStructure?> ReadStructureAsync(uint uid, CancellationToken cancellationToken);
 
+    /// <summary>
+    /// Calls a function with the ENVELOPE of each wanted message and its position in <paramref name="indexes"/>, in any order. Messages that are gone are left
+    /// out. The function must not use the store.
+    /// </summary>
+    void ReadEnvelopes(MessageList messages, IReadOnlyList<int> indexes, Action<int, ReadOnlySpan<byte>> each);
+
+    /// <summary>Returns the SHA-256 digest of a message's content, or null if the message is gone.</summary>
+    byte[]? ReadDigest(uint uid);
+
     /// <summary>Opens a message's content as a seekable stream. Returns null if the message is gone.</summary>
     ValueTask<Stream?> OpenContentAsync(uint uid, CancellationToken cancellationToken);
 }
@@ -55,13 +68,24 @@ public interface IMailbox : IAsyncDisposable
 /// <param name="UidNext">The lowest UID that the next message can get.</param>
 /// <param name="HighestModSeq">The highest mod-sequence (RFC 7162), which is at least 1.</param>
 /// <param name="Messages">The messages, sorted by UID. A message's sequence number is its index plus one.</param>
-public sealed record MailboxSnapshot(uint UidValidity, uint UidNext, ulong HighestModSeq, ImmutableArray<MessageEntry> Messages);
+public sealed record MailboxSnapshot(uint UidValidity, uint UidNext, ulong HighestModSeq, MessageList Messages);
 
 /// <summary>The data of a message, without its content. An entry is immutable, so a change of flags makes a new entry.</summary>
 /// <param name="Keywords">The flags that are not system flags. Each keyword keeps its first spelling.</param>
 /// <param name="InternalDate">The time at which the message arrived, or the date that the client gave with APPEND.</param>
 /// <param name="Size">RFC822.SIZE in octets.</param>
-public sealed record MessageEntry(uint Uid, ulong ModSeq, MessageFlags Flags, ImmutableArray<string> Keywords, DateTimeOffset InternalDate, long Size);
+/// <param name="Saved">When the message came into its mailbox, in seconds since 1970. It is 0 if the internal date is the best that is known.</param>
+[System.Runtime.InteropServices.StructLayout(System.Runtime.InteropServices.LayoutKind.Auto)]
+public readonly record struct MessageEntry(
+    uint Uid, ulong ModSeq, MessageFlags Flags, ImmutableArray<string> Keywords, DateTimeOffset InternalDate, long Size, uint Saved = 0)
+{
+    /// <summary>SAVEDATE (RFC 8514).</summary>
+    public DateTimeOffset SaveDate => Saved == 0 ? InternalDate : DateTimeOffset.FromUnixTimeSeconds(Saved);
+}
+
+/// <summary>A message that a client appends.</summary>
+/// <param name="Draft">The content, which must be complete.</param>
+public sealed record NewMessage(IMessageDraft Draft, MessageFlags Flags, IReadOnlyList<string> Keywords, DateTimeOffset InternalDate);
 
 /// <summary>System flags (RFC 9051 2.3.2).</summary>
 [Flags]

@@ -5,6 +5,12 @@ public interface IUserMail
 {
     string User { get; }
 
+    /// <summary>Raised when a mailbox, a name or a subscription may have changed. Handlers must neither block nor throw.</summary>
+    event Action Changed;
+
+    /// <summary>The counters of all mailboxes, by name. A \Noselect name has zeros. No message is read.</summary>
+    IReadOnlyDictionary<string, MailboxMarks> ReadMarks();
+
     /// <summary>All mailboxes, sorted by name. INBOX is always there.</summary>
     ValueTask<IReadOnlyList<MailboxInfo>> ListAsync(CancellationToken cancellationToken);
 
@@ -30,6 +36,10 @@ public interface IUserMail
 /// <param name="Name">The full name in UTF-8, with <c>/</c> between levels.</param>
 /// <param name="CanSelect">False for a name that is \Noselect.</param>
 public sealed record MailboxInfo(string Name, SpecialUse SpecialUse, bool CanSelect, bool HasChildren);
+
+/// <summary>The counters that show whether a mailbox has changed.</summary>
+/// <param name="Messages">The number of messages, or null if they have never been counted.</param>
+public readonly record struct MailboxMarks(uint UidValidity, uint UidNext, ulong HighestModSeq, long? Messages);
 
 public enum MailboxOutcome
 {

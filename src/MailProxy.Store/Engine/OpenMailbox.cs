@@ -45,21 +45,30 @@ internal sealed class OpenMailbox : IMailbox
 
     public async ValueTask<uint> AppendAsync(
         IMessageDraft draft, MessageFlags flags, IReadOnlyList<string> keywords, DateTimeOffset internalDate, CancellationToken cancellationToken)
+        => (await AppendAsync([new(draft, flags, keywords, internalDate)], null, cancellationToken))[0];
+
+    public async ValueTask<IReadOnlyList<uint>> AppendAsync(
+        IReadOnlyList<NewMessage> messages, (IMailbox Mailbox, uint Uid)? replaced, CancellationToken cancellationToken)
     {
-        var file = (MessageDraft)draft;
-        var words = Keywords.From(keywords, _parts.Options.MaxKeywords);
-        var entry = new MessageEntry(0, 0, flags, words, internalDate, file.Size);
-        var (uid, mustWarn) = await SubmitAsync(
+        List<MessageDraft> drafts = [.. messages.Select(message => (MessageDraft)message.Draft)];
+        List<MessageEntry> entries = [.. messages.Select(message => new MessageEntry(
+            0, 0, message.Flags, Keywords.From(message.Keywords, _parts.Options.MaxKeywords), message.InternalDate, message.Draft.Size))];
+        var source = ((OpenMailbox?)replaced?.Mailbox)?.State;
+        var (uids, mustWarn) = await SubmitAsync(
             group =>
             {
-                _parts.Quotas.MustHaveRoom(group, _user, new(1, file.Size));
-                return (AddMessages.Append(group, file, _state, entry, () => _parts.Archive.Add(group, file, [_user.Name])),
-                    _parts.Quotas.NeedsWarning(group, _user, file.Size));
+                source?.MustExist();
+                var old = source?.FindPending(replaced!.Value.Uid, group.Database)?.Entry;
+                var added = new Usage(entries.Count - (old is null ? 0 : 1), entries.Sum(entry => entry.Size) - (old?.Size ?? 0));
+                _parts.Quotas.MustHaveRoom(group, _user, added);
+                var uids = AddMessages.Append(group, drafts, _state, entries, () => _parts.Archive.Add(group, [.. drafts], [_user.Name]));
+                _ = old is { Uid: var uid } ? TransferMessages.Expunge(group, source!, [uid]) : null;
+                return (uids, _parts.Quotas.NeedsWarning(group, _user, added.Octets));
             },
             cancellationToken,
-            file);
+            drafts);
         await (mustWarn ? _parts.Quotas.WarnAsync(_user.Name) : Task.CompletedTask);
-        return uid;
+        return uids;
     }
 
     public async ValueTask<IReadOnlyList<uint>> StoreFlagsAsync(
@@ -100,6 +109,15 @@ internal sealed class OpenMailbox : IMailbox
         return StructureRow.IsOld(record) ? await RenewStructureAsync(uid, message.Link, cancellationToken) : StructureRow.Read(record);
     }
 
+    public void ReadEnvelopes(MessageList messages, IReadOnlyList<int> indexes, Action<int, ReadOnlySpan<byte>> each) =>
+        MailboxRows.ReadEnvelopes(_parts.Database, [.. indexes.Select(index => messages.At(index).Link)], each);
+
+    public byte[]? ReadDigest(uint uid)
+    {
+        using var digests = new ContentDigests(_parts);
+        return digests.Of(_state, uid);
+    }
+
     public ValueTask<Stream?> OpenContentAsync(uint uid, CancellationToken cancellationToken) => ValueTask.FromResult(_parts.OpenContent(_state, uid));
 
     public ValueTask DisposeAsync()
@@ -136,15 +154,16 @@ internal sealed class OpenMailbox : IMailbox
     }
 
     // Submits a change. The user stays in memory until the change is done, even if the session closes the mailbox earlier.
-    private async Task<T> SubmitAsync<T>(Func<CommitGroup, T> change, CancellationToken cancellationToken, MessageDraft? draft = null)
+    private async Task<T> SubmitAsync<T>(Func<CommitGroup, T> change, CancellationToken cancellationToken, List<MessageDraft>? drafts = null)
     {
         ObjectDisposedException.ThrowIf(_disposed != 0, this);
         _parts.Users.Hold(_user);
         try
         {
-            return await (draft is null
+            var links = _parts.Archive.LinksFor(1);
+            return await (drafts is null
                 ? _parts.Committer.SubmitAsync(Change, cancellationToken)
-                : _parts.SubmitAsync(draft, _parts.Archive.LinksFor(1), prepare: null, Change, cancellationToken));
+                : _parts.SubmitAsync(drafts[0], links, drafts.Count == 1 ? null : () => PrepareLater(drafts, links), Change, cancellationToken));
         }
         finally
         {
@@ -157,6 +176,9 @@ internal sealed class OpenMailbox : IMailbox
             return change(group);
         }
     }
+
+    private void PrepareLater(List<MessageDraft> drafts, int links) =>
+        drafts[1..].FindAll(draft => _parts.Contents.NeedsPreparing(draft, links)).ForEach(_parts.Contents.Prepare);
 
     private void RaiseChanged() => Changed?.Invoke();
 }

@@ -3,7 +3,19 @@ namespace MailProxy.Store.Engine;
 /// <summary>A user's mailboxes. The user's data stay in memory only during an operation, and while a mailbox is open.</summary>
 internal sealed class UserMail(StoreParts parts, string user) : IUserMail
 {
+    public event Action Changed
+    {
+        add => parts.Committer.UserWatchers.Add(user, value);
+        remove => parts.Committer.UserWatchers.Remove(user, value);
+    }
+
     public string User => user;
+
+    public IReadOnlyDictionary<string, MailboxMarks> ReadMarks() => parts.Users.Read(user, state => state.Mailboxes.ToDictionary(
+        pair => pair.Key,
+        pair => pair.Value.Mailbox is { Counters: var counters } mailbox
+            ? new MailboxMarks(mailbox.UidValidity, counters.UidNext, counters.HighestModSeq, counters.Usage?.Messages) : default,
+        StringComparer.Ordinal));
 
     public ValueTask<IReadOnlyList<MailboxInfo>> ListAsync(CancellationToken cancellationToken) =>
         ValueTask.FromResult<IReadOnlyList<MailboxInfo>>(parts.Users.Read(user, state =>

@@ -37,6 +37,7 @@ public sealed class ImapServer(IStoreEngine engine, StoreAccess access, ImapServ
             await SayGoodbyeAsync(client, "* BYE [SERVERBUG] Internal error.\r\n");
         }
 
+        session.Notifier = null;
         await session.UnselectAsync();
         if (session.Mail is { } mail)
         {

@@ -20,8 +20,7 @@ internal sealed class MessageSections(Stream content, MimeNode? tree = null)
                 : OfMessage(section, 0, HeaderEnd(cancellationToken), content.Length);
         }
 
-        Tree ??= MimeTreeReader.Read(content, cancellationToken);
-        if (Follow(Tree, section.Path) is not { } node)
+        if (FindPart(section, cancellationToken) is not { } node)
         {
             return null;
         }
@@ -34,6 +33,12 @@ internal sealed class MessageSections(Stream content, MimeNode? tree = null)
             _ => null,
         };
     }
+
+    public MimeNode ReadTree(CancellationToken cancellationToken) => Tree ??= MimeTreeReader.Read(content, cancellationToken);
+
+    /// <summary>Returns the part to which a section's numbers lead, or null. Without numbers, the whole message counts as the body of a part.</summary>
+    public MimeNode? FindPart(SectionSpec section, CancellationToken cancellationToken) =>
+        section.Path.Count == 0 ? new() { Kind = MimeNodeKind.Leaf, End = content.Length } : Follow(ReadTree(cancellationToken), section.Path);
 
     private List<OctetRange>? OfMessage(SectionSpec section, long begin, long headerEnd, long end)
     {

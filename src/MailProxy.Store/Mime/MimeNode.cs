@@ -29,6 +29,9 @@ internal sealed class MimeNode
     /// <summary>The number of octets in the body.</summary>
     public long Size => End - HeaderEnd;
 
+    /// <summary>The entities without parts, in order, also those in embedded messages.</summary>
+    public IEnumerable<MimeNode> Leaves => Kind == MimeNodeKind.Leaf ? [this] : Children.SelectMany(child => child.Leaves);
+
     public Header? Field(HeaderId id) => Fields.FirstOrDefault(field => field.Id == id);
 
     /// <summary>

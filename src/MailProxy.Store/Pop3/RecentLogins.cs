@@ -40,7 +40,7 @@ internal sealed class RecentLogins(Pop3Options options, TimeProvider time)
         {
             if (_known.GetValueOrDefault(user) is { } known)
             {
-                _known[user] = known with { Messages = [.. known.Messages.Where(message => !uids.Contains(message.Uid))] };
+                _known[user] = known with { Messages = known.Messages.With(uids.Order().Select(uid => KeyValuePair.Create(uid, (StoredMessage?)null))) };
             }
         }
     }

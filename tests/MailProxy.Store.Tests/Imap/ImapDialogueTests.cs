@@ -66,7 +66,7 @@ public sealed class ImapDialogueTests
         Assert.Contains(" NO [TRYCREATE] ", await client.CommandAsync($"APPEND nowhere {{10000+}}\r\n{new string('x', 10_000)}"), StringComparison.Ordinal);
         Assert.Contains(" NO [TOOBIG] ", await client.CommandAsync("APPEND INBOX {20001}"), StringComparison.Ordinal);
         Assert.Contains(" BAD ", await client.CommandAsync($"APPEND INBOX (\\Bogus) {{10000+}}\r\n{new string('x', 10_000)}"), StringComparison.Ordinal);
-        Assert.Contains(" BAD ", await client.CommandAsync($"APPEND INBOX {{9000+}}\r\n{new string('x', 9_000)} {{3+}}\r\nabc"), StringComparison.Ordinal);
+        Assert.Contains(" BAD ", await client.CommandAsync($"APPEND INBOX {{9000+}}\r\n{new string('x', 9_000)} {{3+}}\r\nabc x"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -167,7 +167,7 @@ public sealed class ImapDialogueTests
     [InlineData("STATUS INBOX (BOGUS)", " BAD ")]
     [InlineData("NAMESPACE", "* NAMESPACE ((\"\" \"/\")) NIL NIL\r\n")]
     [InlineData("ID (\"name\" \"x\" \"version\" NIL)", "* ID (\"name\" ")]
-    [InlineData("ENABLE CONDSTORE QRESYNC", "* ENABLED CONDSTORE\r\n")]
+    [InlineData("ENABLE CONDSTORE UNKNOWN", "* ENABLED CONDSTORE\r\n")]
     [InlineData("LOGIN a b", " BAD Not allowed now: logged in already.")]
     [InlineData("FROBNICATE", " BAD Unknown command")]
     public async Task Commands_are_answered(string command, string expected)

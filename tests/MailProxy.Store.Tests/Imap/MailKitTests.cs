@@ -50,6 +50,34 @@ public sealed class MailKitTests
     }
 
     [Fact]
+    public async Task MailKit_uses_the_extensions_over_a_compressed_connection()
+    {
+        await using var server = await ImapTestServer.StartAsync(onSockets: true);
+        using var client = await ConnectAsync(server);
+        await client.CompressAsync();
+        await client.EnableQuickResyncAsync();
+        await client.EnableUTF8Async();
+        var folder = (await client.GetFolder(client.PersonalNamespaces[0]).CreateAsync("Größe", true))!;
+        var large = "Grüße " + Convert.ToHexString(System.Security.Cryptography.RandomNumberGenerator.GetBytes(300_000));
+        var uids = await folder.AppendAsync([new AppendRequest(Message("b", large)), new AppendRequest(Message("a", "old"))]);
+        await folder.OpenAsync(FolderAccess.ReadWrite);
+        var (validity, modSeq) = (folder.UidValidity, folder.HighestModSeq);
+
+        var replaced = await folder.ReplaceAsync(uids[1], new ReplaceRequest(Message("Re: a", "new")));
+
+        Assert.Equal([replaced!.Value, uids[0]], await folder.SortAsync(SearchQuery.All, [OrderBy.Subject]));
+        Assert.Equal(2, (await folder.ThreadAsync(ThreadingAlgorithm.References, SearchQuery.All)).Count);
+        Assert.Equal(large, (await folder.GetMessageAsync(uids[0])).TextBody!.Trim());
+        var summaries = await folder.FetchAsync(0, -1, MessageSummaryItems.PreviewText | MessageSummaryItems.EmailId | MessageSummaryItems.SaveDate);
+        Assert.Equal(("new", true, true), (summaries[1].PreviewText, summaries[1].EmailId is not null, summaries[1].SaveDate is not null));
+        await folder.CloseAsync();
+        List<UniqueId> vanished = [];
+        folder.MessagesVanished += (_, gone) => vanished.AddRange(gone.UniqueIds);
+        await folder.OpenAsync(FolderAccess.ReadOnly, validity, modSeq, uids);
+        Assert.Equal([uids[1]], vanished);
+    }
+
+    [Fact]
     public async Task Octets_come_back_identical()
     {
         await using var server = await ImapTestServer.StartAsync(onSockets: true);

@@ -16,7 +16,9 @@ internal sealed class ArchiveIndex(StoreBase store)
     public int LinksFor(int users) => Target == ArchiveTarget.None ? users : 2 * users;
 
     /// <summary>Archives a message for its users. Call this after the change has made its own links, because nothing may fail afterwards.</summary>
-    public void Add(CommitGroup group, MessageDraft draft, List<string> users)
+    public void Add(CommitGroup group, MessageDraft draft, List<string> users) => Add(group, [draft], users);
+
+    public void Add(CommitGroup group, MessageDraft[] drafts, List<string> users)
     {
         if (Target == ArchiveTarget.None)
         {
@@ -24,7 +26,8 @@ internal sealed class ArchiveIndex(StoreBase store)
         }
 
         var time = store.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        foreach (var entry in users.ConvertAll(user => new ArchiveEntry(user, time, group.AddLink(draft), draft.Size)))
+        var added = drafts.SelectMany(draft => users.Select(user => (new ArchiveEntry(user, time, group.AddLink(draft), draft.Size), draft))).ToList();
+        foreach (var (entry, draft) in added)
         {
             group.SetStructure(entry.Link, draft.StructureRecord);
             group.SetRow(StoreTable.Archive, entry.UserKey, entry.Value);

@@ -33,13 +33,20 @@ internal static class AddMessages
         return users.Count == all.Count ? [] : [.. all.Except(users).Select(user => user.Name)];
     }
 
-    public static uint Append(CommitGroup group, MessageDraft draft, MailboxState mailbox, MessageEntry entry, Action archive)
+    public static List<uint> Append(CommitGroup group, List<MessageDraft> drafts, MailboxState mailbox, List<MessageEntry> entries, Action archive)
     {
         mailbox.MustExist();
-        var link = group.AddLink(draft);
+        var links = drafts.ConvertAll(group.AddLink);
         archive();
-        group.SetStructure(link, draft.StructureRecord);
-        return Add(group, mailbox, link, entry, mailbox.NextModSeq());
+        var modSeq = mailbox.NextModSeq();
+        List<uint> uids = [];
+        for (var i = 0; i < links.Count; i++)
+        {
+            group.SetStructure(links[i], drafts[i].StructureRecord);
+            uids.Add(Add(group, mailbox, links[i], entries[i] with { Saved = group.Seconds }, modSeq));
+        }
+
+        return uids;
     }
 
     /// <summary>Adds a message to a mailbox, and returns its new UID. The UID and mod-sequence of the given entry are ignored.</summary>

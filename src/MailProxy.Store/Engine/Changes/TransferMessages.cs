@@ -68,7 +68,7 @@ internal static class TransferMessages
             var sequence = target.NextModSeq();
             for (var i = 0; i < links.Length; i++)
             {
-                var entry = messages[i].Entry;
+                var entry = messages[i].Entry with { Saved = group.Seconds };
                 pairs.Add((entry.Uid, AddMessages.Add(group, target, links[i], entry, sequence)));
             }
         }

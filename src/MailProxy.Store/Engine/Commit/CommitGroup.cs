@@ -26,6 +26,9 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
 
     private bool _isWriteRequired;
 
+    /// <summary>The time in seconds since 1970.</summary>
+    public uint Seconds => (uint)store.Time.GetUtcNow().ToUnixTimeSeconds();
+
     public MoveGate Gate => gate;
 
     public RecentDeliveries Deliveries => deliveries;

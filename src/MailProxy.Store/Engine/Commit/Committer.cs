@@ -38,6 +38,8 @@ internal sealed class Committer : IDisposable
     /// <summary>A sentence that tells operators why changes are refused, or null if changes are accepted.</summary>
     public string? Trouble => _broken?.Message ?? (_isWithoutRoom ? "The disk is full: nothing can be changed until there is room." : null);
 
+    public UserWatchers UserWatchers { get; } = new();
+
     /// <summary>Completes when the store must be restarted: it cannot accept changes without a restart, and the disk has enough room to start again.</summary>
     public Task MustRestart => _mustRestart.Task;
 
@@ -136,6 +138,7 @@ internal sealed class Committer : IDisposable
         }
 
         applied.ForEach(change => change.Succeed());
+        UserWatchers.Raise(group.Users);
         foreach (var mailbox in group.Mailboxes.Where(mailbox => mailbox.HasListeners))
         {
             ThreadPool.UnsafeQueueUserWorkItem(one => one.RaiseChanged(_logger), mailbox, preferLocal: false);

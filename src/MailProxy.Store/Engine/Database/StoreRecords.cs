@@ -58,7 +58,7 @@ internal static class StoreRecords
     {
         var entry = message.Entry;
         var length = MessageFixedLength + entry.Keywords.Sum(keyword => 2 + Encoding.UTF8.GetByteCount(keyword));
-        var value = new byte[length];
+        var value = new byte[entry.Saved == 0 ? length : length + sizeof(uint)];
         Span<byte> rest = value;
         BinaryPrimitives.WriteUInt64LittleEndian(rest, message.Link);
         BinaryPrimitives.WriteUInt64LittleEndian(rest[8..], entry.ModSeq);
@@ -76,6 +76,7 @@ internal static class StoreRecords
             rest = rest[(2 + octets)..];
         }
 
+        _ = BinaryPrimitives.TryWriteUInt32LittleEndian(rest, entry.Saved);
         return value;
     }
 
@@ -87,7 +88,8 @@ internal static class StoreRecords
         var offset = TimeSpan.FromMinutes(BinaryPrimitives.ReadInt16LittleEndian(value[32..]));
         var date = new DateTimeOffset(BinaryPrimitives.ReadInt64LittleEndian(value[24..]), TimeSpan.Zero).ToOffset(offset);
         int count = BinaryPrimitives.ReadUInt16LittleEndian(value[36..]);
-        var keywords = count == 0 ? [] : ReadKeywords(value[MessageFixedLength..], count);
+        var rest = value[MessageFixedLength..];
+        var keywords = count == 0 ? [] : ReadKeywords(ref rest, count);
         return new(
             new MessageEntry(
                 uid,
@@ -95,11 +97,12 @@ internal static class StoreRecords
                 (MessageFlags)BinaryPrimitives.ReadUInt16LittleEndian(value[34..]),
                 keywords,
                 date,
-                BinaryPrimitives.ReadInt64LittleEndian(value[16..])),
+                BinaryPrimitives.ReadInt64LittleEndian(value[16..]),
+                BinaryPrimitives.TryReadUInt32LittleEndian(rest, out var saved) ? saved : 0),
             BinaryPrimitives.ReadUInt64LittleEndian(value));
     }
 
-    private static ImmutableArray<string> ReadKeywords(ReadOnlySpan<byte> rest, int count)
+    private static ImmutableArray<string> ReadKeywords(ref ReadOnlySpan<byte> rest, int count)
     {
         var keywords = new string[count];
         for (var i = 0; i < count; i++)

@@ -30,7 +30,7 @@ internal enum StoreTable
     /// <summary>Maps a user to the <see cref="Moves.StagedNames"/> while the user's mail is being copied from another store.</summary>
     Staged,
 
-    /// <summary>Maps a link number to the SHA-256 digest of the message's content. Only messages that were copied between stores have a row.</summary>
+    /// <summary>Maps a link number to the SHA-256 digest of the message's content. A message gets its row when a move or EMAILID needs the digest.</summary>
     Digests,
 
     /// <summary>

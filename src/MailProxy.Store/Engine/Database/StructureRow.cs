@@ -33,6 +33,8 @@ internal static class StructureRow
     /// <summary>True if an older version of the store wrote the value. Older versions may have described the message wrongly.</summary>
     public static bool IsOld(ReadOnlySpan<byte> value) => value is [.., (byte)')'] && !value.EndsWith(Version);
 
+    public static ReadOnlySpan<byte> EnvelopeOf(ReadOnlySpan<byte> value) => value.Slice(8, BinaryPrimitives.ReadInt32LittleEndian(value));
+
     /// <summary>Reads a value of any format version.</summary>
     public static MessageStructure Read(ReadOnlySpan<byte> value)
     {

@@ -189,7 +189,7 @@ internal sealed class StagedCopy : IDisposable
 
             var keywords = Keywords.From(message.Keywords, ushort.MaxValue);
             mailbox.SetPending(message.Uid, new(
-                new(message.Uid, message.ModSeq, (MessageFlags)message.Flags, keywords, message.InternalDate, message.Size), links[i]));
+                new(message.Uid, message.ModSeq, (MessageFlags)message.Flags, keywords, message.InternalDate, message.Size, message.Saved), links[i]));
         }
 
         return links;

@@ -29,7 +29,7 @@ internal sealed class UserExport(StoreParts parts, string user)
     public ExportPage? Changes(ulong mailbox, ulong since, uint after, CancellationToken cancellationToken) => WithMailbox(mailbox, state =>
     {
         List<ExportedMessage> messages = [];
-        List<(ulong Link, byte[] Digest)> computed = [];
+        using var digests = new ContentDigests(parts);
         var isLast = true;
         foreach (var entry in state.Snapshot.Messages)
         {
@@ -45,13 +45,12 @@ internal sealed class UserExport(StoreParts parts, string user)
             }
 
             cancellationToken.ThrowIfCancellationRequested();
-            if (state.Find(entry.Uid, parts.Database) is { } message && DigestOf(state, message, computed) is { } digest)
+            if (digests.Of(state, entry.Uid) is { } digest)
             {
-                messages.Add(new(entry.Uid, entry.ModSeq, (ushort)entry.Flags, entry.Keywords, entry.InternalDate, entry.Size, digest));
+                messages.Add(new(entry.Uid, entry.ModSeq, (ushort)entry.Flags, entry.Keywords, entry.InternalDate, entry.Size, digest, entry.Saved));
             }
         }
 
-        Keep(computed);
         return new ExportPage(messages, isLast);
     });
 
@@ -78,34 +77,6 @@ internal sealed class UserExport(StoreParts parts, string user)
         var counters = node.Mailbox?.Counters ?? default;
         return new(
             name, (byte)node.SpecialUse, node.Mailbox?.Id ?? 0, node.Mailbox?.UidValidity ?? 0, counters.UidNext, counters.HighestModSeq, counters.FirstRecent);
-    }
-
-    private byte[]? DigestOf(MailboxState mailbox, StoredMessage message, List<(ulong Link, byte[] Digest)> computed)
-    {
-        var link = message.Link;
-        if (parts.Database.Get(StoreTable.Digests, StoreKeys.Number(link)) is { Length: SHA256.HashSizeInBytes } known)
-        {
-            return known;
-        }
-
-        using var content = parts.OpenContent(mailbox, message.Entry.Uid);
-        if (content is null)
-        {
-            return null;
-        }
-
-        var digest = SHA256.HashData(content);
-        computed.Add((link, digest));
-        return digest;
-    }
-
-    // Nobody waits for the digests to be stored, because lost digests can be computed again. Operators must be able to move users away from a full disk.
-    private void Keep(List<(ulong Link, byte[] Digest)> computed)
-    {
-        if (computed.Count > 0)
-        {
-            parts.Committer.Submit(new BackgroundChange(group => computed.ForEach(one => group.SetDigest(one.Link, one.Digest))));
-        }
     }
 
     private T? WithMailbox<T>(ulong id, Func<MailboxState, T?> read)

@@ -13,8 +13,8 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
     // The published state. While the messages are not loaded, _messages is null. While the messages are being loaded, _missed collects the changes that are
     // published.
     private MailboxCounters _published = counters;
-    private List<StoredMessage>? _messages;
-    private List<KeyValuePair<uint, StoredMessage?>>? _missed;
+    private MessageList? _messages;
+    private SortedDictionary<uint, StoredMessage?>? _missed;
     private MailboxSnapshot? _snapshot;
     private bool _isDeleted;
 
@@ -54,7 +54,7 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
         {
             lock (_gate)
             {
-                return _messages?.Count ?? 0;
+                return _messages?.Length ?? 0;
             }
         }
     }
@@ -67,7 +67,7 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
             lock (_gate)
             {
                 ObjectDisposedException.ThrowIf(_messages is null, this);
-                return _snapshot ??= new(UidValidity, _published.UidNext, _published.HighestModSeq, [.. _messages.Select(message => message.Entry)]);
+                return _snapshot ??= new(UidValidity, _published.UidNext, _published.HighestModSeq, _messages);
             }
         }
     }
@@ -100,7 +100,7 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
 
                 if (_isDeleted)
                 {
-                    _messages = [];
+                    _messages = MessageList.Empty;
                     return;
                 }
 
@@ -109,10 +109,10 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
                 _missed = [];
             }
 
-            List<StoredMessage>? read = null;
+            MessageList? read = null;
             try
             {
-                read = database.ReadMessages(Id);
+                read = MailboxRows.ReadMessages(database, Id, Counters.UidNext);
             }
             finally
             {
@@ -120,10 +120,7 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
                 {
                     if (read is not null)
                     {
-                        MessageList.Apply(read, _missed);
-                        // Messages that are written but not published yet are left out here, because Publish will add them.
-                        read.RemoveAll(message => message.Entry.Uid >= _published.UidNext);
-                        _messages = _isDeleted ? [] : read;
+                        _messages = _isDeleted ? MessageList.Empty : _missed.Count == 0 ? read : read.With(_missed);
                         _snapshot = null;
                     }
 
@@ -155,8 +152,8 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
 
             if (_messages is not null)
             {
-                var index = MessageList.IndexOf(_messages, uid);
-                return index >= 0 ? _messages[index] : null;
+                var index = _messages.IndexOf(uid);
+                return index >= 0 ? _messages.At(index) : null;
             }
         }
 
@@ -254,15 +251,12 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
             _published = PendingCounters;
             _isDeleted = _isDeletePending;
             _snapshot = null;
-            _missed?.AddRange(_pending);
-            if (_isDeleted)
+            if (_missed is not null)
             {
-                _messages?.Clear();
+                _pending.ToList().ForEach(change => _missed[change.Key] = change.Value);
             }
-            else if (_messages is not null)
-            {
-                MessageList.Apply(_messages, _pending);
-            }
+
+            _messages = _messages is null ? null : _isDeleted ? MessageList.Empty : _messages.With(_pending);
         }
 
         _pending.Clear();

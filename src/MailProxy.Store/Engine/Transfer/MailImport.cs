@@ -1,3 +1,4 @@
+using MailProxy.Store.Imap.Append;
 using MailProxy.Store.Imap.Commands;
 
 namespace MailProxy.Store.Engine.Transfer;
@@ -63,8 +64,10 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
     private static bool TakeUidValidity(CommitGroup group, UserState user, string name, uint uidValidity)
     {
         group.MustServe(user.Name);
+
+        // No two mailboxes of a user may have the same UIDVALIDITY, because MAILBOXID is made from it.
         if (uidValidity == 0 || user.PendingMailboxes.GetValueOrDefault(name) is not { Mailbox: { PendingCounters.UidNext: 1 } unused } node
-            || unused.UidValidity == uidValidity)
+            || user.PendingMailboxes.Values.Any(other => other.Mailbox?.UidValidity == uidValidity))
         {
             return false;
         }

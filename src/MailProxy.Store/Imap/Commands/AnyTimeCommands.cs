@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Imap.Commands;
 
-/// <summary>CAPABILITY, NOOP, LOGOUT (RFC 9051 6.1), ID (RFC 2971) and ENABLE (RFC 5161).</summary>
+/// <summary>CAPABILITY, NOOP, LOGOUT (RFC 9051 6.1), ID (RFC 2971), ENABLE (RFC 5161) and COMPRESS (RFC 4978).</summary>
 internal static class AnyTimeCommands
 {
     // ID may have at most 30 pairs, with values of at most 1,024 octets (RFC 2971 3.3).
@@ -45,14 +45,34 @@ internal static class AnyTimeCommands
         }
 
         // The answer leaves out capabilities that are unknown or cannot be enabled (RFC 5161 3.1).
-        var isCondstore = names.Contains("CONDSTORE", StringComparer.OrdinalIgnoreCase);
-        if (isCondstore)
+        var enabled = names.Select(name => name.ToUpperInvariant()).Distinct().Where(name => name is "CONDSTORE" or "QRESYNC" or "UTF8=ACCEPT").ToList();
+        session.IsQresync |= enabled.Contains("QRESYNC");
+        session.Names = enabled.Contains("UTF8=ACCEPT") ? MailboxArgument.Utf8 : session.Names;
+        if (enabled.Contains("CONDSTORE") || session.IsQresync)
         {
             session.UseCondstore();
         }
 
-        session.Client.Write(isCondstore ? "* ENABLED CONDSTORE\r\n" : "* ENABLED\r\n");
+        session.Client.Write($"{string.Join(' ', enabled.Prepend("* ENABLED"))}\r\n");
         return ImapReply.Ok("ENABLE completed.");
+    }
+
+    public static ValueTask<ImapReply> CompressAsync(ImapSession session, ImapCommand command)
+    {
+        if (!Ascii.EqualsIgnoreCase(command.Arguments.Span, "DEFLATE"))
+        {
+            return ImapReply.Bad("COMPRESS takes DEFLATE.");
+        }
+
+        if (session.Client.IsCompressed)
+        {
+            return ImapReply.No("[COMPRESSIONACTIVE] DEFLATE is active already.");
+        }
+
+        // The tagged response is the last one that is not compressed (RFC 4978 3).
+        session.Client.Write($"{session.Tag} OK DEFLATE is active.\r\n");
+        session.Client.Compress();
+        return ImapReply.AlreadySent;
     }
 
     private static bool TryReadId(ref ImapArgumentReader arguments, out string? peerSession)

@@ -5,7 +5,7 @@ internal static class CopyCommands
 {
     public static async ValueTask<ImapReply> RunAsync(ImapSession session, ImapCommand command)
     {
-        if (!TryRead(command, out var set, out var target))
+        if (!TryRead(session.Names, command, out var set, out var target))
         {
             return ImapReply.Bad($"{command.Verb} takes a set of messages and a mailbox name.");
         }
@@ -47,10 +47,10 @@ internal static class CopyCommands
             CultureInfo.InvariantCulture,
             $"[COPYUID {result.UidValidity} {ImapSequenceSet.Format(result.Uids.Select(pair => pair.Source))} {ImapSequenceSet.Format(result.Uids.Select(pair => pair.Target))}] ");
 
-    private static bool TryRead(ImapCommand command, out ImapSequenceSet set, out string target)
+    private static bool TryRead(MailboxArgument names, ImapCommand command, out ImapSequenceSet set, out string target)
     {
         target = "";
         var arguments = new ImapArgumentReader(command.Arguments.Span);
-        return MessageSet.TryReadFirst(ref arguments, out set) && MailboxArgument.TryRead(ref arguments, out target) && arguments.AtEnd;
+        return MessageSet.TryReadFirst(ref arguments, out set) && names.TryRead(ref arguments, out target) && arguments.AtEnd;
     }
 }

@@ -13,45 +13,49 @@ internal static class IdleCommand
             return ImapReply.Bad("IDLE takes no arguments.");
         }
 
-        var changed = new ChangeSignal();
-        if (session.Selected is { } selected)
-        {
-            selected.Mailbox.Changed += changed.Raise;
-        }
-
-        try
-        {
-            session.Client.Write("+ Idling.\r\n");
-            await WriteChangesUntilInputAsync(session, changed);
-        }
-        finally
-        {
-            if (session.Selected is { } left)
-            {
-                left.Mailbox.Changed -= changed.Raise;
-            }
-        }
-
+        session.Client.Write("+ Idling.\r\n");
+        await WriteChangesUntilInputAsync(session, mayExpunge: true, session.Notifier?.WatchesSelected ?? true);
         var line = await session.Client.ReadLineAsync(DoneLimit, session.Options.StallLimit);
         return line is not null && Encoding.Latin1.GetString(line).Equals("DONE", StringComparison.OrdinalIgnoreCase)
             ? ImapReply.Ok("IDLE completed.")
             : ImapReply.Bad("IDLE ends with DONE.");
     }
 
-    private static async Task WriteChangesUntilInputAsync(ImapSession session, ChangeSignal changed)
+    /// <param name="withSelected">False if the changes of the selected mailbox must wait for the next command.</param>
+    public static async Task WriteChangesUntilInputAsync(ImapSession session, bool mayExpunge, bool withSelected)
     {
-        // This task waits for the client's next line while the loop below writes changes.
-        var input = session.Client.WaitForInputAsync(session.Options.IdleLimit);
-        while (!input.IsCompleted)
+        var changed = new ChangeSignal();
+        var mail = session.Notifier is null ? null : session.Mail;
+        session.Selected?.Mailbox.Changed += changed.Raise;
+        mail?.Changed += changed.Raise;
+        try
         {
-            // The next signal is requested before the changes are written, so that no change in between is missed.
-            var next = changed.Next();
-            session.WriteChanges(mayExpunge: true);
-            await session.Client.FlushAsync();
-            await Task.WhenAny(input, next);
-        }
+            // This task waits for the client's next line while the loop below writes changes.
+            var input = session.Client.WaitForInputAsync(session.Options.IdleLimit);
+            while (!input.IsCompleted)
+            {
+                // The next signal is requested before the changes are written, so that no change in between is missed.
+                var next = changed.Next();
+                if (!withSelected)
+                {
+                    await session.Notifier!.WriteAsync([]);
+                }
+                else if (await session.WriteChangesAsync(mayExpunge) is { } modSeq)
+                {
+                    session.Client.Write(string.Create(CultureInfo.InvariantCulture, $"* OK [HIGHESTMODSEQ {modSeq}] Highest mod-sequence.\r\n"));
+                }
 
-        await input;
+                await session.Client.FlushAsync();
+                await Task.WhenAny(input, next);
+            }
+
+            await input;
+        }
+        finally
+        {
+            session.Selected?.Mailbox.Changed -= changed.Raise;
+            mail?.Changed -= changed.Raise;
+        }
     }
 
     /// <summary>Tells one waiting task that the mailbox has changed. Any thread may raise the signal.</summary>

@@ -1,5 +1,8 @@
+using MailProxy.Store.Imap.Append;
 using MailProxy.Store.Imap.Fetch;
+using MailProxy.Store.Imap.Notify;
 using MailProxy.Store.Imap.Search;
+using MailProxy.Store.Imap.Sort;
 
 namespace MailProxy.Store.Imap.Commands;
 
@@ -34,6 +37,8 @@ internal static class ImapCommandTable
         new("EXAMINE", ImapStates.LoggedIn, SelectCommands.SelectAsync),
         new("APPEND", ImapStates.LoggedIn, AppendCommand.RunAsync),
         new("IDLE", ImapStates.LoggedIn, IdleCommand.RunAsync),
+        new("NOTIFY", ImapStates.LoggedIn, NotifyCommand.RunAsync),
+        new("COMPRESS", ImapStates.LoggedIn, AnyTimeCommands.CompressAsync),
         new("CHECK", ImapStates.Selected, AnyTimeCommands.NoopAsync),
         new("CLOSE", ImapStates.Selected, SelectCommands.CloseAsync),
         new("UNSELECT", ImapStates.Selected, SelectCommands.UnselectAsync),
@@ -45,6 +50,13 @@ internal static class ImapCommandTable
         new("UID STORE", ImapStates.Selected, StoreCommand.RunAsync),
         new("SEARCH", ImapStates.Selected, SearchCommand.RunAsync, DelaysExpunge: true),
         new("UID SEARCH", ImapStates.Selected, SearchCommand.RunAsync),
+        new("CANCELUPDATE", ImapStates.Selected, SearchContext.CancelAsync),
+        new("SORT", ImapStates.Selected, SortCommand.RunAsync, DelaysExpunge: true),
+        new("UID SORT", ImapStates.Selected, SortCommand.RunAsync),
+        new("THREAD", ImapStates.Selected, ThreadCommand.RunAsync, DelaysExpunge: true),
+        new("UID THREAD", ImapStates.Selected, ThreadCommand.RunAsync),
+        new("REPLACE", ImapStates.Selected, AppendCommand.RunAsync),
+        new("UID REPLACE", ImapStates.Selected, AppendCommand.RunAsync),
         new("COPY", ImapStates.Selected, CopyCommands.RunAsync),
         new("UID COPY", ImapStates.Selected, CopyCommands.RunAsync),
         new("MOVE", ImapStates.Selected, CopyCommands.RunAsync),

@@ -11,7 +11,7 @@ internal static class ListCommands
 
     public static async ValueTask<ImapReply> ListAsync(ImapSession session, ImapCommand command)
     {
-        if (ListRequest.TryRead(command.Arguments.Span) is not { } request)
+        if (ListRequest.TryRead(command.Arguments.Span, session.Names) is not { } request)
         {
             return ImapReply.Bad("LIST takes a reference and a pattern.");
         }
@@ -40,7 +40,7 @@ internal static class ListCommands
 
     public static async ValueTask<ImapReply> LsubAsync(ImapSession session, ImapCommand command)
     {
-        if (ListRequest.TryRead(command.Arguments.Span) is not { IsBasic: true } request)
+        if (ListRequest.TryRead(command.Arguments.Span, session.Names) is not { IsBasic: true } request)
         {
             return ImapReply.Bad("LSUB takes a reference and a pattern.");
         }
@@ -94,10 +94,10 @@ internal static class ListCommands
         await session.Client.FlushIfFullAsync();
     }
 
-    private static void WriteLine(ImapSession session, string verb, IEnumerable<string> attributes, string name, string extension)
+    public static void WriteLine(ImapSession session, string verb, IEnumerable<string> attributes, string name, string extension)
     {
         session.Client.Write($"* {verb} ({string.Join(' ', attributes.Where(attribute => attribute.Length > 0))}) \"/\" ");
-        MailboxArgument.Write(session.Client.Output, name);
+        session.Names.Write(session.Client.Output, name);
         session.Client.Write(extension + "\r\n");
     }
 

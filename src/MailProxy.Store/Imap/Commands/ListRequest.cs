@@ -32,10 +32,12 @@ internal sealed class ListRequest
     /// <summary>True if the command uses no extension of RFC 5258.</summary>
     public bool IsBasic => Select.Count == 0 && Return.Count == 0;
 
+    public required MailboxArgument Names { get; init; }
+
     /// <summary>Reads the arguments of LIST or LSUB. Returns null if the arguments are malformed.</summary>
-    public static ListRequest? TryRead(ReadOnlySpan<byte> octets)
+    public static ListRequest? TryRead(ReadOnlySpan<byte> octets, MailboxArgument names)
     {
-        var request = new ListRequest();
+        var request = new ListRequest { Names = names };
         var arguments = new ImapArgumentReader(octets);
         if (arguments.IsNext((byte)'(')
             && !(request.TryReadOptions(ref arguments, request.Select, ["SUBSCRIBED", "REMOTE", "RECURSIVEMATCH", "SPECIAL-USE"]) && arguments.TryReadSpace()))
@@ -44,7 +46,7 @@ internal sealed class ListRequest
         }
 
         if (!arguments.TryReadAstring(out var reference) || !arguments.TryReadSpace()
-            || !request.TryReadPatterns(ref arguments, ImapModifiedUtf7.DecodeLoosely(reference)))
+            || !request.TryReadPatterns(ref arguments, names.Decode(reference)))
         {
             return null;
         }
@@ -77,7 +79,7 @@ internal sealed class ListRequest
             return false;
         }
 
-        var pattern = ImapModifiedUtf7.DecodeLoosely(octets);
+        var pattern = Names.Decode(octets);
         AsksForSeparator = pattern.Length == 0 && Patterns.Count == 0;
         Patterns.Add(new(prefix + pattern));
         return true;

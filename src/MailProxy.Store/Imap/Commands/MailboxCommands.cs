@@ -5,7 +5,7 @@ internal static class MailboxCommands
 {
     public static async ValueTask<ImapReply> CreateAsync(ImapSession session, ImapCommand command)
     {
-        if (!TryReadCreate(command, out var name, out var use))
+        if (!TryReadCreate(session.Names, command, out var name, out var use))
         {
             return ImapReply.Bad("CREATE takes a mailbox name.");
         }
@@ -16,23 +16,26 @@ internal static class MailboxCommands
         }
 
         // A separator at the end of the name only says that the client will create child mailboxes (RFC 9051 6.3.4).
-        return Reply("CREATE", await session.Mail!.CreateAsync(name.TrimEnd('/'), use.Value, session.Client.Disconnected));
+        name = name.TrimEnd('/');
+        var outcome = await session.Mail!.CreateAsync(name, use.Value, session.Client.Disconnected);
+        await using var created = outcome == MailboxOutcome.Done ? await session.Mail.OpenAsync(name, session.Client.Disconnected) : null;
+        return created is null ? Reply("CREATE", outcome) : ImapReply.Ok($"[MAILBOXID {ObjectIds.Of(created.Snapshot)}] CREATE completed.");
     }
 
     public static async ValueTask<ImapReply> DeleteAsync(ImapSession session, ImapCommand command) =>
-        TryReadName(command, out var name)
+        TryReadName(session.Names, command, out var name)
             ? Reply("DELETE", await session.Mail!.DeleteAsync(name, session.Client.Disconnected))
             : ImapReply.Bad("DELETE takes a mailbox name.");
 
     public static async ValueTask<ImapReply> RenameAsync(ImapSession session, ImapCommand command) =>
-        TryReadNames(command, out var from, out var to)
+        TryReadNames(session.Names, command, out var from, out var to)
             ? Reply("RENAME", await session.Mail!.RenameAsync(from, to.TrimEnd('/'), session.Client.Disconnected))
             : ImapReply.Bad("RENAME takes two mailbox names.");
 
     /// <summary>Runs both SUBSCRIBE and UNSUBSCRIBE.</summary>
     public static async ValueTask<ImapReply> SetSubscribedAsync(ImapSession session, ImapCommand command)
     {
-        if (!TryReadName(command, out var name) || name.Length == 0)
+        if (!TryReadName(session.Names, command, out var name) || name.Length == 0)
         {
             return ImapReply.Bad($"{command.Verb} takes a mailbox name.");
         }
@@ -50,26 +53,26 @@ internal static class MailboxCommands
         _ => ImapReply.No("[CANNOT] This mailbox cannot be deleted."),
     };
 
-    private static bool TryReadName(ImapCommand command, out string name)
+    private static bool TryReadName(MailboxArgument names, ImapCommand command, out string name)
     {
         var arguments = new ImapArgumentReader(command.Arguments.Span);
-        return MailboxArgument.TryRead(ref arguments, out name) && arguments.AtEnd;
+        return names.TryRead(ref arguments, out name) && arguments.AtEnd;
     }
 
-    private static bool TryReadNames(ImapCommand command, out string from, out string to)
+    private static bool TryReadNames(MailboxArgument names, ImapCommand command, out string from, out string to)
     {
         to = "";
         var arguments = new ImapArgumentReader(command.Arguments.Span);
-        return MailboxArgument.TryRead(ref arguments, out from) && arguments.TryReadSpace() && MailboxArgument.TryRead(ref arguments, out to)
+        return names.TryRead(ref arguments, out from) && arguments.TryReadSpace() && names.TryRead(ref arguments, out to)
             && arguments.AtEnd;
     }
 
     // If the client asks for an unknown special use, or for several, the special use is null.
-    private static bool TryReadCreate(ImapCommand command, out string name, out SpecialUse? use)
+    private static bool TryReadCreate(MailboxArgument names, ImapCommand command, out string name, out SpecialUse? use)
     {
         use = SpecialUse.None;
         var arguments = new ImapArgumentReader(command.Arguments.Span);
-        if (!MailboxArgument.TryRead(ref arguments, out name))
+        if (!names.TryRead(ref arguments, out name))
         {
             return false;
         }

@@ -5,7 +5,7 @@ internal static class QuotaCommands
 {
     public static async ValueTask<ImapReply> GetAsync(ImapSession session, ImapCommand command)
     {
-        if (ReadName(command) is not { } root)
+        if (ReadName(session.Names, command) is not { } root)
         {
             return ImapReply.Bad("GETQUOTA takes the name of a quota root.");
         }
@@ -16,13 +16,13 @@ internal static class QuotaCommands
     // The mailbox need not exist (RFC 9208 4.1.2).
     public static async ValueTask<ImapReply> GetRootAsync(ImapSession session, ImapCommand command)
     {
-        if (ReadName(command) is not { } mailbox)
+        if (ReadName(session.Names, command) is not { } mailbox)
         {
             return ImapReply.Bad("GETQUOTAROOT takes a mailbox name.");
         }
 
         session.Client.Write("* QUOTAROOT ");
-        MailboxArgument.Write(session.Client.Output, mailbox);
+        session.Names.Write(session.Client.Output, mailbox);
         session.Client.Write(session.Engine.HasQuota(session.Mail!.User) ? " \"\"\r\n" : "\r\n");
         await WriteQuotaAsync(session);
         return ImapReply.Ok("GETQUOTAROOT completed.");
@@ -47,9 +47,9 @@ internal static class QuotaCommands
         return true;
     }
 
-    private static string? ReadName(ImapCommand command)
+    private static string? ReadName(MailboxArgument names, ImapCommand command)
     {
         var arguments = new ImapArgumentReader(command.Arguments.Span);
-        return MailboxArgument.TryRead(ref arguments, out var name) && arguments.AtEnd ? name : null;
+        return names.TryRead(ref arguments, out var name) && arguments.AtEnd ? name : null;
     }
 }

@@ -1,13 +1,18 @@
 namespace MailProxy.Store.Imap.Commands;
 
-/// <summary>SELECT and EXAMINE (with CONDSTORE, RFC 7162 3.1.8), CLOSE and UNSELECT (RFC 9051 6.3.2, 6.4).</summary>
+/// <summary>SELECT and EXAMINE (with CONDSTORE and QRESYNC, RFC 7162), CLOSE and UNSELECT (RFC 9051 6.3.2, 6.4).</summary>
 internal static class SelectCommands
 {
     public static async ValueTask<ImapReply> SelectAsync(ImapSession session, ImapCommand command)
     {
-        if (!TryRead(command, out var name, out var isCondstore))
+        if (!TryRead(session.Names, command, out var name, out var isCondstore, out var resync))
         {
-            return ImapReply.Bad($"{command.Verb} takes a mailbox name and optionally (CONDSTORE).");
+            return ImapReply.Bad($"{command.Verb} takes a mailbox name and optionally (CONDSTORE) or (QRESYNC (...)).");
+        }
+
+        if (resync is not null && !session.IsQresync)
+        {
+            return ImapReply.Bad("Send ENABLE QRESYNC first.");
         }
 
         // The selected mailbox is closed even if the new one cannot be opened (RFC 9051 6.3.2).
@@ -31,6 +36,7 @@ internal static class SelectCommands
         session.Selected = new(mailbox, isReadOnly);
         session.Selected.WriteKeywords(session.Client, always: true);
         session.Client.Write(Describe(session.Selected));
+        await (resync?.WriteAsync(session) ?? ValueTask.CompletedTask);
         return ImapReply.Ok(isReadOnly ? $"[READ-ONLY] {command.Verb} completed." : $"[READ-WRITE] {command.Verb} completed.");
     }
 
@@ -57,35 +63,61 @@ internal static class SelectCommands
         var mailbox = selected.Seen;
         var text = new StringBuilder();
         text.Append(CultureInfo.InvariantCulture, $"* {selected.Count} EXISTS\r\n* {selected.RecentCount} RECENT\r\n");
-        for (var index = 0; index < mailbox.Messages.Length; index++)
+        if (FirstUnseen(mailbox.Messages) is { } number)
         {
-            if (!mailbox.Messages[index].Flags.HasFlag(MessageFlags.Seen))
-            {
-                text.Append(CultureInfo.InvariantCulture, $"* OK [UNSEEN {index + 1}] First unseen message.\r\n");
-                break;
-            }
+            text.Append(CultureInfo.InvariantCulture, $"* OK [UNSEEN {number}] First unseen message.\r\n");
         }
 
+        text.Append("* OK [MAILBOXID ").Append(ObjectIds.Of(mailbox)).Append("] Id of the mailbox.\r\n");
         text.Append(
             CultureInfo.InvariantCulture, $"* OK [UIDVALIDITY {mailbox.UidValidity}] UIDs are valid.\r\n* OK [UIDNEXT {mailbox.UidNext}] Next UID.\r\n");
         return text.Append(CultureInfo.InvariantCulture, $"* OK [HIGHESTMODSEQ {mailbox.HighestModSeq}] Highest mod-sequence.\r\n").ToString();
     }
 
-    private static bool TryRead(ImapCommand command, out string name, out bool isCondstore)
+    private static int? FirstUnseen(MessageList messages)
     {
-        isCondstore = false;
+        var number = 0;
+        foreach (var chunk in messages.Chunks)
+        {
+            foreach (ref readonly var message in chunk.AsSpan())
+            {
+                number++;
+                if ((message.Entry.Flags & MessageFlags.Seen) == 0)
+                {
+                    return number;
+                }
+            }
+        }
+
+        return null;
+    }
+
+    private static bool TryRead(MailboxArgument names, ImapCommand command, out string name, out bool isCondstore, out Resync? resync)
+    {
+        (isCondstore, resync) = (false, null);
         var arguments = new ImapArgumentReader(command.Arguments.Span);
-        if (!MailboxArgument.TryRead(ref arguments, out name))
+        if (!names.TryRead(ref arguments, out name))
         {
             return false;
         }
 
-        if (arguments.AtEnd)
+        if (!arguments.TryReadSpace() || !arguments.TryRead((byte)'('))
         {
-            return true;
+            return arguments.AtEnd;
         }
 
-        isCondstore = Encoding.ASCII.GetString(arguments.Rest).Equals(" (CONDSTORE)", StringComparison.OrdinalIgnoreCase);
-        return isCondstore;
+        do
+        {
+            if (arguments.TryReadWord("CONDSTORE"))
+            {
+                isCondstore = true;
+            }
+            else if (!arguments.TryReadWord("QRESYNC") || !arguments.TryReadSpace() || (resync = Resync.TryRead(ref arguments)) is null)
+            {
+                return false;
+            }
+        }
+        while (arguments.TryReadSpace());
+        return arguments.TryRead((byte)')') && arguments.AtEnd;
     }
 }

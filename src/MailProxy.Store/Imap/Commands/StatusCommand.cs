@@ -6,11 +6,11 @@ internal static class StatusCommand
     // The maximum number of items in a command. Only ten items exist.
     private const int ItemLimit = 10;
 
-    private static readonly string[] Known = ["MESSAGES", "RECENT", "UIDNEXT", "UIDVALIDITY", "UNSEEN", "DELETED", "DELETED-STORAGE", "SIZE", "HIGHESTMODSEQ"];
+    private static readonly string[] Known = ["MESSAGES", "RECENT", "UIDNEXT", "UIDVALIDITY", "UNSEEN", "DELETED", "DELETED-STORAGE", "SIZE", "HIGHESTMODSEQ", "MAILBOXID"];
 
     public static async ValueTask<ImapReply> RunAsync(ImapSession session, ImapCommand command)
     {
-        if (!TryRead(command, out var name, out var items))
+        if (!TryRead(session.Names, command, out var name, out var items))
         {
             return ImapReply.Bad("STATUS takes a mailbox name and a list of items.");
         }
@@ -19,7 +19,8 @@ internal static class StatusCommand
     }
 
     /// <summary>Writes the untagged STATUS response. Returns false if there is no such mailbox.</summary>
-    public static async ValueTask<bool> WriteAsync(ImapSession session, string name, IReadOnlyList<string> items)
+    /// <param name="isAsked">False if the server chose the items, so that they do not turn CONDSTORE on.</param>
+    public static async ValueTask<bool> WriteAsync(ImapSession session, string name, IReadOnlyList<string> items, bool isAsked = true)
     {
         await using var mailbox = await session.Mail!.OpenAsync(name, session.Client.Disconnected);
         if (mailbox is null)
@@ -27,7 +28,7 @@ internal static class StatusCommand
             return false;
         }
 
-        if (items.Contains("HIGHESTMODSEQ"))
+        if (isAsked && items.Contains("HIGHESTMODSEQ"))
         {
             session.UseCondstore();
         }
@@ -35,9 +36,10 @@ internal static class StatusCommand
         var snapshot = mailbox.Snapshot;
         var firstRecent = mailbox.FirstRecent;
         session.Client.Write("* STATUS ");
-        MailboxArgument.Write(session.Client.Output, name);
-        session.Client.Write(
-            $" ({string.Join(' ', items.Select(item => $"{item} {Value(snapshot, firstRecent, item).ToString(CultureInfo.InvariantCulture)}"))})\r\n");
+        session.Names.Write(session.Client.Output, name);
+        var values = items.Select(item => item == "MAILBOXID"
+            ? $"{item} {ObjectIds.Of(snapshot)}" : string.Create(CultureInfo.InvariantCulture, $"{item} {Value(snapshot, firstRecent, item)}"));
+        session.Client.Write($" ({string.Join(' ', values)})\r\n");
         return true;
     }
 
@@ -66,7 +68,7 @@ internal static class StatusCommand
     private static ulong Value(MailboxSnapshot mailbox, uint firstRecent, string item) => item switch
     {
         "MESSAGES" => (ulong)mailbox.Messages.Length,
-        "RECENT" => (ulong)mailbox.Messages.Count(message => message.Uid >= firstRecent),
+        "RECENT" => (ulong)(mailbox.Messages.Length - mailbox.Messages.FirstAtLeast(firstRecent)),
         "UIDNEXT" => mailbox.UidNext,
         "UIDVALIDITY" => mailbox.UidValidity,
         "UNSEEN" => (ulong)mailbox.Messages.Count(message => !message.Flags.HasFlag(MessageFlags.Seen)),
@@ -78,10 +80,10 @@ internal static class StatusCommand
         _ => 0,
     };
 
-    private static bool TryRead(ImapCommand command, out string name, out List<string> items)
+    private static bool TryRead(MailboxArgument names, ImapCommand command, out string name, out List<string> items)
     {
         items = [];
         var arguments = new ImapArgumentReader(command.Arguments.Span);
-        return MailboxArgument.TryRead(ref arguments, out name) && arguments.TryReadSpace() && TryReadItems(ref arguments, out items) && arguments.AtEnd;
+        return names.TryRead(ref arguments, out name) && arguments.TryReadSpace() && TryReadItems(ref arguments, out items) && arguments.AtEnd;
     }
 }

@@ -18,6 +18,11 @@ internal static class FetchCommand
 
         var selected = session.Selected!;
         var byUid = MessageSet.IsByUid(command);
+        if ((request.WantsVanished && !(byUid && session.IsQresync && request.ChangedSince is not null)) || (request.Partial is not null && !byUid))
+        {
+            return ImapReply.Bad("VANISHED and PARTIAL need UID FETCH. VANISHED also needs CHANGEDSINCE and ENABLE QRESYNC.");
+        }
+
         var items = Items(request, byUid);
         if (items.Exists(item => item.Kind == FetchItemKind.ModSeq))
         {
@@ -25,8 +30,14 @@ internal static class FetchCommand
         }
 
         var indexes = selected.Resolve(request.Set, byUid);
+        indexes = request.Partial?.Cut(indexes) ?? indexes;
         if (request.ChangedSince is { } since)
         {
+            if (request.WantsVanished)
+            {
+                Resync.WriteVanished(session, request.Set, since);
+            }
+
             indexes.RemoveAll(index => selected[index].ModSeq <= since);
         }
 
@@ -43,7 +54,8 @@ internal static class FetchCommand
             }
         }
 
-        return ImapReply.Done(command.Verb, isGone && !byUid);
+        return writer.HasUnknownEncoding ? ImapReply.No("[UNKNOWN-CTE] A part has an unknown transfer encoding.")
+            : ImapReply.Done(command.Verb, isGone && !byUid);
     }
 
     private static List<FetchItem> Items(FetchRequest request, bool byUid)
@@ -88,4 +100,4 @@ internal static class FetchCommand
 }
 
 /// <param name="ChangedSince">Only messages with a higher mod-sequence are fetched (RFC 7162 3.1.4.1). If this value is null, all messages are fetched.</param>
-internal sealed record FetchRequest(ImapSequenceSet Set, IReadOnlyList<FetchItem> Items, ulong? ChangedSince);
+internal sealed record FetchRequest(ImapSequenceSet Set, IReadOnlyList<FetchItem> Items, ulong? ChangedSince = null, bool WantsVanished = false, PartialRange? Partial = null);

@@ -5,7 +5,8 @@ namespace MailProxy.Store.Imap.Fetch;
 /// <summary>
 /// Reads the arguments of FETCH (RFC 9051 9, RFC 7162 7):
 /// <code>
-/// sequence-set SP ("ALL" / "FULL" / "FAST" / fetch-att / "(" fetch-att *(SP fetch-att) ")") [SP "(CHANGEDSINCE" SP n ")"]
+/// sequence-set SP ("ALL" / "FULL" / "FAST" / fetch-att / "(" fetch-att *(SP fetch-att) ")") [SP "(" modifier *(SP modifier) ")"]
+/// modifier = "CHANGEDSINCE" SP n / "VANISHED" / "PARTIAL" SP range
 /// </code>
 /// <see cref="SectionParser"/> reads the sections of BODY[...].
 /// </summary>
@@ -16,11 +17,12 @@ internal static class FetchParser
 
     private static readonly SearchValues<byte> NameOctets = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789."u8);
 
-    private static readonly FetchItem Flags = new(FetchItemKind.Flags, "FLAGS");
     private static readonly FetchItem InternalDate = new(FetchItemKind.InternalDate, "INTERNALDATE");
     private static readonly FetchItem Size = new(FetchItemKind.Size, "RFC822.SIZE");
     private static readonly FetchItem Envelope = new(FetchItemKind.Envelope, "ENVELOPE");
     private static readonly FetchItem Body = new(FetchItemKind.Body, "BODY");
+
+    public static FetchItem Flags { get; } = new(FetchItemKind.Flags, "FLAGS");
 
     /// <summary>The item UID, which UID FETCH always returns.</summary>
     public static FetchItem Uid { get; } = new(FetchItemKind.Uid, "UID");
@@ -37,16 +39,21 @@ internal static class FetchParser
             return null;
         }
 
-        ulong? changedSince = null;
-        if (!arguments.AtEnd && !(arguments.TryReadSpace() && arguments.TryReadModifier("CHANGEDSINCE", out changedSince)))
+        FetchRequest? request = new(set, items);
+        if (arguments.TryReadSpace() && arguments.TryRead((byte)'('))
         {
-            return null;
+            do
+            {
+                request = ReadModifier(ref arguments, request);
+            }
+            while (request is not null && arguments.TryReadSpace());
+            request = arguments.TryRead((byte)')') ? request : null;
         }
 
-        return arguments.AtEnd ? new(set, items, changedSince) : null;
+        return arguments.AtEnd ? request : null;
     }
 
-    private static bool TryReadItems(ref ImapArgumentReader arguments, out List<FetchItem> items)
+    public static bool TryReadItems(ref ImapArgumentReader arguments, out List<FetchItem> items)
     {
         items = [];
         if (!arguments.TryRead((byte)'('))
@@ -65,6 +72,21 @@ internal static class FetchParser
         return arguments.TryRead((byte)')');
     }
 
+    private static FetchRequest? ReadModifier(ref ImapArgumentReader arguments, FetchRequest request)
+    {
+        if (arguments.TryReadWord("CHANGEDSINCE"))
+        {
+            return arguments.TryReadSpace() && arguments.TryReadNumber(out ulong since) ? request with { ChangedSince = since } : null;
+        }
+
+        if (arguments.TryReadWord("PARTIAL"))
+        {
+            return PartialRange.TryRead(ref arguments) is { } range ? request with { Partial = range } : null;
+        }
+
+        return arguments.TryReadWord("VANISHED") ? request with { WantsVanished = true } : null;
+    }
+
     private static bool TryReadItem(ref ImapArgumentReader arguments, List<FetchItem> items, bool mayBeMacro)
     {
         if (!arguments.TryReadWhile(NameOctets, out var octets))
@@ -75,9 +97,16 @@ internal static class FetchParser
         var name = Encoding.ASCII.GetString(octets).ToUpperInvariant();
         if (arguments.IsNext((byte)'['))
         {
-            var item = name is "BODY" or "BODY.PEEK" ? SectionParser.TryRead(ref arguments, isPeek: name == "BODY.PEEK") : null;
+            var item = name is "BODY" or "BODY.PEEK" or "BINARY" or "BINARY.PEEK" or "BINARY.SIZE" ? SectionParser.TryRead(ref arguments, name) : null;
             items.Add(item!);
             return item is not null;
+        }
+
+        // LAZY allows the server to leave out a preview that takes long (RFC 8970 4.1). Here, none does.
+        var lazy = arguments;
+        if (name == "PREVIEW" && lazy.TryReadSpace() && lazy.TryRead((byte)'(') && lazy.TryReadWord("LAZY") && lazy.TryRead((byte)')'))
+        {
+            arguments = lazy;
         }
 
         FetchItem[]? found = name switch
@@ -93,6 +122,10 @@ internal static class FetchParser
             "ENVELOPE" => [Envelope],
             "BODY" => [Body],
             "BODYSTRUCTURE" => [new(FetchItemKind.BodyStructure, name)],
+            "SAVEDATE" => [new(FetchItemKind.SaveDate, name)],
+            "EMAILID" => [new(FetchItemKind.EmailId, name)],
+            "THREADID" => [new(FetchItemKind.ThreadId, name)],
+            "PREVIEW" => [new(FetchItemKind.Preview, name)],
             "RFC822" => [new(FetchItemKind.Section, name) { SetsSeen = true }],
             "RFC822.HEADER" => [new(FetchItemKind.Section, name) { Section = SectionSpec.Header }],
             "RFC822.TEXT" => [new(FetchItemKind.Section, name) { Section = SectionSpec.Text, SetsSeen = true }],
@@ -136,4 +169,13 @@ internal enum FetchItemKind
 
     /// <summary>Octets of the message, for the items BODY[...], BODY.PEEK[...], RFC822, RFC822.HEADER and RFC822.TEXT.</summary>
     Section,
+
+    /// <summary>A part without its transfer encoding (RFC 3516).</summary>
+    Binary,
+
+    BinarySize,
+    Preview,
+    SaveDate,
+    EmailId,
+    ThreadId,
 }

@@ -4,8 +4,12 @@ namespace MailProxy.Store.Imap.Fetch;
 internal sealed class FetchWriter(ImapSession session, IReadOnlyList<FetchItem> items)
 {
     private readonly bool _needsStructure = items.Any(item => item.Kind is FetchItemKind.Envelope or FetchItemKind.Body or FetchItemKind.BodyStructure);
-    private readonly bool _needsContent = items.Any(item => item.Kind == FetchItemKind.Section);
-    private readonly bool _includesFlags = items.Any(item => item.Kind == FetchItemKind.Flags);
+    private readonly bool _needsContent = items.Any(item => item.Kind is FetchItemKind.Section or FetchItemKind.Binary or FetchItemKind.BinarySize or FetchItemKind.Preview);
+    private readonly bool _needsId = items.Any(item => item.Kind == FetchItemKind.EmailId);
+    private string? _emailId;
+
+    /// <summary>True if a message was left out, because BINARY could not decode one of its parts.</summary>
+    public bool HasUnknownEncoding { get; private set; }
 
     /// <summary>
     /// Writes the response for one message. If <paramref name="changed"/> is true, the message's flags have just changed, and the response includes them.
@@ -18,22 +22,30 @@ internal sealed class FetchWriter(ImapSession session, IReadOnlyList<FetchItem> 
         var message = session.Selected[index];
         var structure = _needsStructure ? await mailbox.ReadStructureAsync(message.Uid, client.Disconnected) : null;
         await using var content = _needsContent ? await mailbox.OpenContentAsync(message.Uid, client.Disconnected) : null;
-        if ((_needsStructure && structure is null) || (_needsContent && content is null))
+        _emailId = _needsId ? ObjectIds.Of(mailbox, message) : null;
+        if ((_needsStructure && structure is null) || (_needsContent && content is null) || (_needsId && _emailId is null))
         {
             return false;
         }
 
         var sections = content is null ? null : new MessageSections(content, session.TreeOf(message.Uid));
-        client.Write(string.Create(CultureInfo.InvariantCulture, $"* {index + 1} FETCH ("));
-        for (var i = 0; i < items.Count; i++)
+        var isDecodable = sections is null || items.All(item => item.Kind is not (FetchItemKind.Binary or FetchItemKind.BinarySize)
+            || sections.FindPart(item.Section, client.Disconnected) is not { } part || DecodedPart.EncodingOf(part) is not null);
+        HasUnknownEncoding |= !isDecodable;
+
+        // A change of flags comes with UID and MODSEQ once the client uses CONDSTORE (RFC 7162 3.1).
+        FetchItem[] implied = !changed ? [] : session.IsCondstore ? [FetchParser.Flags, FetchParser.Uid, FetchParser.ModSeq] : [FetchParser.Flags];
+        var written = !isDecodable ? implied : changed ? [.. items, .. implied.Except(items)] : items;
+        if (written.Count == 0)
         {
-            client.Write(i == 0 ? "" : " ");
-            await WriteItemAsync(items[i], message, structure, content, sections);
+            return true;
         }
 
-        if (changed && !_includesFlags)
+        client.Write(string.Create(CultureInfo.InvariantCulture, $"* {index + 1} FETCH ("));
+        for (var i = 0; i < written.Count; i++)
         {
-            client.Write($" FLAGS ({session.Selected!.Flags(message)})");
+            client.Write(i == 0 ? "" : " ");
+            await WriteItemAsync(written[i], message, structure, content, sections);
         }
 
         session.KeepTree(message.Uid, sections?.Tree);
@@ -72,10 +84,42 @@ internal sealed class FetchWriter(ImapSession session, IReadOnlyList<FetchItem> 
             case FetchItemKind.BodyStructure:
                 client.Write(structure!.BodyStructure);
                 break;
+            case FetchItemKind.SaveDate:
+                client.Write($"\"{ImapDate.Format(message.SaveDate)}\"");
+                break;
+            case FetchItemKind.EmailId:
+                client.Write($"({_emailId})");
+                break;
+            case FetchItemKind.ThreadId:
+                client.Write("NIL");
+                break;
+            case FetchItemKind.Preview:
+                ImapStringWriter.WriteServerString(client.Output, Encoding.UTF8.GetBytes(MessagePreview.Of(content!, sections!.ReadTree(client.Disconnected))));
+                break;
+            case FetchItemKind.Binary or FetchItemKind.BinarySize:
+                await WriteBinaryAsync(item, content!, sections!.FindPart(item.Section, client.Disconnected));
+                break;
             default:
                 await WriteSectionAsync(item, content!, sections!);
                 break;
         }
+    }
+
+    // The part is decoded twice, because its size comes before its octets.
+    private async ValueTask WriteBinaryAsync(FetchItem item, Stream content, MimeNode? part)
+    {
+        await using var counted = part is null ? Stream.Null : DecodedPart.Open(content, part);
+        DecodedPart.Skip(counted, item.First);
+        var (length, hasNul) = DecodedPart.Skip(counted, item.Count);
+        if (item.Kind == FetchItemKind.BinarySize || part is null)
+        {
+            session.Client.Write(item.Kind == FetchItemKind.BinarySize ? length.ToString(CultureInfo.InvariantCulture) : "NIL");
+            return;
+        }
+
+        await using var sent = DecodedPart.Open(content, part);
+        DecodedPart.Skip(sent, item.First);
+        await session.Client.WriteBinaryAsync(sent, length, hasNul);
     }
 
     private async ValueTask WriteSectionAsync(FetchItem item, Stream content, MessageSections sections)

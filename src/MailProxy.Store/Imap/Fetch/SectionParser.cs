@@ -1,7 +1,7 @@
 namespace MailProxy.Store.Imap.Fetch;
 
 /// <summary>
-/// Reads the section in the FETCH items BODY[...] and BODY.PEEK[...] (RFC 9051 9):
+/// Reads the section in the FETCH items BODY[...] and BINARY[...] (RFC 9051 9). BINARY takes only numbers:
 /// <code>
 /// section = "[" [part *("." part) ["." text]] / [text] "]" ["&lt;" first "." count "&gt;"]
 /// text    = "HEADER" / "HEADER.FIELDS" [".NOT"] SP "(" names ")" / "TEXT" / "MIME"
@@ -18,7 +18,7 @@ internal static class SectionParser
     private static readonly SearchValues<byte> Letters = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz."u8);
 
     /// <summary>Reads a section, beginning with its opening bracket. Returns null if the section is malformed.</summary>
-    public static FetchItem? TryRead(ref ImapArgumentReader arguments, bool isPeek)
+    public static FetchItem? TryRead(ref ImapArgumentReader arguments, string name)
     {
         if (!arguments.TryRead((byte)'[') || !TryReadPath(ref arguments, out var path)
             || !TryReadText(ref arguments, path.Count > 0, out var part, out var fields)
@@ -28,7 +28,22 @@ internal static class SectionParser
         }
 
         var section = new SectionSpec(path, part, fields);
-        return new(FetchItemKind.Section, Label(section, first)) { Section = section, First = first ?? 0, Count = count, SetsSeen = !isPeek };
+        var (kind, label) = name switch
+        {
+            "BINARY.SIZE" => (FetchItemKind.BinarySize, name),
+            "BINARY" or "BINARY.PEEK" => (FetchItemKind.Binary, "BINARY"),
+            _ => (FetchItemKind.Section, "BODY"),
+        };
+        return (kind != FetchItemKind.Section && part != SectionPart.All) || (kind == FetchItemKind.BinarySize && first is not null)
+            ? null
+            : new(kind, label + Label(section, first)) { Section = section, First = first ?? 0, Count = count, SetsSeen = name is "BODY" or "BINARY" };
+    }
+
+    /// <summary>Reads the text between the brackets, as an IMAP URL has it.</summary>
+    public static SectionSpec? TryRead(string section)
+    {
+        var arguments = new ImapArgumentReader(Encoding.UTF8.GetBytes($"[{section}]"));
+        return TryRead(ref arguments, "BODY") is { } item && arguments.AtEnd ? item.Section : null;
     }
 
     private static bool TryReadPath(ref ImapArgumentReader arguments, out List<int> path)
@@ -136,7 +151,7 @@ internal static class SectionParser
         };
         var path = string.Join('.', section.Path.Select(number => number.ToString(CultureInfo.InvariantCulture)));
         var origin = first is null ? "" : string.Create(CultureInfo.InvariantCulture, $"<{first}>");
-        return $"BODY[{path}{(path.Length > 0 && text.Length > 0 ? "." : "")}{text}]{origin}";
+        return $"[{path}{(path.Length > 0 && text.Length > 0 ? "." : "")}{text}]{origin}";
     }
 
     private static string Names(IReadOnlyList<string> fields) => string.Join(' ', fields.Select(Quote));

@@ -2,23 +2,28 @@ using MimeKit.Utils;
 
 namespace MailProxy.Store.Imap.Search;
 
-/// <summary>The search keys BEFORE, ON, SINCE, SENTBEFORE, SENTON and SENTSINCE. Only the dates are compared, without time and zone (RFC 9051 6.4.4).</summary>
+/// <summary>The search keys BEFORE, ON and SINCE, also with SENT or SAVED in front. Only the dates count, without time and zone (RFC 9051 6.4.4).</summary>
 internal static class SearchDateKeys
 {
     public static SearchKey Of(string name, DateOnly date)
     {
-        Func<DateOnly, bool> test = name switch
+        Func<DateTimeOffset, bool> test = name switch
         {
-            "BEFORE" or "SENTBEFORE" => there => there < date,
-            "ON" or "SENTON" => there => there == date,
-            _ => there => there >= date,
+            "BEFORE" or "SENTBEFORE" or "SAVEDBEFORE" => there => DateOnly.FromDateTime(there.DateTime) < date,
+            "ON" or "SENTON" or "SAVEDON" => there => DateOnly.FromDateTime(there.DateTime) == date,
+            _ => there => DateOnly.FromDateTime(there.DateTime) >= date,
         };
-        return name.StartsWith("SENT", StringComparison.Ordinal)
-            ? new(1, async target => test(DateOnly.FromDateTime((await SentAsync(target)).DateTime)))
-            : SearchKey.OnEntry(target => test(DateOnly.FromDateTime(target.Entry.InternalDate.DateTime)));
+        if (!name.StartsWith("SENT", StringComparison.Ordinal))
+        {
+            var isSaved = name.StartsWith("SAVED", StringComparison.Ordinal);
+            return SearchKey.OnEntry(target => test(isSaved ? target.Entry.SaveDate : target.Entry.InternalDate));
+        }
+
+        // If a message has no valid Date field, the time of its arrival counts as the time of sending (RFC 5256 2.2).
+        var arrived = SearchKey.And([SearchKey.OnEntry(target => test(target.Entry.InternalDate)), SearchKey.OnEnvelope(envelope => Sent(envelope) is null)]);
+        return SearchKey.Or(SearchKey.OnEnvelope(envelope => Sent(envelope) is { } sent && test(sent)), arrived);
     }
 
-    // If a message has no valid Date field, the time of its arrival counts as the time of sending (RFC 5256 2.2).
-    private static async ValueTask<DateTimeOffset> SentAsync(SearchTarget target) =>
-        (await target.HeaderAsync())[HeaderId.Date] is { } sent && DateUtils.TryParse(sent, out var time) ? time : target.Entry.InternalDate;
+    public static DateTimeOffset? Sent(ReadOnlySpan<byte> envelope) =>
+        Envelope.Text(envelope, EnvelopeField.Date) is { } sent && DateUtils.TryParse(sent, out var time) ? time : null;
 }

@@ -6,7 +6,7 @@ internal static class SearchFlagKeys
     /// <summary>Returns the condition that a search key stands for, or null if the key is unknown.</summary>
     public static SearchKey? Find(string name) => name switch
     {
-        "ALL" => SearchKey.OnEntry(static _ => true),
+        "ALL" or "SAVEDATESUPPORTED" => SearchKey.OnEntry(static _ => true),
         "RECENT" => SearchKey.OnEntry(static target => target.IsRecent),
         "OLD" => SearchKey.OnEntry(static target => !target.IsRecent),
         "NEW" => SearchKey.OnEntry(static target => target.IsRecent && !target.Entry.Flags.HasFlag(MessageFlags.Seen)),

@@ -1,11 +1,14 @@
 namespace MailProxy.Store.Imap.Search;
 
 /// <summary>A search condition. Cheap conditions are tested first.</summary>
-/// <param name="Cost">The cost of the test: 0 if it needs only the index, 1 if it reads the header, 2 if it reads the text.</param>
+/// <param name="Cost">The cost of the test: 0 if it needs only the index, 1 for the envelope, 2 for the header, 3 for the text.</param>
 internal sealed record SearchKey(int Cost, Func<SearchTarget, ValueTask<bool>> TestAsync)
 {
     /// <summary>A condition that needs only the message's entry in the index.</summary>
     public static SearchKey OnEntry(Func<SearchTarget, bool> test) => new(0, target => ValueTask.FromResult(test(target)));
+
+    /// <summary>A condition that needs only the message's ENVELOPE. It is false for a message that is gone.</summary>
+    public static SearchKey OnEnvelope(Func<ReadOnlySpan<byte>, bool> test) => new(1, target => ValueTask.FromResult(target.Window.Test(test, target.Position)));
 
     public static SearchKey And(IReadOnlyList<SearchKey> keys)
     {

@@ -19,70 +19,52 @@ internal sealed class SearchParser(SelectedMailbox selected)
     // The maximum number of conditions in one SEARCH, which is more than a person writes.
     private const int KeyLimit = 2_000;
 
-    private static readonly string[] Options = ["MIN", "MAX", "ALL", "COUNT"];
-
     private int _keys;
     private bool _usesModSeq;
     private string? _charset;
-
-    public bool IsUnknownCharset { get; private set; }
+    private bool _isUnknownCharset;
 
     /// <summary>Reads the arguments of SEARCH. Returns null if the arguments are malformed.</summary>
     public SearchRequest? TryRead(ReadOnlySpan<byte> octets)
     {
         var arguments = new ImapArgumentReader(octets);
-        if (!TryReadReturn(ref arguments, out var options) || !TryReadCharset(ref arguments) || ReadKeys(ref arguments, 0) is not { } key || !arguments.AtEnd)
-        {
-            return null;
-        }
-
-        return new(key, options, _usesModSeq);
+        return SearchReturn.TryRead(ref arguments, out var wanted)
+            ? TryReadRest(ref arguments, wanted, hasCharset: arguments.TryReadWord("CHARSET") && arguments.TryReadSpace()) : null;
     }
 
-    private static bool TryReadReturn(ref ImapArgumentReader arguments, out List<string>? options)
+    /// <summary>Reads <c>[charset SP] search-key *(SP search-key)</c> up to the command's end.</summary>
+    public SearchRequest? TryReadRest(ref ImapArgumentReader arguments, SearchReturn? wanted, bool hasCharset) =>
+        (!hasCharset || TryReadCharset(ref arguments)) && ReadKeys(ref arguments, 0) is { } key && arguments.AtEnd ? new(key, wanted, _usesModSeq) : null;
+
+    /// <summary>The answer to a command that could not be read.</summary>
+    public ImapReply Refusal(string verb) =>
+        _isUnknownCharset ? ImapReply.No("[BADCHARSET (US-ASCII UTF-8)] Unknown charset.") : ImapReply.Bad($"{verb}: invalid or unknown search key.");
+
+    private static bool Contains(List<(uint First, uint Last)> ranges, uint uid)
     {
-        options = null;
-        if (!arguments.TryReadWord("RETURN") || !arguments.TryReadSpace())
-        {
-            return true;
-        }
-
-        options = [];
-        if (!arguments.TryRead((byte)'('))
-        {
-            return false;
-        }
-
-        while (options.Count < Options.Length && arguments.TryReadAtom(out var atom))
-        {
-            options.Add(Encoding.ASCII.GetString(atom).ToUpperInvariant());
-            if (!arguments.TryReadSpace())
-            {
-                break;
-            }
-        }
-
-        // RETURN () means RETURN (ALL), according to RFC 4731 3.1.
-        var isKnown = options.TrueForAll(Options.Contains);
-        options = options.Count == 0 ? ["ALL"] : options;
-        return isKnown && arguments.TryRead((byte)')') && arguments.TryReadSpace();
+        var found = ranges.BinarySearch((uid, uint.MaxValue));
+        return found >= 0 || (~found > 0 && ranges[~found - 1].Last >= uid);
     }
 
     private bool TryReadCharset(ref ImapArgumentReader arguments)
     {
-        if (!arguments.TryReadWord("CHARSET") || !arguments.TryReadSpace())
-        {
-            return true;
-        }
-
         if (!arguments.TryReadAstring(out var charset) || !arguments.TryReadSpace())
         {
             return false;
         }
 
         _charset = Encoding.Latin1.GetString(charset);
-        IsUnknownCharset = MimeCharsets.Find(_charset) is null;
-        return !IsUnknownCharset;
+        _isUnknownCharset = MimeCharsets.Find(_charset) is null;
+        return !_isUnknownCharset;
+    }
+
+    // Sequence numbers are turned into UIDs at once (RFC 5267 4.3). Only a set of UIDs can match messages that arrive later.
+    private SearchKey InSet(ImapSequenceSet set, bool byUid)
+    {
+        List<(uint, uint)> present = [.. selected.IndexRanges(set, byUid).Select(range => (selected[range.First].Uid, selected[range.End - 1].Uid))];
+        List<(uint, uint)> later = byUid ? [.. set.Ranges(uint.MaxValue)] : [];
+        var next = selected.Seen.UidNext;
+        return SearchKey.OnEntry(target => Contains(target.Entry.Uid < next ? present : later, target.Entry.Uid));
     }
 
     private SearchKey? ReadKeys(ref ImapArgumentReader arguments, int depth)
@@ -116,8 +98,7 @@ internal sealed class SearchParser(SelectedMailbox selected)
 
         if (ImapSequenceSet.TryRead(ref arguments, MessageSet.RangeLimit, out var set))
         {
-            var numbers = selected.Resolve(set, byUid: false).Select(index => (uint)index + 1).ToHashSet();
-            return SearchKey.OnEntry(target => numbers.Contains(target.SequenceNumber));
+            return InSet(set, byUid: false);
         }
 
         if (!arguments.TryReadAtom(out var atom))
@@ -133,21 +114,10 @@ internal sealed class SearchParser(SelectedMailbox selected)
                 && ReadKey(ref arguments, depth + 1) is { } other
                 ? SearchKey.Or(one, other)
                 : null,
-            "UID" => ReadUids(ref arguments),
+            "UID" => arguments.TryReadSpace() && ImapSequenceSet.TryRead(ref arguments, MessageSet.RangeLimit, out set) ? InSet(set, byUid: true) : null,
             "MODSEQ" => ReadModSeq(ref arguments),
             _ => ReadArgument(ref arguments, name),
         });
-    }
-
-    private SearchKey? ReadUids(ref ImapArgumentReader arguments)
-    {
-        if (!arguments.TryReadSpace() || !ImapSequenceSet.TryRead(ref arguments, MessageSet.RangeLimit, out var set))
-        {
-            return null;
-        }
-
-        var uids = selected.Resolve(set, byUid: true).Select(index => selected[index].Uid).ToHashSet();
-        return SearchKey.OnEntry(target => uids.Contains(target.Entry.Uid));
     }
 
     // "MODSEQ" [SP entry-name SP entry-type] SP mod-sequence (RFC 7162 3.1.5). The entry name is ignored: it selects the mod-sequence of a single flag, which
@@ -183,8 +153,11 @@ internal sealed class SearchParser(SelectedMailbox selected)
                 return arguments.TryReadNumber(out ulong ceiling) ? SearchKey.OnEntry(target => (ulong)target.Entry.Size < ceiling) : null;
             case "KEYWORD" or "UNKEYWORD":
                 return arguments.TryReadAtom(out var keyword) ? SearchFlagKeys.Keyword(Encoding.ASCII.GetString(keyword), name == "KEYWORD") : null;
-            case "BEFORE" or "ON" or "SINCE" or "SENTBEFORE" or "SENTON" or "SENTSINCE":
+            case "BEFORE" or "ON" or "SINCE" or "SENTBEFORE" or "SENTON" or "SENTSINCE" or "SAVEDBEFORE" or "SAVEDON" or "SAVEDSINCE":
                 return ImapDate.TryReadDate(ref arguments, out var date) ? SearchDateKeys.Of(name, date) : null;
+            case "EMAILID" or "THREADID":
+                var id = arguments.TryReadAtom(out var atom) ? Encoding.ASCII.GetString(atom) : null;
+                return id is null ? null : new(2, target => ValueTask.FromResult(name == "EMAILID" && ObjectIds.Matches(id, selected.Mailbox, target.Entry)));
             case "HEADER":
                 return arguments.TryReadAstring(out var field) && arguments.TryReadSpace() && arguments.TryReadAstring(out var value)
                     ? SearchTextKeys.Header(Encoding.Latin1.GetString(field), MimeCharsets.Decode(value, _charset))

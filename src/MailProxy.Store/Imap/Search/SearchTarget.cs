@@ -4,18 +4,29 @@ namespace MailProxy.Store.Imap.Search;
 /// A message that is compared with the conditions of a search. The message's header and text are read when a condition first needs them. Texts are compared in
 /// the form that <see cref="CanonicalDecomposition"/> makes, and search terms must already have this form.
 /// </summary>
-internal sealed class SearchTarget(IMailbox mailbox, uint sequenceNumber, MessageEntry entry, CancellationToken cancellationToken) : IAsyncDisposable
+internal sealed class SearchTarget(SearchWindow window, CancellationToken cancellationToken) : IAsyncDisposable
 {
     private Stream? _content;
     private HeaderList? _header;
     private SearchedTexts? _texts;
 
-    public uint SequenceNumber => sequenceNumber;
+    public SearchWindow Window => window;
 
-    public MessageEntry Entry => entry;
+    /// <summary>The message's position in its window.</summary>
+    public int Position { get; private set; }
+
+    public MessageEntry Entry { get; private set; }
 
     /// <summary>True if the message is \Recent in this session.</summary>
-    public bool IsRecent { get; init; }
+    public bool IsRecent => window.Selected.IsRecent(Entry);
+
+    /// <summary>Turns to another message of the window. One object serves them all, because a search may look at a million messages.</summary>
+    public ValueTask MoveToAsync(int position)
+    {
+        var content = _content;
+        (Position, Entry, _content, _header, _texts) = (position, window.Selected[window.Indexes[position]], null, null, null);
+        return content?.DisposeAsync() ?? ValueTask.CompletedTask;
+    }
 
     /// <summary>Returns the message's header. The header is empty if the message has none or is gone.</summary>
     public async ValueTask<HeaderList> HeaderAsync()
@@ -51,7 +62,7 @@ internal sealed class SearchTarget(IMailbox mailbox, uint sequenceNumber, Messag
 
     private async ValueTask<Stream?> OpenAsync()
     {
-        _content ??= await mailbox.OpenContentAsync(entry.Uid, cancellationToken);
+        _content ??= await window.Selected.Mailbox.OpenContentAsync(Entry.Uid, cancellationToken);
         _content?.Position = 0;
         return _content;
     }

@@ -15,8 +15,8 @@ internal static class SearchTextKeys
         var wanted = CanonicalDecomposition.Of(text);
         return name switch
         {
-            "BODY" => new(2, target => target.BodyContainsAsync(wanted)),
-            "TEXT" => new(2, async target => await target.FieldsContainAsync(wanted) || await target.BodyContainsAsync(wanted)),
+            "BODY" => new(3, target => target.BodyContainsAsync(wanted)),
+            "TEXT" => new(3, async target => await target.FieldsContainAsync(wanted) || await target.BodyContainsAsync(wanted)),
             _ => Header(name, text),
         };
     }
@@ -25,15 +25,25 @@ internal static class SearchTextKeys
     public static SearchKey Header(string field, string text)
     {
         var wanted = CanonicalDecomposition.Of(text);
-        return new(1, async target => (await target.HeaderAsync()).Any(header =>
-            header.Field.Equals(field, StringComparison.OrdinalIgnoreCase)
-                && CanonicalDecomposition.Of(Value(header)).Contains(wanted, StringComparison.OrdinalIgnoreCase)));
+        return wanted.Length > 0 && EnvelopeKey.FieldOf(field) is { } shown
+            ? SearchKey.OnEnvelope(new EnvelopeKey(shown, wanted).Matches)
+            : new(2, async target => (await target.HeaderAsync()).Any(header =>
+                header.Field.Equals(field, StringComparison.OrdinalIgnoreCase)
+                    && CanonicalDecomposition.Of(Value(header)).Contains(wanted, StringComparison.OrdinalIgnoreCase)));
     }
+
+    public static string Text(IEnumerable<HeaderAddress> addresses) => string.Join(", ", addresses.Select(Text));
+
+    /// <summary>Decodes header text of which each char stands for one octet.</summary>
+    public static string Decode(string? octets) =>
+        string.IsNullOrEmpty(octets) ? ""
+        : Ascii.IsValid(octets) && !octets.Contains("=?", StringComparison.Ordinal) ? octets
+        : Rfc2047.DecodeText(MimeCharsets.Options, Encoding.Latin1.GetBytes(octets));
 
     // Address fields are searched as ENVELOPE shows them (RFC 3501 6.4.4), because the raw field may contain comments.
     private static string Value(Header header) =>
         header.Id is HeaderId.From or HeaderId.Sender or HeaderId.ReplyTo or HeaderId.To or HeaderId.Cc or HeaderId.Bcc
-        ? string.Join(", ", AddressListReader.Read(NStringWriter.Unfold(header)).Select(Text))
+        ? Text(AddressListReader.Read(NStringWriter.Unfold(header)))
         : NStringWriter.JoinSpace(header.Value);
 
     private static string Text(HeaderAddress address)
@@ -47,7 +57,4 @@ internal static class SearchTextKeys
         var shown = name.AsSpan().ContainsAny(Specials) ? $"\"{name}\"" : name;
         return $"{shown} <{(address.Route is null ? "" : address.Route + ":")}{Decode(address.Mailbox)}@{Decode(address.Host)}>";
     }
-
-    private static string Decode(string? octets) =>
-        string.IsNullOrEmpty(octets) ? "" : Rfc2047.DecodeText(MimeCharsets.Options, Encoding.Latin1.GetBytes(octets));
 }

@@ -22,6 +22,7 @@ internal sealed class ImapConnection : IDisposable
     private readonly CancellationTokenSource _writeDeadline;
     private readonly CancellationTokenSource _read;
     private readonly CancellationTokenSource _write;
+    private DeflateLayer? _deflate;
 
     /// <summary>If the token is cancelled, reads end but writes continue, so that the current command gets its response.</summary>
     public ImapConnection(ConnectionContext connection, TimeSpan stallLimit, TimeProvider time, CancellationToken stop)
@@ -37,7 +38,9 @@ internal sealed class ImapConnection : IDisposable
     public ConnectionContext Connection => _connection;
 
     /// <summary>The writer to the client. Do not keep this writer, because a TLS upgrade replaces it.</summary>
-    public PipeWriter Output => _connection.Transport.Output;
+    public PipeWriter Output => (_deflate ?? _connection.Transport).Output;
+
+    public bool IsCompressed => _deflate is not null;
 
     /// <summary>A token that is cancelled when the client is gone.</summary>
     public CancellationToken Disconnected => _write.Token;
@@ -45,45 +48,15 @@ internal sealed class ImapConnection : IDisposable
     /// <summary>True while only a part of a literal has been sent, so that nothing else can be sent.</summary>
     public bool IsMidLiteral { get; private set; }
 
-    private PipeReader Input => _connection.Transport.Input;
+    private PipeReader Input => (_deflate ?? _connection.Transport).Input;
+
+    public void Compress() => _deflate = new(_connection.Transport);
 
     /// <summary>Reads the next command and asks the client for its literals.</summary>
-    public async ValueTask<ImapInput> ReadCommandAsync(TimeSpan limit)
-    {
-        var invited = 0;
-        while (true)
-        {
-            var result = await ReadAsync(limit);
-            var buffer = result.Buffer;
-            var status = ImapCommandReader.TryRead(buffer, Limits, out var frame);
-            switch (status)
-            {
-                case ImapReadStatus.Done:
-                    var parsed = ImapCommand.TryParse(frame.Bytes, out var command, out var tag);
-                    Input.AdvanceTo(frame.End);
-                    return parsed == ReadStatus.Done ? new(ImapInputKind.Command, command!.Tag, command) : new(ImapInputKind.Malformed, tag ?? "*");
-                case ImapReadStatus.Malformed:
-                    _ = ImapCommand.TryParse(buffer.Slice(0, frame.End), out _, out var badTag);
-                    Input.AdvanceTo(frame.End);
-                    return new(ImapInputKind.Malformed, badTag ?? "*");
-                case ImapReadStatus.TooLong:
-                    var stopped = StopAtLiteral(frame);
-                    Input.AdvanceTo(stopped.Kind == ImapInputKind.TooLong ? buffer.End : frame.End);
-                    return stopped;
-            }
+    public ValueTask<ImapInput> ReadCommandAsync(TimeSpan limit) => ReadFrameAsync(limit, isRest: false);
 
-            Input.AdvanceTo(buffer.Start, buffer.End);
-            if (status == ImapReadStatus.NeedLiteral && frame.PendingIsSynchronizing && frame.LiteralCount > invited)
-            {
-                invited = frame.LiteralCount;
-                await WriteAndFlushAsync("+ Ready.\r\n");
-            }
-            else if (result.IsCompleted)
-            {
-                return new(ImapInputKind.Closed);
-            }
-        }
-    }
+    /// <summary>Reads what follows a long literal, up to the command's end or the next long literal. The text is in the command's arguments.</summary>
+    public ValueTask<ImapInput> ReadRestAsync() => ReadFrameAsync(_stallLimit, isRest: true);
 
     /// <summary>Reads a line without its CRLF. Returns null if the line is malformed or too long, or if the client closed the connection.</summary>
     public async ValueTask<byte[]?> ReadLineAsync(int limit, TimeSpan within)
@@ -152,10 +125,20 @@ internal sealed class ImapConnection : IDisposable
             }
             else
             {
-                await CopyAsync(content, range);
+                content.Position = range.Offset;
+                await CopyAsync(content, range.Length, isBinary: false);
             }
         }
 
+        IsMidLiteral = false;
+    }
+
+    /// <summary>Writes a literal with the next octets of a stream. A literal that has NUL is marked as binary (RFC 3516 4.3).</summary>
+    public async ValueTask WriteBinaryAsync(Stream content, long length, bool hasNul)
+    {
+        Write(string.Create(CultureInfo.InvariantCulture, $"{(hasNul ? "~" : "")}{{{length}}}\r\n"));
+        IsMidLiteral = true;
+        await CopyAsync(content, length, isBinary: true);
         IsMidLiteral = false;
     }
 
@@ -167,7 +150,7 @@ internal sealed class ImapConnection : IDisposable
         _writeDeadline.CancelAfter(_stallLimit);
         try
         {
-            if ((await Output.FlushAsync(Disconnected)).IsCompleted)
+            if ((await (_deflate?.FlushAsync(Disconnected) ?? Output.FlushAsync(Disconnected))).IsCompleted)
             {
                 throw new ConnectionAbortedException("The client is gone.");
             }
@@ -190,13 +173,57 @@ internal sealed class ImapConnection : IDisposable
 
     public void Dispose()
     {
+        _deflate?.Dispose();
         _read.Dispose();
         _write.Dispose();
         _readDeadline.Dispose();
         _writeDeadline.Dispose();
     }
 
-    // Decides what happens to a command whose literal is too long to buffer. APPEND reads a long literal later, and all other commands are refused.
+    private async ValueTask<ImapInput> ReadFrameAsync(TimeSpan limit, bool isRest)
+    {
+        var invited = 0;
+        while (true)
+        {
+            var result = await ReadAsync(limit);
+            var buffer = result.Buffer;
+            var status = ImapCommandReader.TryRead(buffer, Limits, out var frame);
+            switch (status)
+            {
+                case ImapReadStatus.Done or ImapReadStatus.TooLong when isRest && (status == ImapReadStatus.Done || frame.PendingLiteral >= 0):
+                    var rest = new ImapCommand("*", "", frame.Bytes.ToArray());
+                    Input.AdvanceTo(frame.End);
+                    return status == ImapReadStatus.Done
+                        ? new(ImapInputKind.Command, Command: rest)
+                        : new(ImapInputKind.Streaming, Command: rest, Literal: new(frame.PendingLiteral, frame.PendingIsSynchronizing));
+                case ImapReadStatus.Done:
+                    var parsed = ImapCommand.TryParse(frame.Bytes, out var command, out var tag);
+                    Input.AdvanceTo(frame.End);
+                    return parsed == ReadStatus.Done ? new(ImapInputKind.Command, command!.Tag, command) : new(ImapInputKind.Malformed, tag ?? "*");
+                case ImapReadStatus.Malformed:
+                    _ = ImapCommand.TryParse(buffer.Slice(0, frame.End), out _, out var badTag);
+                    Input.AdvanceTo(frame.End);
+                    return new(ImapInputKind.Malformed, badTag ?? "*");
+                case ImapReadStatus.TooLong:
+                    var stopped = StopAtLiteral(frame);
+                    Input.AdvanceTo(stopped.Kind == ImapInputKind.TooLong ? buffer.End : frame.End);
+                    return stopped;
+            }
+
+            Input.AdvanceTo(buffer.Start, buffer.End);
+            if (status == ImapReadStatus.NeedLiteral && frame.PendingIsSynchronizing && frame.LiteralCount > invited)
+            {
+                invited = frame.LiteralCount;
+                await WriteAndFlushAsync("+ Ready.\r\n");
+            }
+            else if (result.IsCompleted)
+            {
+                return new(ImapInputKind.Closed);
+            }
+        }
+    }
+
+    // Decides what happens to a command whose literal is too long to buffer. APPEND and REPLACE read a long literal later, and all other commands are refused.
     private static ImapInput StopAtLiteral(ImapCommandFrame frame)
     {
         if (frame.PendingLiteral < 0)
@@ -205,7 +232,7 @@ internal sealed class ImapConnection : IDisposable
         }
 
         _ = ImapCommand.TryParse(frame.Bytes, out var command, out var tag);
-        return command is { Verb: "APPEND" }
+        return command is { Verb: "APPEND" or "REPLACE" or "UID REPLACE" }
             ? new(ImapInputKind.Streaming, command.Tag, command, new(frame.PendingLiteral, frame.PendingIsSynchronizing))
             : new(frame.PendingIsSynchronizing ? ImapInputKind.Refused : ImapInputKind.TooLong, tag ?? "*");
     }
@@ -217,7 +244,7 @@ internal sealed class ImapConnection : IDisposable
         {
             return await Input.ReadAsync(_read.Token);
         }
-        catch (Exception exception) when (ConnectionFaults.IsDisconnect(exception))
+        catch (Exception exception) when (ConnectionFaults.IsDisconnect(exception) || exception is InvalidDataException)
         {
             throw new ConnectionAbortedException("The client is gone.", exception);
         }
@@ -227,10 +254,9 @@ internal sealed class ImapConnection : IDisposable
         }
     }
 
-    private async ValueTask CopyAsync(Stream content, OctetRange range)
+    private async ValueTask CopyAsync(Stream content, long length, bool isBinary)
     {
-        content.Position = range.Offset;
-        for (var left = range.Length; left > 0;)
+        for (var left = length; left > 0;)
         {
             var memory = Output.GetMemory(16_384);
             var read = await content.ReadAsync(memory[..(int)Math.Min(left, memory.Length)], Disconnected);
@@ -240,7 +266,7 @@ internal sealed class ImapConnection : IDisposable
             }
 
             // A literal must not contain NUL (RFC 3501 9, CHAR8). Like Dovecot, the server sends 0x80 instead of NUL.
-            memory.Span[..read].Replace((byte)0, (byte)0x80);
+            memory.Span[..(isBinary ? 0 : read)].Replace((byte)0, (byte)0x80);
 
             Output.Advance(read);
             left -= read;

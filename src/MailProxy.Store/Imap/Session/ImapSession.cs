@@ -8,7 +8,8 @@ internal sealed class ImapSession(
     // List only capabilities that are implemented, because clients rely on this list.
     private const string AfterLogin =
         "IMAP4rev1 LITERAL+ ID ENABLE NAMESPACE IDLE UNSELECT UIDPLUS MOVE CONDSTORE ESEARCH CHILDREN SPECIAL-USE CREATE-SPECIAL-USE LIST-EXTENDED LIST-STATUS STATUS=SIZE"
-        + " QUOTA QUOTA=RES-STORAGE QUOTA=RES-MESSAGE";
+        + " QUOTA QUOTA=RES-STORAGE QUOTA=RES-MESSAGE QRESYNC SORT SORT=DISPLAY ESORT THREAD=ORDEREDSUBJECT THREAD=REFERENCES CONTEXT=SEARCH PARTIAL"
+        + " NOTIFY COMPRESS=DEFLATE OBJECTID PREVIEW UTF8=ACCEPT SAVEDATE REPLACE BINARY CATENATE MULTIAPPEND";
 
     private uint _treeUid;
     private MimeNode? _tree;
@@ -40,6 +41,23 @@ internal sealed class ImapSession(
 
     /// <summary>True once the client has used CONDSTORE (RFC 7162 3.1), so that every untagged FETCH includes the mod-sequence.</summary>
     public bool IsCondstore { get; private set; }
+
+    /// <summary>True after ENABLE QRESYNC (RFC 7162 3.2.3), so that VANISHED takes the place of EXPUNGE.</summary>
+    public bool IsQresync { get; set; }
+
+    /// <summary>The way in which this client writes mailbox names.</summary>
+    public MailboxArgument Names { get; set; } = MailboxArgument.Utf7;
+
+    /// <summary>Sends the events that the client has asked for with NOTIFY. Null if it has asked for none.</summary>
+    public Notify.Notifier? Notifier
+    {
+        get;
+        set
+        {
+            field?.Dispose();
+            field = value;
+        }
+    }
 
     public string Tag { get; set; } = "*";
 
@@ -75,8 +93,21 @@ internal sealed class ImapSession(
         }
     }
 
-    /// <summary>Writes the changes of the selected mailbox as untagged responses.</summary>
-    public void WriteChanges(bool mayExpunge) => Selected?.WriteChanges(client, mayExpunge, IsCondstore);
+    /// <summary>
+    /// Writes all changes as untagged responses. Returns a mod-sequence that the client must be told with HIGHESTMODSEQ, or null. A client with QRESYNC needs
+    /// it after VANISHED. It also needs it while a VANISHED waits, or it would remember a higher number and miss the expunge (RFC 7162 3.2.7 and 6).
+    /// </summary>
+    public async ValueTask<ulong?> WriteChangesAsync(bool mayExpunge)
+    {
+        var changes = Selected?.WriteChanges(this, mayExpunge) ?? [];
+        foreach (var context in changes.Count == 0 ? [] : Selected!.Contexts)
+        {
+            await context.UpdateAsync(this, changes);
+        }
+
+        await (Notifier?.WriteAsync(changes) ?? ValueTask.CompletedTask);
+        return IsQresync && Selected is { } selected && (selected.HasPendingExpunges || changes.Any(change => change.After < 0)) ? selected.ToldModSeq : null;
+    }
 
     /// <summary>
     /// Turns CONDSTORE on. If a mailbox is selected, this method sends HIGHESTMODSEQ (RFC 7162 3.1), so do not call it in the middle of a response.

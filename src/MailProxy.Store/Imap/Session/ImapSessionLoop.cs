@@ -5,9 +5,6 @@ namespace MailProxy.Store.Imap.Session;
 /// <summary>Reads commands one by one, runs them from <see cref="ImapCommandTable"/> and sends the responses.</summary>
 internal sealed class ImapSessionLoop(ImapSession session)
 {
-    // The maximum length in octets of the line after a skipped literal.
-    private const int RestLimit = 8_192;
-
     private readonly long _begin = session.Time.GetTimestamp();
     private int _junk;
 
@@ -18,6 +15,11 @@ internal sealed class ImapSessionLoop(ImapSession session)
         await client.WriteAndFlushAsync($"* OK [CAPABILITY {session.Capabilities}] {session.Options.HostName} ready.\r\n");
         while (!session.IsEnding)
         {
+            if (session.Notifier is { } notifier)
+            {
+                await IdleCommand.WriteChangesUntilInputAsync(session, notifier.SendsExpunges, notifier.WatchesSelected);
+            }
+
             var input = await client.ReadCommandAsync(ReadLimit());
             session.Tag = input.Tag;
             session.Literal = input.Literal;
@@ -59,9 +61,9 @@ internal sealed class ImapSessionLoop(ImapSession session)
         var reply = entry is null ? ImapReply.Bad("Unknown command.")
             : !entry.When.HasFlag(session.State) ? ImapReply.Bad($"Not allowed now: {StateText(entry)}.")
             : await RunAsync(entry, command);
-        if (session.Literal is { } unread && !session.IsEnding)
+        for (var skipped = 0; session.Literal is { } unread && !session.IsEnding; skipped++)
         {
-            await SkipAsync(unread);
+            await SkipAsync(unread, skipped);
         }
 
         await AnswerAsync(reply, entry is not { DelaysExpunge: true });
@@ -115,7 +117,7 @@ internal sealed class ImapSessionLoop(ImapSession session)
     }
 
     // Skips the message of an APPEND that failed before the message was read. There is nothing to skip if the client still waits for "+".
-    private async ValueTask SkipAsync(PendingLiteral literal)
+    private async ValueTask SkipAsync(PendingLiteral literal, int skipped)
     {
         session.Literal = null;
         if (literal.IsSynchronizing)
@@ -123,7 +125,7 @@ internal sealed class ImapSessionLoop(ImapSession session)
             return;
         }
 
-        if (literal.Size > session.Options.MessageLimit || session.Mail is null)
+        if (literal.Size > session.Options.MessageLimit || session.Mail is null || skipped > Append.AppendCommand.MessageLimit)
         {
             await session.Client.WriteAndFlushAsync("* BYE [TOOBIG] The message is too long.\r\n");
             session.IsEnding = true;
@@ -131,7 +133,7 @@ internal sealed class ImapSessionLoop(ImapSession session)
         }
 
         await session.Client.ReadLiteralAsync(literal, static (_, _) => ValueTask.CompletedTask);
-        await session.Client.ReadLineAsync(RestLimit, session.Options.StallLimit);
+        await Append.AppendInput.ReadRestAsync(session);
     }
 
     private async ValueTask AnswerAsync(ImapReply reply, bool mayExpunge)
@@ -140,9 +142,12 @@ internal sealed class ImapSessionLoop(ImapSession session)
         if (reply.Status.Length > 0)
         {
             // After BYE only the tagged response may follow (RFC 3501 3.4).
-            if (!session.IsEnding)
+            if (!session.IsEnding && await session.WriteChangesAsync(mayExpunge) is { } modSeq)
             {
-                session.WriteChanges(mayExpunge);
+                var code = string.Create(CultureInfo.InvariantCulture, $"[HIGHESTMODSEQ {modSeq}]");
+                var hasRoom = reply is { Status: "OK", Text: not ['[', ..] };
+                session.Client.Write(hasRoom ? "" : $"* OK {code} Highest mod-sequence.\r\n");
+                reply = hasRoom ? ImapReply.Ok($"{code} {reply.Text}") : reply;
             }
 
             session.Client.Write($"{session.Tag} {reply.Status} {reply.Text}\r\n");

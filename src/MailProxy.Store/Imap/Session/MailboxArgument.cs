@@ -1,18 +1,17 @@
 namespace MailProxy.Store.Imap.Session;
 
-/// <summary>Converts mailbox names between IMAP (modified UTF-7, RFC 3501 5.1.3) and the engine (UTF-8).</summary>
-internal static class MailboxArgument
+/// <summary>Converts mailbox names between IMAP and the engine.</summary>
+internal sealed class MailboxArgument
 {
-    /// <summary>Reads a mailbox name. The engine checks later whether the name is valid.</summary>
-    public static bool TryRead(ref ImapArgumentReader reader, out string name)
-    {
-        var isString = reader.TryReadAstring(out var octets);
-        name = Canonical(ImapModifiedUtf7.DecodeLoosely(octets));
-        return isString;
-    }
+    private MailboxArgument(bool isUtf8) => IsUtf8 = isUtf8;
 
-    public static void Write(IBufferWriter<byte> writer, string name) =>
-        ImapStringWriter.WriteServerString(writer, Encoding.ASCII.GetBytes(ImapModifiedUtf7.Encode(name)));
+    /// <summary>Modified UTF-7 (RFC 3501 5.1.3).</summary>
+    public static MailboxArgument Utf7 { get; } = new(isUtf8: false);
+
+    /// <summary>For clients that have enabled UTF8=ACCEPT (RFC 9755 3).</summary>
+    public static MailboxArgument Utf8 { get; } = new(isUtf8: true);
+
+    public bool IsUtf8 { get; }
 
     /// <summary>Writes INBOX in capitals, even if it is only the first level of a name.</summary>
     public static string Canonical(string name)
@@ -21,5 +20,27 @@ internal static class MailboxArgument
         return name.StartsWith(Inbox, StringComparison.OrdinalIgnoreCase) && (name.Length == Inbox.Length || name[Inbox.Length] == '/')
             ? Inbox + name[Inbox.Length..]
             : name;
+    }
+
+    /// <summary>Reads a mailbox name. The engine checks later whether the name is valid.</summary>
+    public bool TryRead(ref ImapArgumentReader reader, out string name)
+    {
+        var isString = reader.TryReadAstring(out var octets) && (!IsUtf8 || System.Text.Unicode.Utf8.IsValid(octets));
+        name = Canonical(Decode(octets));
+        return isString;
+    }
+
+    public string Decode(byte[] octets) => IsUtf8 ? Encoding.UTF8.GetString(octets) : ImapModifiedUtf7.DecodeLoosely(octets);
+
+    public void Write(IBufferWriter<byte> writer, string name)
+    {
+        if (IsUtf8 && !name.Any(char.IsControl))
+        {
+            Encoding.UTF8.GetBytes($"\"{name.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"", writer);
+        }
+        else
+        {
+            ImapStringWriter.WriteServerString(writer, Encoding.ASCII.GetBytes(ImapModifiedUtf7.Encode(name)));
+        }
     }
 }

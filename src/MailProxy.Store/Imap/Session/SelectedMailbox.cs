@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace MailProxy.Store.Imap.Session;
 
 /// <summary>
@@ -8,21 +6,29 @@ namespace MailProxy.Store.Imap.Session;
 /// </summary>
 internal sealed class SelectedMailbox : IAsyncDisposable
 {
-    private readonly List<MessageEntry> _known;
     private readonly RecentMessages _recent = new();
     private readonly KnownKeywords _keywords = new();
+
+    // The messages whose flags the current command has sent, by index. They are newer than those in Messages.
+    private Dictionary<int, StoredMessage>? _refreshed;
     private MailboxSnapshot _seen;
-    private bool _hasPendingExpunges;
 
     /// <summary>Disposing this object also disposes the mailbox.</summary>
     public SelectedMailbox(IMailbox mailbox, bool isReadOnly)
     {
-        Mailbox = mailbox;
-        IsReadOnly = isReadOnly;
-        _seen = mailbox.Snapshot;
-        _known = [.. _seen.Messages];
+        (Mailbox, IsReadOnly, _seen) = (mailbox, isReadOnly, mailbox.Snapshot);
+        (Messages, ToldModSeq) = (_seen.Messages, _seen.HighestModSeq);
         TakeRecent(_seen);
-        _known.ForEach(_keywords.Add);
+        foreach (var chunk in Messages.Chunks)
+        {
+            foreach (ref readonly var message in chunk.AsSpan())
+            {
+                if (!message.Entry.Keywords.IsEmpty)
+                {
+                    _keywords.Add(message.Entry);
+                }
+            }
+        }
     }
 
     public IMailbox Mailbox { get; }
@@ -33,13 +39,24 @@ internal sealed class SelectedMailbox : IAsyncDisposable
     /// <summary>The latest snapshot whose changes were sent to the client.</summary>
     public MailboxSnapshot Seen => _seen;
 
-    /// <summary>The number of messages that the client knows of.</summary>
-    public int Count => _known.Count;
+    /// <summary>The messages as the client knew them after the last command.</summary>
+    public MessageList Messages { get; private set; }
 
-    public int RecentCount => _recent.Ranges.Sum(range => FirstAtLeast(range.End) - FirstAtLeast(range.First));
+    /// <summary>The highest mod-sequence up to which the client knows all changes, expunges included.</summary>
+    public ulong ToldModSeq { get; private set; }
+
+    public bool HasPendingExpunges { get; private set; }
+
+    /// <summary>The searches whose results are kept up to date (RFC 5267 4.3).</summary>
+    public List<Search.SearchContext> Contexts { get; } = [];
+
+    /// <summary>The number of messages that the client knows of.</summary>
+    public int Count => Messages.Length;
+
+    public int RecentCount => _recent.Ranges.Sum(range => Messages.FirstAtLeast(range.End) - Messages.FirstAtLeast(range.First));
 
     /// <summary>Returns a message by its index, which is its sequence number minus one.</summary>
-    public MessageEntry this[int index] => _known[index];
+    public MessageEntry this[int index] => _refreshed is not null && _refreshed.TryGetValue(index, out var message) ? message.Entry : Messages[index];
 
     public bool IsRecent(MessageEntry message) => _recent.Contains(message.Uid);
 
@@ -47,42 +64,32 @@ internal sealed class SelectedMailbox : IAsyncDisposable
     public string Flags(MessageEntry message) => FlagText.Format(message, IsRecent(message));
 
     /// <summary>Returns the indexes of the messages in a set, in ascending order. Messages that do not exist are left out.</summary>
-    public List<int> Resolve(ImapSequenceSet set, bool byUid)
-    {
-        var indexes = new List<int>();
-        var largest = Count == 0 ? 0 : byUid ? _known[^1].Uid : (uint)Count;
-        foreach (var (first, last) in set.Ranges(largest))
-        {
-            var index = byUid ? FirstAtLeast(first) : (int)Math.Min(first - 1, (uint)Count);
-            for (; index < Count && (byUid ? _known[index].Uid : (uint)index + 1) <= last; index++)
-            {
-                indexes.Add(index);
-            }
-        }
+    public List<int> Resolve(ImapSequenceSet set, bool byUid) =>
+        [.. IndexRanges(set, byUid).SelectMany(range => Enumerable.Range(range.First, range.End - range.First))];
 
-        return indexes;
-    }
+    /// <summary>Like <see cref="Resolve"/>, but returns ranges. End is the first index after a range, and no range is empty.</summary>
+    public IEnumerable<(int First, int End)> IndexRanges(ImapSequenceSet set, bool byUid) => set
+        .Ranges(Count == 0 ? 0 : byUid ? Messages[Count - 1].Uid : (uint)Count)
+        .Select(range => byUid
+            ? (First: Messages.FirstAtLeast(range.First), End: range.Last == uint.MaxValue ? Count : Messages.FirstAtLeast(range.Last + 1))
+            : (First: (int)Math.Min(range.First - 1, (uint)Count), End: (int)Math.Min(range.Last, (uint)Count)))
+        .Where(range => range.First < range.End);
 
     /// <summary>Returns the index of the message with this UID, or -1 if there is none.</summary>
-    public int IndexOf(uint uid)
-    {
-        var index = FirstAtLeast(uid);
-        return index < Count && _known[index].Uid == uid ? index : -1;
-    }
+    public int IndexOf(uint uid) => Messages.IndexOf(uid);
 
     /// <summary>Takes one message's current data from the engine, without sending the change to the client. Returns false if the message is gone.</summary>
     public bool Refresh(int index)
     {
         var messages = Mailbox.Snapshot.Messages;
-        var now = FirstAtLeast(messages.AsSpan(), _known[index].Uid);
-        if (now == messages.Length || messages[now].Uid != _known[index].Uid)
+        var now = messages.IndexOf(Messages[index].Uid);
+        if (now >= 0)
         {
-            return false;
+            (_refreshed ??= [])[index] = messages.At(now);
+            _keywords.Add(messages[now]);
         }
 
-        _known[index] = messages[now];
-        _keywords.Add(messages[now]);
-        return true;
+        return now >= 0;
     }
 
     /// <summary>
@@ -97,110 +104,76 @@ internal sealed class SelectedMailbox : IAsyncDisposable
         }
     }
 
-    /// <summary>Writes untagged responses for all changes.</summary>
+    /// <summary>Writes untagged responses for all changes, and returns the changes. A message whose EXPUNGE must wait is not among them.</summary>
     /// <param name="mayExpunge">False for FETCH, STORE and SEARCH, during which sequence numbers must not change.</param>
-    /// <param name="withModSeq">True once the client has used CONDSTORE.</param>
-    public void WriteChanges(ImapConnection client, bool mayExpunge, bool withModSeq)
+    public IReadOnlyList<MessageChange> WriteChanges(ImapSession session, bool mayExpunge)
     {
         var now = Mailbox.Snapshot;
-        if (ReferenceEquals(now, _seen) && !(_hasPendingExpunges && mayExpunge))
+        if (ReferenceEquals(now, _seen) && !(HasPendingExpunges && mayExpunge) && _refreshed is null)
         {
-            return;
+            return [];
         }
 
+        var later = now.Messages;
+        var changes = Messages.ChangesTo(later).ToList();
+        var gone = changes.FindAll(change => change.After < 0);
+        HasPendingExpunges = gone.Count > 0 && !mayExpunge;
         var text = new StringBuilder();
-        var gone = FindExpunged(now);
-        _hasPendingExpunges = gone.Count > 0 && !mayExpunge;
-        if (mayExpunge)
+        if (HasPendingExpunges)
         {
-            // The last message is expunged first, so that the sequence numbers of the other messages stay valid.
-            foreach (var index in gone)
+            later = later.With(gone.Select(change => KeyValuePair.Create(
+                change.Message.Entry.Uid, (StoredMessage?)(_refreshed?.GetValueOrDefault(change.Before, change.Message) ?? change.Message))));
+            changes = [.. Messages.ChangesTo(later)];
+        }
+        else
+        {
+            ToldModSeq = now.HighestModSeq;
+            WriteExpunges(gone, text, session.IsQresync);
+        }
+
+        foreach (var (before, after, (entry, _)) in changes.Where(change => change.After >= 0))
+        {
+            _keywords.Add(entry);
+            if (before >= 0 && this[before].ModSeq != entry.ModSeq && session.Notifier is not { HidesFlagChanges: true })
             {
-                _known.RemoveAt(index);
-                text.Append(CultureInfo.InvariantCulture, $"* {index + 1} EXPUNGE\r\n");
+                text.Append(CultureInfo.InvariantCulture, $"* {after + 1} FETCH (UID {entry.Uid} FLAGS ({Flags(entry)})");
+                text.Append(session.IsCondstore ? string.Create(CultureInfo.InvariantCulture, $" MODSEQ ({entry.ModSeq}))\r\n") : ")\r\n");
             }
         }
 
-        WriteFlagChanges(now, text, withModSeq);
-        WriteNewMessages(now, text);
-        _seen = now;
-        WriteKeywords(client);
-        client.Write(text.ToString());
+        (Messages, _seen, _refreshed) = (later, now, null);
+
+        // New messages always get higher UIDs, so they come last.
+        if (changes is [.., { Before: < 0 }])
+        {
+            TakeRecent(now);
+            text.Append(CultureInfo.InvariantCulture, $"* {Count} EXISTS\r\n* {RecentCount} RECENT\r\n");
+        }
+
+        WriteKeywords(session.Client);
+        session.Client.Write(text.ToString());
+        return changes;
     }
 
     public ValueTask DisposeAsync() => Mailbox.DisposeAsync();
 
-    // Returns the indexes of expunged messages, in descending order.
-    private List<int> FindExpunged(MailboxSnapshot now)
+    private void WriteExpunges(List<MessageChange> gone, StringBuilder text, bool asVanished)
     {
-        var gone = new List<int>();
-        var there = now.Messages.Length - 1;
-        for (var index = Count - 1; index >= 0; index--)
+        // REMOVEFROM must come while the sequence numbers are still valid (RFC 5267 4.3.4).
+        Contexts.ForEach(context => text.Append(context.Remove(gone)));
+        if (asVanished && gone.Count > 0)
         {
-            while (there >= 0 && now.Messages[there].Uid > _known[index].Uid)
-            {
-                there--;
-            }
-
-            if (there < 0 || now.Messages[there].Uid != _known[index].Uid)
-            {
-                gone.Add(index);
-            }
+            text.Append("* VANISHED ").Append(ImapSequenceSet.Format(gone.Select(change => change.Message.Entry.Uid))).Append("\r\n");
+            return;
         }
 
-        return gone;
-    }
-
-    private void WriteFlagChanges(MailboxSnapshot now, StringBuilder text, bool withModSeq)
-    {
-        var there = 0;
-        for (var index = 0; index < Count; index++)
+        // The last message is expunged first, so that the sequence numbers of the other messages stay valid.
+        for (var i = gone.Count - 1; i >= 0; i--)
         {
-            while (there < now.Messages.Length && now.Messages[there].Uid < _known[index].Uid)
-            {
-                there++;
-            }
-
-            if (there < now.Messages.Length && now.Messages[there] is var entry && entry.Uid == _known[index].Uid && entry.ModSeq != _known[index].ModSeq)
-            {
-                _known[index] = entry;
-                _keywords.Add(entry);
-                text.Append(CultureInfo.InvariantCulture, $"* {index + 1} FETCH (UID {entry.Uid} FLAGS ({Flags(entry)})");
-                text.Append(withModSeq ? string.Create(CultureInfo.InvariantCulture, $" MODSEQ ({entry.ModSeq}))\r\n") : ")\r\n");
-            }
-        }
-    }
-
-    private void WriteNewMessages(MailboxSnapshot now, StringBuilder text)
-    {
-        var last = Count == 0 ? 0 : _known[^1].Uid;
-
-        // New messages always get higher UIDs, so every message above the last known UID is new.
-        var added = now.Messages.Where(entry => entry.Uid > last).ToList();
-        if (added.Count > 0)
-        {
-            _known.AddRange(added);
-            added.ForEach(_keywords.Add);
-            TakeRecent(now);
-            text.Append(CultureInfo.InvariantCulture, $"* {Count} EXISTS\r\n* {RecentCount} RECENT\r\n");
+            text.Append(CultureInfo.InvariantCulture, $"* {gone[i].Before + 1} EXPUNGE\r\n");
         }
     }
 
     // Messages stay \Recent for other sessions if the mailbox was opened with EXAMINE (RFC 3501 6.3.2).
     private void TakeRecent(MailboxSnapshot now) => _recent.Add(IsReadOnly ? Mailbox.FirstRecent : Mailbox.TakeRecent(now.UidNext), now.UidNext);
-
-    private int FirstAtLeast(uint uid) => FirstAtLeast(CollectionsMarshal.AsSpan(_known), uid);
-
-    // Returns the index of the first message with this UID or a higher one.
-    private static int FirstAtLeast(ReadOnlySpan<MessageEntry> messages, uint uid)
-    {
-        int low = 0, high = messages.Length;
-        while (low < high)
-        {
-            var middle = (low + high) / 2;
-            (low, high) = messages[middle].Uid < uid ? (middle + 1, high) : (low, middle);
-        }
-
-        return low;
-    }
 }

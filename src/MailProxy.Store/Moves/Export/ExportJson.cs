@@ -38,8 +38,9 @@ public sealed record ExportPage(IReadOnlyList<ExportedMessage> Messages, bool Is
 /// <param name="Keywords">The flags that are not system flags.</param>
 /// <param name="InternalDate">The message's internal date with its zone.</param>
 /// <param name="Digest">SHA-256 of the content, 32 octets.</param>
+/// <param name="Saved">When the message came into its mailbox, in seconds since 1970, or 0 if the internal date stands for it.</param>
 public sealed record ExportedMessage(
-    uint Uid, ulong ModSeq, ushort Flags, IReadOnlyList<string> Keywords, DateTimeOffset InternalDate, long Size, byte[] Digest);
+    uint Uid, ulong ModSeq, ushort Flags, IReadOnlyList<string> Keywords, DateTimeOffset InternalDate, long Size, byte[] Digest, uint Saved = 0);
 
 /// <summary>
 /// The answer to <c>GET /moves/users/{user}/export/taken?after=&amp;since=</c>: a page of recent deliveries to the user. The query has two values: "after" is

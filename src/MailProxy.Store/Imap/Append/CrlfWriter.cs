@@ -1,4 +1,4 @@
-namespace MailProxy.Store.Imap.Commands;
+namespace MailProxy.Store.Imap.Append;
 
 /// <summary>
 /// Writes a message into a draft and turns bare line feeds into CRLF (RFC 5322 2.3). Clients that append files from Unix send bare line feeds, which POP3
@@ -29,6 +29,28 @@ internal sealed class CrlfWriter(IMessageDraft draft)
         {
             await draft.WriteAsync(octets, cancellationToken);
             _isBehindReturn = octets.Span[^1] == '\r';
+        }
+    }
+
+    /// <summary>Writes ranges of a message.</summary>
+    public async ValueTask CopyAsync(Stream content, IEnumerable<OctetRange> ranges, CancellationToken cancellationToken)
+    {
+        using var buffer = MemoryPool<byte>.Shared.Rent(16_384);
+        foreach (var range in ranges)
+        {
+            if (range.IsBlankLine)
+            {
+                await WriteAsync(LineEnd.AsMemory((int)range.Offset + LineEnd.Length, (int)range.Length), cancellationToken);
+                continue;
+            }
+
+            content.Position = range.Offset;
+            for (var left = range.Length; left > 0; left -= buffer.Memory.Length)
+            {
+                var some = buffer.Memory[..(int)Math.Min(left, buffer.Memory.Length)];
+                await content.ReadExactlyAsync(some, cancellationToken);
+                await WriteAsync(some, cancellationToken);
+            }
         }
     }
 

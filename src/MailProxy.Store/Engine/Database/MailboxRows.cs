@@ -1,0 +1,80 @@
+namespace MailProxy.Store.Engine.Database;
+
+/// <summary>Reads many rows of one mailbox at once.</summary>
+internal static class MailboxRows
+{
+    // From this number of UIDs on, several threads read a mailbox.
+    private const uint LargeMailbox = 100_000;
+    private const int MostThreads = 4;
+
+    // One scan reads the structures if at least every eighth link in their range is wanted. A step of a scan costs about an eighth of a lookup.
+    private const ulong ScanStride = 8;
+
+    /// <summary>Reads the messages below a UID. Later messages may be written already, but are not published.</summary>
+    public static MessageList ReadMessages(StoreDatabase database, ulong mailbox, uint uidNext)
+    {
+        var parts = uidNext < LargeMailbox ? 1 : Math.Min(Environment.ProcessorCount, MostThreads);
+        var read = new MessageList.Builder[parts];
+        if (parts == 1)
+        {
+            Read(0);
+        }
+        else
+        {
+            try
+            {
+                Parallel.For(0, parts, Read);
+            }
+            catch (AggregateException errors)
+            {
+                System.Runtime.ExceptionServices.ExceptionDispatchInfo.Throw(errors.InnerExceptions[0]);
+            }
+        }
+
+        return MessageList.Join(read);
+
+        void Read(int part)
+        {
+            var messages = read[part] = new();
+            database.Scan(StoreTable.Messages, KeyOf(part), KeyOf(part + 1), (key, value) =>
+            {
+                messages.Add(StoreRecords.ReadMessage(StoreKeys.UidOf(key), value));
+                return true;
+            });
+        }
+
+        byte[] KeyOf(int part) => StoreKeys.Message(mailbox, (uint)((long)uidNext * part / parts));
+    }
+
+    /// <summary>Calls a function with the position of each link and its message's envelope, in any order. Links that are gone are left out.</summary>
+    public static void ReadEnvelopes(StoreDatabase database, ulong[] links, Action<int, ReadOnlySpan<byte>> each)
+    {
+        int[] positions = [.. Enumerable.Range(0, links.Length)];
+        Array.Sort(links, positions);
+        if (links.Length > 0 && links[^1] - links[0] < ScanStride * (ulong)links.Length)
+        {
+            var next = 0;
+            database.Scan(StoreTable.Structures, StoreKeys.Number(links[0]), StoreKeys.Number(links[^1] + 1), (key, value) =>
+            {
+                for (var link = StoreKeys.NumberOf(key); next < links.Length && links[next] <= link; next++)
+                {
+                    if (links[next] == link)
+                    {
+                        each(positions[next], StructureRow.EnvelopeOf(value));
+                    }
+                }
+
+                return true;
+            });
+            return;
+        }
+
+        foreach (var (index, row) in database.Get(StoreTable.Structures, Array.ConvertAll(links, StoreKeys.Number)).Index())
+        {
+            if (row is not null)
+            {
+                each(positions[index], StructureRow.EnvelopeOf(row));
+            }
+        }
+    }
+}

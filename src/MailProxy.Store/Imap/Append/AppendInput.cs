@@ -1,0 +1,130 @@
+using MailProxy.Store.Imap.Commands;
+
+namespace MailProxy.Store.Imap.Append;
+
+/// <summary>
+/// The arguments of APPEND as they arrive. Short literals are part of the text. The text ends after the size of a long literal, which is then the session's
+/// <see cref="ImapSession.Literal"/>.
+/// </summary>
+internal sealed class AppendInput(ImapSession session, ReadOnlyMemory<byte> arguments)
+{
+    private ReadOnlyMemory<byte> _rest = arguments;
+
+    public bool AtEnd => _rest.IsEmpty;
+
+    /// <summary>Reads the text after a long literal. Returns null if it is malformed. If the next command cannot be found, the session ends.</summary>
+    public static async ValueTask<ReadOnlyMemory<byte>?> ReadRestAsync(ImapSession session)
+    {
+        var rest = await session.Client.ReadRestAsync();
+        session.Literal = rest.Literal;
+        if (rest.Kind is ImapInputKind.TooLong or ImapInputKind.Closed)
+        {
+            session.Client.Write("* BYE [TOOBIG] The command is too long or incomplete.\r\n");
+            session.IsEnding = true;
+        }
+
+        return rest.Command?.Arguments;
+    }
+
+    public bool IsNext(string text) => _rest.Length >= text.Length && Ascii.EqualsIgnoreCase(_rest.Span[..text.Length], text);
+
+    public bool TryRead(string text)
+    {
+        var isNext = IsNext(text);
+        _rest = isNext ? _rest[text.Length..] : _rest;
+        return isNext;
+    }
+
+    /// <summary>Reads the number of one message and the space after it.</summary>
+    public bool TryReadOneMessage(out ImapSequenceSet? set)
+    {
+        var reader = new ImapArgumentReader(_rest.Span);
+        return MessageSet.TryReadFirst(ref reader, out set) && !_rest.Span[..^reader.Rest.Length].ContainsAny(":,"u8) && Advance(reader);
+    }
+
+    public bool TryReadMailbox(out string name)
+    {
+        var reader = new ImapArgumentReader(_rest.Span);
+        return session.Names.TryRead(ref reader, out name) && reader.IsNext((byte)' ') && Advance(reader);
+    }
+
+    public bool TryReadText(out string text)
+    {
+        var reader = new ImapArgumentReader(_rest.Span);
+        var isRead = reader.TryReadAstring(out var octets);
+        text = Encoding.UTF8.GetString(octets);
+        return isRead && Advance(reader);
+    }
+
+    public bool TryReadOptions(out MessageFlags flags, out List<string> keywords, out DateTimeOffset? date)
+    {
+        (flags, keywords, date) = (MessageFlags.None, [], null);
+        var reader = new ImapArgumentReader(_rest.Span);
+        if (reader.IsNext((byte)'(') && !(FlagText.TryReadList(ref reader, out flags, out keywords) && reader.TryReadSpace()))
+        {
+            return false;
+        }
+
+        if (reader.IsNext((byte)'"'))
+        {
+            if (!ImapDate.TryReadDateTime(ref reader, out var time) || !reader.TryReadSpace())
+            {
+                return false;
+            }
+
+            date = time;
+        }
+
+        return Advance(reader);
+    }
+
+    /// <summary>Reads the line that announces a literal, such as <c>{310}</c>.</summary>
+    public long? TryReadLiteralSize()
+    {
+        var reader = new ImapArgumentReader(_rest.Span);
+        return reader.TryRead((byte)'{') && reader.TryReadNumber(out long size) && Advance(reader) && (TryRead("+}\r\n") || TryRead("}\r\n")) ? size : null;
+    }
+
+    /// <summary>Passes a literal's octets on. Returns false if the command is malformed after them.</summary>
+    public async ValueTask<bool> ReadLiteralAsync(long size, Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> take)
+    {
+        if (!AtEnd || session.Literal is not { } literal)
+        {
+            var octets = _rest[..(int)size];
+            _rest = _rest[(int)size..];
+            await take(octets, session.Client.Disconnected);
+            return true;
+        }
+
+        session.Literal = null;
+        if (literal.IsSynchronizing)
+        {
+            await session.Client.WriteAndFlushAsync("+ Ready.\r\n");
+        }
+
+        // Even if storing fails, the whole message must be read, because the rest of it would otherwise be taken for commands.
+        StoreFaultException? fault = null;
+        await session.Client.ReadLiteralAsync(
+            literal,
+            async (piece, cancellationToken) =>
+            {
+                try
+                {
+                    await (fault is null ? take(piece, cancellationToken) : ValueTask.CompletedTask);
+                }
+                catch (StoreFaultException exception)
+                {
+                    fault = exception;
+                }
+            });
+        var rest = await ReadRestAsync(session);
+        _rest = rest ?? default;
+        return fault is null ? rest is not null : throw new StoreFaultException(fault.Kind, fault.Message, fault);
+    }
+
+    private bool Advance(ImapArgumentReader reader)
+    {
+        _rest = _rest[^reader.Rest.Length..];
+        return true;
+    }
+}

@@ -1,0 +1,35 @@
+using MailProxy.Store.Imap.Fetch;
+
+namespace MailProxy.Store.Imap.Notify;
+
+/// <summary>Mailboxes, and the events that a client wants to hear of in them (RFC 5465 5 and 6).</summary>
+/// <param name="Filter">SELECTED, SELECTED-DELAYED, INBOXES, PERSONAL, SUBSCRIBED, SUBTREE or MAILBOXES.</param>
+/// <param name="Names">The names after SUBTREE or MAILBOXES.</param>
+/// <param name="Items">What is fetched of each new message in the selected mailbox.</param>
+internal sealed record EventGroup(string Filter, List<string> Names, NotifyEvents Events, List<FetchItem> Items)
+{
+    public bool IsSelected => Filter is "SELECTED" or "SELECTED-DELAYED";
+
+    // A filter can deliver mail to any mailbox, so INBOXES means all of them (RFC 5465 6.3).
+    public bool Covers(string name, bool isSubscribed) => Filter switch
+    {
+        "INBOXES" or "PERSONAL" => true,
+        "SUBSCRIBED" => isSubscribed,
+        "SUBTREE" => Names.Exists(top => name == top || name.StartsWith(top + "/", StringComparison.Ordinal)),
+        _ => Names.Contains(name),
+    };
+}
+
+[Flags]
+internal enum NotifyEvents
+{
+    None = 0,
+    MessageNew = 1,
+    MessageExpunge = 2,
+    FlagChange = 4,
+    MailboxName = 8,
+    SubscriptionChange = 16,
+
+    /// <summary>An event that the store does not know.</summary>
+    Other = 32,
+}

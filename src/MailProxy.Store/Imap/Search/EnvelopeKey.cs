@@ -1,0 +1,50 @@
+namespace MailProxy.Store.Imap.Search;
+
+/// <summary>Searches one field of the stored ENVELOPE for a text, so that no message must be opened.</summary>
+internal sealed class EnvelopeKey
+{
+    private readonly EnvelopeField _field;
+    private readonly string _wanted;
+
+    // The longest run of ASCII letters and digits in the wanted text. A field without encoded text cannot match unless it has this run.
+    private readonly SearchValues<string> _word;
+
+    public EnvelopeKey(EnvelopeField field, string wanted)
+    {
+        (_field, _wanted) = (field, wanted);
+        var words = string.Concat(wanted.Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : ' ')).Split(' ');
+        _word = SearchValues.Create([words.MaxBy(word => word.Length)!], StringComparison.OrdinalIgnoreCase);
+    }
+
+    /// <summary>Returns null if ENVELOPE does not show the field as the header has it.</summary>
+    public static EnvelopeField? FieldOf(string name) => name.ToUpperInvariant() switch
+    {
+        "SUBJECT" => EnvelopeField.Subject,
+        "FROM" => EnvelopeField.From,
+        "TO" => EnvelopeField.To,
+        "CC" => EnvelopeField.Cc,
+        "BCC" => EnvelopeField.Bcc,
+        "IN-REPLY-TO" => EnvelopeField.InReplyTo,
+        "MESSAGE-ID" => EnvelopeField.MessageId,
+        _ => null,
+    };
+
+    public bool Matches(ReadOnlySpan<byte> envelope)
+    {
+        if (Lacks(Envelope.Raw(envelope, _field)))
+        {
+            return false;
+        }
+
+        var text = _field is >= EnvelopeField.From and <= EnvelopeField.Bcc
+            ? SearchTextKeys.Text(Envelope.Addresses(envelope, _field))
+            : NStringWriter.JoinSpace(SearchTextKeys.Decode(Envelope.Text(envelope, _field)));
+        return CanonicalDecomposition.Of(text).Contains(_wanted, StringComparison.OrdinalIgnoreCase);
+    }
+
+    private bool Lacks(ReadOnlySpan<byte> field)
+    {
+        Span<char> text = stackalloc char[Math.Min(field.Length, 1_024)];
+        return Ascii.ToUtf16(field, text, out var length) == OperationStatus.Done && field.IndexOf("=?"u8) < 0 && !text[..length].ContainsAny(_word);
+    }
+}

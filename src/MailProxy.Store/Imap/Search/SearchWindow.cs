@@ -1,0 +1,73 @@
+using System.Collections;
+
+namespace MailProxy.Store.Imap.Search;
+
+/// <summary>Messages that are searched together. When the first of them needs its envelope, all their envelopes are read in one go.</summary>
+internal sealed class SearchWindow(SelectedMailbox selected, int[] indexes)
+{
+    private const int Length = 2_048;
+
+    // From this number of messages on, several threads search. At most four do, so that a search leaves a large machine to the other users.
+    private const int LargeSearch = 50_000;
+    private const int MostThreads = 4;
+
+    private readonly Dictionary<Func<ReadOnlySpan<byte>, bool>, BitArray> _results = new(ReferenceEqualityComparer.Instance);
+
+    public SelectedMailbox Selected => selected;
+
+    public int[] Indexes => indexes;
+
+    /// <summary>Returns the indexes of all messages that match, in ascending order.</summary>
+    public static async ValueTask<List<int>> FindAsync(ImapSession session, SearchKey key)
+    {
+        var count = session.Selected!.Count;
+        if (count < LargeSearch || key.Cost == 0)
+        {
+            return await FindAsync(session, key, Enumerable.Range(0, count));
+        }
+
+        var threads = Math.Min(Environment.ProcessorCount, MostThreads);
+        var share = (count / threads) + 1;
+        var found = await Task.WhenAll(Enumerable.Range(0, threads).Select(thread =>
+            Task.Run(() => FindAsync(session, key, Enumerable.Range(thread * share, Math.Min(share, count - (thread * share)))).AsTask())));
+        return [.. found.SelectMany(part => part)];
+    }
+
+    /// <summary>Returns those of the given indexes whose messages match.</summary>
+    public static async ValueTask<List<int>> FindAsync(ImapSession session, SearchKey key, IEnumerable<int> indexes)
+    {
+        List<int> found = [];
+        foreach (var window in Split(session, indexes))
+        {
+            await using var target = new SearchTarget(window, session.Client.Disconnected);
+            for (var position = 0; position < window.Indexes.Length; position++)
+            {
+                await target.MoveToAsync(position);
+                if (await key.TestAsync(target))
+                {
+                    found.Add(window.Indexes[position]);
+                }
+            }
+        }
+
+        return found;
+    }
+
+    public static IEnumerable<SearchWindow> Split(ImapSession session, IEnumerable<int> indexes) => indexes.Chunk(Length).Select(some =>
+    {
+        session.Client.Disconnected.ThrowIfCancellationRequested();
+        return new SearchWindow(session.Selected!, some);
+    });
+
+    /// <summary>Calls a function with each message's position and envelope. Messages that are gone are left out.</summary>
+    public void ReadEnvelopes(Action<int, ReadOnlySpan<byte>> each) => selected.Mailbox.ReadEnvelopes(selected.Messages, indexes, each);
+
+    public bool Test(Func<ReadOnlySpan<byte>, bool> test, int position) => (_results.GetValueOrDefault(test) ?? TestAll(test))[position];
+
+    private BitArray TestAll(Func<ReadOnlySpan<byte>, bool> test)
+    {
+        var results = _results[test] = new(indexes.Length);
+        ReadEnvelopes((position, envelope) => results[position] = test(envelope));
+        return results;
+    }
+}

@@ -1,0 +1,127 @@
+namespace MailProxy.Store.Imap.Sort;
+
+/// <summary>The algorithm REFERENCES. The comments name its steps in RFC 5256 3.</summary>
+internal sealed class ReferenceThreads
+{
+    // The search for a loop gives up after so many parents, and the link is not made. Otherwise, odd references could make it take hours.
+    private const int DepthLimit = 1_000;
+
+    private readonly Dictionary<string, Place> _places = new(StringComparer.Ordinal);
+    private readonly List<Place> _messages = [];
+
+    // Step 1.
+    public void Add(ThreadNode message, string? id, IEnumerable<string> references)
+    {
+        var place = id is not null && PlaceOf(id) is { Message: null } free ? free : new();
+        place.Message = message;
+        _messages.Add(place);
+        Place? parent = null;
+        foreach (var child in references.Select(PlaceOf))
+        {
+            if (child.Parent is null)
+            {
+                Link(parent, child);
+            }
+
+            parent = child;
+        }
+
+        place.Parent = null;
+        Link(parent, place);
+    }
+
+    /// <summary>Returns the threads. They are not sorted.</summary>
+    public List<ThreadNode> Finish()
+    {
+        // Steps 2 and 3: a missing message stays only at the top, and only with several children.
+        List<ThreadNode> threads = [];
+        foreach (var place in _messages)
+        {
+            if (Anchor(place) is not { } parent)
+            {
+                threads.Add(place.Message!);
+                continue;
+            }
+
+            if (parent.Message is null)
+            {
+                threads.Add(parent.Message = new());
+            }
+
+            parent.Message.Children.Add(place.Message!);
+        }
+
+        return JoinSubjects([.. threads.Select(top => top is { IsMissing: true, Children: [var only] } ? only : top).OrderBy(top => top.Order)]);
+    }
+
+    // Returns the nearest ancestor that is a message, or else the top one. The places on the way are linked to it, so that no way is walked twice.
+    private static Place? Anchor(Place place)
+    {
+        var anchor = place.Parent;
+        while (anchor is { Message: null, Parent: { } above })
+        {
+            anchor = above;
+        }
+
+        for (var passed = place; passed.Parent != anchor;)
+        {
+            var next = passed.Parent!;
+            passed.Parent = anchor;
+            passed = next;
+        }
+
+        return anchor;
+    }
+
+    private static void Link(Place? parent, Place child)
+    {
+        var depth = 0;
+        for (var above = parent; above is not null; above = child.HasChildren ? above.Parent : null)
+        {
+            if (above == child || ++depth > DepthLimit)
+            {
+                return;
+            }
+        }
+
+        child.Parent = parent;
+        parent?.HasChildren = true;
+    }
+
+    // Step 5.
+    private static List<ThreadNode> JoinSubjects(List<ThreadNode> threads)
+    {
+        List<ThreadNode> joined = [];
+        foreach (var same in threads.GroupBy(top => (top.IsMissing ? top.Children.MinBy(child => child.Order)! : top).Subject.Text ?? "", StringComparer.Ordinal))
+        {
+            if (same.Key.Length == 0)
+            {
+                joined.AddRange(same);
+                continue;
+            }
+
+            var chosen = same.FirstOrDefault(top => top.IsMissing) ?? same.FirstOrDefault(top => !top.Subject.IsReply) ?? same.First();
+            var head = chosen;
+            foreach (var top in same.Where(top => top != chosen))
+            {
+                head = head.IsMissing || (top.Subject.IsReply && !head.Subject.IsReply) ? head : new() { Children = { head } };
+                head.Children.AddRange(top.IsMissing ? top.Children : [top]);
+            }
+
+            joined.Add(head);
+        }
+
+        return joined;
+    }
+
+    private Place PlaceOf(string id) => _places.TryGetValue(id, out var place) ? place : _places[id] = new();
+
+    private sealed class Place
+    {
+        public ThreadNode? Message { get; set; }
+
+        public Place? Parent { get; set; }
+
+        public bool HasChildren { get; set; }
+    }
+}

@@ -1,0 +1,42 @@
+using MimeKit.IO;
+using MimeKit.IO.Filters;
+using MimeKit.Utils;
+
+namespace MailProxy.Store.Mime;
+
+/// <summary>Reads the body of a part without its transfer encoding.</summary>
+internal static class DecodedPart
+{
+    /// <summary>Returns null if the encoding is unknown.</summary>
+    public static ContentEncoding? EncodingOf(MimeNode part) =>
+        part.Kind == MimeNodeKind.Multipart || part.Field(HeaderId.ContentTransferEncoding) is not { Value.Length: > 0 } field ? ContentEncoding.Default
+        : MimeUtils.TryParse(field.Value, out ContentEncoding encoding) ? encoding : null;
+
+    /// <summary>A part with an unknown encoding is read as it is. Disposing the stream leaves the message open.</summary>
+    public static Stream Open(Stream message, MimeNode part)
+    {
+        var encoding = EncodingOf(part) ?? ContentEncoding.Default;
+        var decoded = new FilteredStream(new BoundStream(message, part.HeaderEnd, part.End, leaveOpen: true));
+        if (encoding == ContentEncoding.QuotedPrintable)
+        {
+            // White space at the end of a line was added on the way (RFC 2045 6.7, rule 3).
+            decoded.Add(new TrailingWhitespaceFilter());
+        }
+
+        decoded.Add(DecoderFilter.Create(encoding));
+        return decoded;
+    }
+
+    /// <summary>Reads and drops octets. Returns how many there were, and whether one of them was NUL.</summary>
+    public static (long Length, bool HasNul) Skip(Stream decoded, long most)
+    {
+        Span<byte> buffer = stackalloc byte[8_192];
+        var (length, hasNul) = (0L, false);
+        while (length < most && decoded.Read(buffer[..(int)Math.Min(buffer.Length, most - length)]) is > 0 and var read)
+        {
+            (length, hasNul) = (length + read, hasNul || buffer[..read].Contains((byte)0));
+        }
+
+        return (length, hasNul);
+    }
+}
