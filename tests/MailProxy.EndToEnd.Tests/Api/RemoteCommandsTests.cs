@@ -9,7 +9,11 @@ namespace MailProxy.EndToEnd.Tests.Api;
 public sealed class RemoteCommandsTests
 {
     // These run a node, or read and write files of the machine itself.
-    private static readonly string[] Local = ["check", "dev", "import", "import csv", "import director", "import passwd", "import popmap", "init", "proxy", "store", "user", "user add", "user password", ""];
+    private static readonly string[] Local =
+    [
+        "check", "dev", "import", "import csv", "import director", "import passwd", "import popmap", "init", "proxy", "store", "store archive", "store backup",
+        "store convert", "store import", "store promote", "store restore", "user", "user add", "user password", "",
+    ];
 
     [Fact]
     public void Each_command_is_either_for_clients_or_known_to_be_local()
