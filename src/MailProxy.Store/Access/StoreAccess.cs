@@ -59,7 +59,7 @@ public sealed class StoreAccess
 
     /// <summary>Checks the client's SASL message. All mechanisms of the store need only one message from the client.</summary>
     /// <param name="message">The decoded message. The caller overwrites the message afterwards, because it may hold a password.</param>
-    /// <param name="protocol">The protocol for which a token must be valid: <c>imap</c> or <c>pop3</c>.</param>
+    /// <param name="protocol">The protocol for which a token must be valid: <c>imap</c>, <c>pop3</c> or <c>sieve</c>.</param>
     public ValueTask<AccessResult> AuthenticateAsync(string mechanism, ReadOnlyMemory<byte> message, ITlsFeature? tls, string protocol)
     {
         if (!mechanism.Equals(OAuthBearer, StringComparison.OrdinalIgnoreCase) || !MayUseTokens(IsEncrypted(tls)))

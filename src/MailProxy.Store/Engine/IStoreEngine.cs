@@ -19,6 +19,11 @@ public interface IStoreEngine : IAsyncDisposable
     /// <param name="id">Identifies the message. If <paramref name="id"/> is null, every user gets the message, even if it is a repeat.</param>
     ValueTask<IReadOnlyList<string>> DeliverAsync(IMessageDraft draft, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken);
 
+    /// <summary>Like <see cref="DeliverAsync"/>, but each user's active Sieve script decides what happens to the message.</summary>
+    /// <param name="sender">The envelope's sender: a valid address, or an empty string.</param>
+    ValueTask<IReadOnlyList<string>> FilterAndDeliverAsync(
+        IMessageDraft draft, string sender, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken);
+
     /// <summary>
     /// Announces that a sender will deliver a message again, because the sender did not get the reply. The store then ignores the next equal message for the
     /// given users. The call has no effect for users who did not get the message, or who have received an equal message since then.

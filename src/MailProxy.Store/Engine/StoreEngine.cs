@@ -1,4 +1,5 @@
 using MailProxy.Store.Engine.Archive;
+using MailProxy.Store.Engine.Filters;
 using MailProxy.Store.Engine.Heap;
 using MailProxy.Store.Engine.Maildir;
 
@@ -15,11 +16,13 @@ public sealed class StoreEngine : IStoreEngine
 
     private readonly StoreParts _parts;
     private readonly List<IDisposable> _workers = [];
+    private readonly Func<string, bool> _mayHaveScript;
     private int _disposed;
 
     private StoreEngine(StoreParts parts)
     {
         _parts = parts;
+        _mayHaveScript = parts.Filters.MayHaveScript;
         Moves = new(parts);
         if (Kind == EngineKind.Maildir && !parts.Base.IsCopy)
         {
@@ -95,8 +98,28 @@ public sealed class StoreEngine : IStoreEngine
 
     public bool KnowsRepeats => _parts.Deliveries.IsOn;
 
-    public async ValueTask<IReadOnlyList<string>> DeliverAsync(
-        IMessageDraft draft, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken)
+    public ValueTask<IReadOnlyList<string>> DeliverAsync(
+        IMessageDraft draft, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken) =>
+        DeliverAsync(draft, users, id, filtered: null, cancellationToken);
+
+    public ValueTask<IReadOnlyList<string>> FilterAndDeliverAsync(
+        IMessageDraft draft, string sender, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken) =>
+        users.Any(_mayHaveScript)
+            ? new(RunScriptsAndDeliverAsync(draft, sender, users, id, cancellationToken)) : DeliverAsync(draft, users, id, cancellationToken);
+
+    // Scripts wait for the disk, so they run on another thread.
+    private async Task<IReadOnlyList<string>> RunScriptsAndDeliverAsync(
+        IMessageDraft draft, string sender, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken)
+    {
+        var filtered = new FilteredDelivery(_parts, (MessageDraft)draft, sender);
+        await Task.Run(() => filtered.BeginAsync([.. users.Distinct(StringComparer.Ordinal)], id), cancellationToken);
+        var repeats = await DeliverAsync(draft, users, id, filtered, cancellationToken);
+        await Task.Run(() => filtered.EndAsync(repeats), CancellationToken.None);
+        return repeats;
+    }
+
+    private async ValueTask<IReadOnlyList<string>> DeliverAsync(
+        IMessageDraft draft, IReadOnlyList<string> users, DeliveryId? id, FilteredDelivery? filtered, CancellationToken cancellationToken)
     {
         var file = (MessageDraft)draft;
         List<string> names = [.. users.Distinct(StringComparer.Ordinal)];
@@ -116,13 +139,15 @@ public sealed class StoreEngine : IStoreEngine
 
             var repeats = await _parts.SubmitAsync(
                 file,
-                _parts.Archive.LinksFor(names.Count),
+                _parts.Archive.LinksFor(names.Count) + (filtered?.ExtraCopies ?? 0),
                 states.Count > 0 ? null : () => names.ForEach(name => states.Add(_parts.Users.Acquire(name))),
                 group =>
                 {
                     states.ForEach(group.MustAccept);
-                    var had = AddMessages.Deliver(group, file, states, id, _parts.Base.Time.GetUtcNow(), _parts.Archive);
-                    toWarn = states.FindAll(state => !had.Contains(state.Name) && _parts.Quotas.NeedsWarning(group, state, file.Size));
+                    var placed = filtered?.Place(states);
+                    var had = AddMessages.Deliver(group, file, states, id, _parts.Base.Time.GetUtcNow(), _parts.Archive, placed);
+                    toWarn = states.FindAll(
+                        state => !had.Contains(state.Name) && _parts.Quotas.NeedsWarning(group, state, file.Size, placed?[state.Name].Count ?? 1));
                     return had;
                 },
                 cancellationToken);

@@ -1,6 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using MailProxy.Configuration;
 using MailProxy.Store.Engine.Archive;
+using MailProxy.Store.Engine.Filters;
 using MailProxy.Store.Engine.Heap;
 using MailProxy.Store.Engine.Postgres;
 
@@ -34,6 +35,9 @@ public sealed class StoreOptions
 
     [Description("A copy of every message that the store accepts. Users cannot delete it.")]
     public ArchiveOptions Archive { get; set; } = new();
+
+    [Description("How users' Sieve scripts send mail.")]
+    public SieveOptions Sieve { get; set; } = new();
 
     // The default, 150 MB, is the maximum of Exchange Online. LMTP announces the limit as SIZE, and IMAP as APPENDLIMIT.
     [Description("Maximum size of a message in bytes. The limit applies to mail by LMTP, by IMAP and from other stores.")]
@@ -88,7 +92,8 @@ public sealed class StoreOptions
         }
 
         foreach (var error in SettingRanges.Validate(this, path).Concat(SettingRanges.Validate(Heap, $"{path}:{nameof(Heap)}"))
-            .Concat(Quota.Validate($"{path}:{nameof(Quota)}")).Concat(Archive.Validate($"{path}:{nameof(Archive)}")))
+            .Concat(Quota.Validate($"{path}:{nameof(Quota)}")).Concat(Archive.Validate($"{path}:{nameof(Archive)}"))
+            .Concat(Sieve.Validate($"{path}:{nameof(Sieve)}")))
         {
             yield return error;
         }

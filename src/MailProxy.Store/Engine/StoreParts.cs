@@ -1,4 +1,5 @@
 using MailProxy.Store.Engine.Archive;
+using MailProxy.Store.Engine.Filters;
 
 namespace MailProxy.Store.Engine;
 
@@ -17,12 +18,14 @@ internal sealed class StoreParts : IDisposable
         Users = new(store.Database, Loaded, store.Options.MaxIdleUsers);
         Quotas = new(this);
         Archive = new(store);
+        Filters = new(store.Database);
+        FilterChanges = new(this);
         Contents = store.OpenContents();
         Readers = new(Contents);
         Sweeper = new(store.Database, Contents, Readers, store.Logger);
         DiskSync = new(store.Options.SyncThreads);
         Committer = new(
-            () => new CommitGroup(store, Contents.BeginChanges(), Gate, Deliveries), store.Counters, Sweeper,
+            () => new CommitGroup(store, Contents.BeginChanges(), Gate, Deliveries, Filters), store.Counters, Sweeper,
             new FullDiskRecovery(store.Database, store.Sequences, store.Room, store.Logger, store.Time), store.Logger);
     }
 
@@ -55,6 +58,10 @@ internal sealed class StoreParts : IDisposable
     public Quotas Quotas { get; }
 
     public ArchiveIndex Archive { get; }
+
+    public FilterRows Filters { get; }
+
+    public FilterChanges FilterChanges { get; }
 
     /// <summary>Does the slow part of adding a draft. Do not use the draft until the task completes.</summary>
     /// <exception cref="StoreFaultException">The draft cannot be added.</exception>

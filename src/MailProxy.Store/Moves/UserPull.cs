@@ -1,3 +1,5 @@
+using MailProxy.Store.Engine.Filters;
+
 namespace MailProxy.Store.Moves;
 
 /// <summary>
@@ -61,7 +63,8 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
         var after = await source.HeadAsync(cancellationToken);
         var hold = head.Hold is not null && head.Hold == after.Hold && !_hasChanged ? head.Hold : null;
         var names = new StagedNames(
-            [.. head.Names.Select(name => new StagedName(name.Name, (SpecialUse)name.SpecialUse, name.Mailbox))], head.Subscriptions, head.LastUidValidity);
+            [.. head.Names.Select(name => new StagedName(name.Name, (SpecialUse)name.SpecialUse, name.Mailbox))], head.Subscriptions, head.LastUidValidity,
+            head.Scripts, head.Answered);
         await staged.FinishAsync(ends, names, deliveries, hold, cancellationToken);
         counts.Removed += ends.Sum(end => end.Removed.Count);
         return hold;
@@ -78,6 +81,11 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
         {
             throw new PullFailedException(
                 $"The source names {head.Names.Count} mailboxes and {head.Subscriptions.Count} subscriptions; at most {MaxNames} of each are accepted.");
+        }
+
+        if (head.Scripts is { IsValid: false } || !AnsweredSenders.IsValid(head.Answered ?? []))
+        {
+            throw new PullFailedException("The source's Sieve scripts are not valid. Check its version and its log.");
         }
 
         foreach (var name in head.Names.Select(name => name.Name).Concat(head.Subscriptions))

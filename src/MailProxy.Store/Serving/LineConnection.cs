@@ -42,11 +42,15 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
     /// </summary>
     public ValueTask LeaveHomeAsync() => connection.LeaveHomeAsync();
 
+    /// <summary>Reads the next line that ends in CRLF.</summary>
+    public ValueTask<LineRead> ReadLineAsync(int limit, TimeSpan idle, CancellationToken stop) => ReadLineAsync(limit, idle, null, stop);
+
     /// <summary>Reads the next line. If no line is waiting, the buffered replies are sent first.</summary>
     /// <param name="limit">The maximum length of the line in octets, with its CRLF.</param>
     /// <param name="idle">The time for which the client may be silent.</param>
     /// <param name="stop">If this token is cancelled, the wait ends with <see cref="LineReadStatus.Stopping"/>.</param>
-    public async ValueTask<LineRead> ReadLineAsync(int limit, TimeSpan idle, CancellationToken stop)
+    /// <param name="framing">Reads the line of a protocol with literals. It has its own limit, and keeps the line for the caller.</param>
+    public async ValueTask<LineRead> ReadLineAsync(int limit, TimeSpan idle, LineFraming? framing, CancellationToken stop)
     {
         if (stop.IsCancellationRequested)
         {
@@ -78,7 +82,7 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
                     result = await Input.ReadAsync(either.Token);
                 }
 
-                if (TakeLine(result, limit) is { } read)
+                if (TakeLine(result, limit, framing) is { } read)
                 {
                     return read;
                 }
@@ -170,10 +174,11 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
     /// <summary>Counts octets that were written to <see cref="Output"/> directly.</summary>
     public void CountSent(long octets) => Sent += octets;
 
-    private LineRead? TakeLine(ReadResult result, int limit)
+    private LineRead? TakeLine(ReadResult result, int limit, LineFraming? framing)
     {
         var buffer = result.Buffer;
-        switch (LineReader.TryReadLine(buffer, limit, out var line, out var end))
+        var line = ReadOnlySequence<byte>.Empty;
+        switch (framing is null ? LineReader.TryReadLine(buffer, limit, out line, out var end) : framing(buffer, out end))
         {
             case ReadStatus.Done:
                 var octets = line.ToArray();
@@ -194,6 +199,9 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
         }
     }
 }
+
+/// <summary>Finds the end of the first line in a buffer.</summary>
+internal delegate ReadStatus LineFraming(in ReadOnlySequence<byte> buffer, out SequencePosition end);
 
 /// <param name="Line">The line without its CRLF, if the status is Done.</param>
 internal readonly record struct LineRead(LineReadStatus Status, byte[] Line);

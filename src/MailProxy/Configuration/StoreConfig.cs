@@ -123,7 +123,7 @@ public sealed class StoreConfig : INodeConfig
         var modes = Listeners.Where(listener => listener.Protocol != StoreProtocol.Http).Select(listener => listener.Tls).Distinct().ToList();
         if (modes.Count > 1)
         {
-            errors.Add($"{nameof(Listeners)}: IMAP, POP3 and LMTP listeners must share one Tls mode: Consul has one TLS mode for a whole store, and proxies use it for every port.");
+            errors.Add($"{nameof(Listeners)}: IMAP, POP3, LMTP and ManageSieve listeners must share one Tls mode: Consul has one TLS mode for a whole store, and proxies use it for every port.");
         }
         else if (Listeners.Exists(
             listener => listener.Protocol == StoreProtocol.Http

@@ -22,7 +22,7 @@ public sealed class StoreListenerOptions
     {
         if (Protocol is null)
         {
-            yield return $"{path}:Protocol: say which protocol is served here: imap, pop3, lmtp or http.";
+            yield return $"{path}:Protocol: say which protocol is served here: imap, pop3, lmtp, sieve or http.";
         }
 
         if (!IPAddress.TryParse(Address, out _))
@@ -51,4 +51,6 @@ public enum StoreProtocol
     Lmtp,
 
     Http,
+
+    Sieve,
 }

@@ -4,6 +4,7 @@ using MailProxy.Store.Engine.Transfer;
 using MailProxy.Store.Http;
 using MailProxy.Store.Imap;
 using MailProxy.Store.Lmtp;
+using MailProxy.Store.ManageSieve;
 using MailProxy.Store.Mime;
 using MailProxy.Store.Moves;
 using MailProxy.Store.Pairs;
@@ -218,6 +219,7 @@ internal sealed class StoreHost : INode
                     _engine!, access, new ImapServerOptions { HostName = host, StartTls = startTls, MessageLimit = limit }, _logger, _time).ServeAsync,
             StoreProtocol.Pop3 => new Pop3Server(
                 _engine!, access, new Pop3ServerOptions { HostName = host, StartTls = startTls, Logins = _config.Pop3 }, _logger, _time).ServeAsync,
+            StoreProtocol.Sieve => new ManageSieveServer(_engine!, access, startTls, _logger, _time).ServeAsync,
             _ => new LmtpServer(
                 _engine!, access, new LmtpServerOptions { HostName = host, StartTls = startTls, MessageSizeLimit = limit }, _logger, _time).ServeAsync,
         };
@@ -261,6 +263,7 @@ internal sealed class StoreHost : INode
         (StoreProtocol.Pop3, ListenerTlsMode.Implicit) => StoreService.Pop3s,
         (StoreProtocol.Pop3, _) => StoreService.Pop3,
         (StoreProtocol.Http, _) => StoreService.Http,
+        (StoreProtocol.Sieve, _) => StoreService.Sieve,
         _ => StoreService.Lmtp,
     };
 

@@ -4,6 +4,7 @@ using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Transfer;
 using MailProxy.Store.Tests.Engine;
 using MailProxy.Store.Tests.Moves;
+using MailProxy.Store.Tests.Sieve;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
@@ -30,6 +31,23 @@ public sealed class BackupTests
         {
             Assert.Subset(await LinesAsync(target, user), await LinesAsync(source, user));
         }
+    }
+
+    [Fact]
+    public async Task Sieve_scripts_are_restored_and_replace_none()
+    {
+        await using var source = await OpenAsync();
+        await using var target = await OpenAsync();
+        await source.SetScriptAsync("fileinto 'Junk';");
+        var backup = await BackUpAsync(source, null);
+
+        await RestoreAsync(target, backup);
+        await target.FilterAsync();
+        await target.SetScriptAsync("fileinto 'Trash';");
+        await RestoreAsync(target, backup);
+        await target.FilterAsync();
+
+        Assert.Equal("Junk, Trash", await target.PlacesAsync());
     }
 
     [Fact]

@@ -5,6 +5,7 @@ using MailProxy.Store.Engine.Copies;
 using MailProxy.Store.Engine.Database;
 using MailProxy.Store.Engine.Transfer;
 using MailProxy.Store.Tests.Moves;
+using MailProxy.Store.Tests.Sieve;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
@@ -40,6 +41,22 @@ public sealed class ConversionTests
             await store.CloseAsync();
             Directory.Delete(conversion.Before, recursive: true);
         }
+    }
+
+    [Fact]
+    public async Task Sieve_scripts_run_after_a_conversion()
+    {
+        await using var store = await OpenAsync();
+        await store.SetScriptAsync("fileinto 'Junk';");
+        await store.CloseAsync();
+        var conversion = Conversion(store, new());
+
+        Assert.True(await conversion.RunAsync(EngineKind.Hashed, Stop));
+        Directory.Delete(conversion.Before, recursive: true);
+        await store.ReopenAsync();
+        await store.FilterAsync();
+
+        Assert.Equal("Junk", await store.PlacesAsync());
     }
 
     [Fact]

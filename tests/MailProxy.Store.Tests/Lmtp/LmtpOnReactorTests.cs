@@ -156,6 +156,10 @@ public sealed class LmtpOnReactorTests : IAsyncLifetime
         public async ValueTask<IMessageDraft> BeginMessageAsync(CancellationToken cancellationToken) =>
             new Draft(await engine.BeginMessageAsync(cancellationToken), isOver, isReadAgain);
 
+        public ValueTask<IReadOnlyList<string>> FilterAndDeliverAsync(
+            IMessageDraft draft, string sender, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken) =>
+            DeliverAsync(draft, users, id, cancellationToken);
+
         public ValueTask<IReadOnlyList<string>> DeliverAsync(
             IMessageDraft draft, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken) =>
             engine.DeliverAsync(((Draft)draft).Inner, users, id, cancellationToken);

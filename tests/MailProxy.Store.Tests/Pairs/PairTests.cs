@@ -3,6 +3,7 @@ using MailProxy.Store.Pairs;
 using MailProxy.Store.Tests.Engine;
 using MailProxy.Store.Tests.Moves;
 using MailProxy.Store.Tests.Serving;
+using MailProxy.Store.Tests.Sieve;
 using MailProxy.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
@@ -40,6 +41,7 @@ public sealed class PairTests
 
             await RandomMoveTests.ActAsync(store, random, 60);
             await store.DeliverAsync("for two", Alice, Bob);
+            await store.SetScriptAsync($"fileinto :create 'Turn {turn}';");
             await store.Engine.DrainGarbageAsync();
             var expected = (await MailDump.OfAsync(store, Alice), await MailDump.OfAsync(store, Bob), store.StoredLinks());
             await serving.StopAsync();
@@ -48,6 +50,8 @@ public sealed class PairTests
             store = await serving.StoreAsync();
             await store.Engine.DrainGarbageAsync();
             Assert.Equal(expected, (await MailDump.OfAsync(store, Alice), await MailDump.OfAsync(store, Bob), store.StoredLinks()));
+            await store.FilterAsync();
+            Assert.Contains($"Turn {turn}", await store.PlacesAsync(), StringComparison.Ordinal);
             Assert.Equal((ulong)turn + 2, (await serving.Turn).Term);
         }
     }

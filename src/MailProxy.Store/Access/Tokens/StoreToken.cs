@@ -12,7 +12,7 @@ public static class StoreToken
     /// </summary>
     public const string Type = "mailproxy-login+jwt";
 
-    /// <summary>Name of the claim that holds the protocol: <c>imap</c>, <c>pop3</c>, <c>submission</c> or <c>http</c>.</summary>
+    /// <summary>Name of the claim that holds the protocol: <c>imap</c>, <c>pop3</c>, <c>submission</c>, <c>sieve</c> or <c>http</c>.</summary>
     public const string Protocol = "protocol";
 
     /// <summary>Name of the claim that holds the proxy's session id.</summary>

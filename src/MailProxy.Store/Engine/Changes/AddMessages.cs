@@ -1,3 +1,5 @@
+using MailProxy.Store.Engine.Filters;
+
 namespace MailProxy.Store.Engine.Changes;
 
 internal static class AddMessages
@@ -6,21 +8,30 @@ internal static class AddMessages
     /// Delivers a message to the INBOX of each user, and creates the mailboxes of new users. Returns the users who already had the message and therefore did
     /// not get it again.
     /// </summary>
+    /// <param name="placed">Other mailboxes than INBOX, for the users who have a script.</param>
     public static IReadOnlyList<string> Deliver(
-        CommitGroup group, MessageDraft draft, IReadOnlyList<UserState> all, DeliveryId? id, DateTimeOffset now, Archive.ArchiveIndex? archive = null)
+        CommitGroup group, MessageDraft draft, IReadOnlyList<UserState> all, DeliveryId? id, DateTimeOffset now, Archive.ArchiveIndex? archive = null,
+        Dictionary<string, IReadOnlyList<Placement>>? placed = null)
     {
         List<UserState> users = [.. all.Where(user => id is null || group.Deliveries.Find(user.Name, id.Digest) is not { IsAwaited: true })];
 
         // All hard links are made first, because only this step can fail.
-        ulong[] links = [.. users.Select(_ => group.AddLink(draft))];
-        archive?.Add(group, draft, users.ConvertAll(user => user.Name));
-        var entry = new MessageEntry(0, 0, MessageFlags.None, [], now, draft.Size);
-        for (var i = 0; i < links.Length; i++)
+        List<(UserState User, Placement Place, ulong Link)> copies = new(users.Count);
+        foreach (var user in users)
         {
-            ChangeNames.EnsureUser(group, users[i]);
-            var inbox = users[i].PendingMailboxes[MailboxName.Inbox].Mailbox!;
-            Add(group, inbox, links[i], entry, inbox.NextModSeq());
-            group.SetStructure(links[i], draft.StructureRecord);
+            foreach (var place in placed?.GetValueOrDefault(user.Name) ?? Placement.Inbox)
+            {
+                copies.Add((user, place, group.AddLink(draft)));
+            }
+        }
+
+        archive?.Add(group, draft, users.ConvertAll(user => user.Name));
+        foreach ((var user, var place, var link) in copies)
+        {
+            ChangeNames.EnsureUser(group, user);
+            var mailbox = place.Open(group, user);
+            Add(group, mailbox, link, new MessageEntry(0, 0, place.Flags, place.Keywords, now, draft.Size), mailbox.NextModSeq());
+            group.SetStructure(link, draft.StructureRecord);
         }
 
         // The delivery is recorded for all users, with IsAwaited = false. If a user already had the message, this one repeat was skipped. If an equal message

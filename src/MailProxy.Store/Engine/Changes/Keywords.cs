@@ -4,7 +4,7 @@ namespace MailProxy.Store.Engine.Changes;
 internal static class Keywords
 {
     // The maximum length of a keyword in characters. Cyrus and Dovecot have similar limits.
-    private const int MaxLength = 250;
+    public const int MaxLength = 250;
 
     /// <summary>Checks a client's keywords and removes duplicates.</summary>
     /// <exception cref="StoreFaultException">There are too many keywords, or a keyword is invalid.</exception>

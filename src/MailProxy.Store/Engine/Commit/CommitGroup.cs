@@ -1,10 +1,12 @@
+using MailProxy.Store.Engine.Filters;
+
 namespace MailProxy.Store.Engine.Commit;
 
 /// <summary>
 /// Changes that are written to the disk together. Each change makes its links first, and updates users and mailboxes only afterwards. If a link cannot be made,
 /// only that change fails, and the rest of the group is written. Only the committer's thread uses a group.
 /// </summary>
-internal sealed class CommitGroup(StoreBase store, IContentChanges contents, MoveGate gate, RecentDeliveries deliveries)
+internal sealed class CommitGroup(StoreBase store, IContentChanges contents, MoveGate gate, RecentDeliveries deliveries, FilterRows filters)
 {
     private readonly HashSet<MailboxState> _mailboxes = [];
     private readonly HashSet<UserState> _users = [];
@@ -29,6 +31,8 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
     public MoveGate Gate => gate;
 
     public RecentDeliveries Deliveries => deliveries;
+
+    public FilterRows Filters => filters;
 
     public StoreDatabase Database => store.Database;
 

@@ -7,7 +7,7 @@ internal static class SharedRows
     public static readonly StoreTable[] Tables =
     [
         StoreTable.Default, StoreTable.Structures, StoreTable.Messages, StoreTable.Counters, StoreTable.Mailboxes, StoreTable.Subscriptions,
-        StoreTable.Garbage, StoreTable.Moves, StoreTable.Staged, StoreTable.Taken, StoreTable.Archive,
+        StoreTable.Garbage, StoreTable.Moves, StoreTable.Staged, StoreTable.Taken, StoreTable.Archive, StoreTable.Sieve,
     ];
 
     private static readonly byte[][] Numbers = [StoreKeys.NextLink, StoreKeys.OpenLink, StoreKeys.NextMailbox, StoreKeys.LastUidValidity, StoreKeys.StoreId];

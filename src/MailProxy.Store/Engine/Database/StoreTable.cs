@@ -61,4 +61,7 @@ internal enum StoreTable
 
     /// <summary>The archived messages, by user, by age, and those that wait for their upload (<see cref="Engine.Archive.ArchiveEntry"/>).</summary>
     Archive,
+
+    /// <summary>Users' Sieve scripts, and the senders who got a vacation reply (<see cref="Filters.FilterRows"/>).</summary>
+    Sieve,
 }

@@ -1,3 +1,4 @@
+using MailProxy.Store.Engine.Filters;
 using MailProxy.Store.Moves.Api;
 
 namespace MailProxy.Store.Engine.Moves;
@@ -102,6 +103,8 @@ internal static class ChangeMoves
 
         MustBeSameMove(user.Name, "fenced", fence.Move, move);
         group.SetMove(user.Name, group.MoveOf(user.Name) with { Fence = fence with { IsPurged = true } });
+        group.Filters.WriteScripts(group, user.Name, null);
+        FilterRows.WriteAnswered(group, user.Name, null);
         return Empty(group, user);
     }
 
@@ -208,6 +211,8 @@ internal static class ChangeMoves
         user.PendingMailboxes = mailboxes.ToImmutable();
         user.PendingSubscriptions = user.PendingSubscriptions.Union(names.Subscriptions);
         staged.PendingMailboxes = staged.PendingMailboxes.Clear();
+        group.Filters.WriteScripts(group, user.Name, names.Scripts);
+        FilterRows.WriteAnswered(group, user.Name, names.Answered);
         group.RaiseUidValidity(names.LastUidValidity);
         group.SetStagedNames(user.Name, null);
         group.SetMove(user.Name, new(null, null, move));

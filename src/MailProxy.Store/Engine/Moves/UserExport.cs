@@ -22,7 +22,9 @@ internal sealed class UserExport(StoreParts parts, string user)
             hold,
             (uint)parts.Base.Sequences.LastUidValidity,
             [.. state.Mailboxes.Select(pair => Describe(pair.Key, pair.Value))],
-            [.. state.Subscriptions]));
+            [.. state.Subscriptions],
+            parts.Filters.ReadScripts(user),
+            parts.Filters.ReadAnswered(user)));
     }
 
     /// <summary>Reads a page of a mailbox's changed messages. Returns null if the mailbox does not exist.</summary>

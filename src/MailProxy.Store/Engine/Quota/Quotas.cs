@@ -26,9 +26,9 @@ internal sealed class Quotas(StoreParts parts)
     }
 
     /// <summary>Call this after a change has added mail. Returns true if that mail has brought the user to the percentage of the warning.</summary>
-    public bool NeedsWarning(CommitGroup group, UserState user, long octets) =>
+    public bool NeedsWarning(CommitGroup group, UserState user, long octets, int copies = 1) =>
         _options.WarnPercent > 0 && LimitOf(user.Name) is var limit && limit != default && PendingUsage(group, user) is var used
-        && used.Reaches(limit, _options.WarnPercent) && !used.Plus(-1, -octets).Reaches(limit, _options.WarnPercent);
+        && used.Reaches(limit, _options.WarnPercent) && !used.Plus(-copies, -copies * octets).Reaches(limit, _options.WarnPercent);
 
     /// <summary>Puts a warning into the user's INBOX. If that fails, the user gets none.</summary>
     public async Task WarnAsync(string user)

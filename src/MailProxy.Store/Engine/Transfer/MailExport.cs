@@ -43,6 +43,10 @@ internal sealed class MailExport(StoreParts parts)
             }
 
             yield return new SubscriptionsItem(name, [.. user.Subscriptions]);
+            if (parts.Filters.ReadScripts(name) is { } scripts)
+            {
+                yield return new ScriptsItem(name, scripts);
+            }
         }
         finally
         {

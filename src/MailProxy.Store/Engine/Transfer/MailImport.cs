@@ -1,3 +1,4 @@
+using MailProxy.Store.Engine.Filters;
 using MailProxy.Store.Imap.Commands;
 
 namespace MailProxy.Store.Engine.Transfer;
@@ -29,6 +30,7 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
                     MailboxItem mailbox => BeginAsync(mailbox with { User = CanonicalUser.Require(mailbox.User) }, stop),
                     MessageItem message when _target is not null => AddAsync(message, stop),
                     SubscriptionsItem names => SubscribeAsync(names with { User = CanonicalUser.Require(names.User) }, stop),
+                    ScriptsItem { Scripts.IsValid: true } scripts => AddScriptsAsync(CanonicalUser.Require(scripts.User), scripts.Scripts, stop),
                     _ => throw new IOException("This is no backup of users' mail."),
                 });
             }
@@ -175,6 +177,16 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
         {
             await mail.SetSubscribedAsync(name, subscribed: true, stop);
         }
+    }
+
+    // A user who has scripts keeps them and the choice of the active one, and gets the missing ones as far as there is room.
+    private async Task AddScriptsAsync(string user, UserScripts saved, CancellationToken stop)
+    {
+        await engine.OpenUserAsync(user, stop);
+        await _parts.FilterChanges.ChangeScriptsAsync(user, own => own.Texts.IsEmpty ? saved : own with
+        {
+            Texts = own.Texts.AddRange(saved.Texts.Where(script => !own.Texts.ContainsKey(script.Key)).Take(UserScripts.MaxCount - own.Texts.Count)),
+        });
     }
 
     private static (long Size, long Seconds) KeyOf(MessageEntry message) => (message.Size, message.InternalDate.ToUnixTimeSeconds());

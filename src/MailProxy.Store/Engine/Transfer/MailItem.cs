@@ -1,3 +1,5 @@
+using MailProxy.Store.Engine.Filters;
+
 namespace MailProxy.Store.Engine.Transfer;
 
 /// <summary>An item of mail on its way into a store or out of it. Each mailbox is followed by its messages, in the order of their UIDs.</summary>
@@ -5,6 +7,7 @@ namespace MailProxy.Store.Engine.Transfer;
 [JsonDerivedType(typeof(MailboxItem), "mailbox")]
 [JsonDerivedType(typeof(MessageItem), "message")]
 [JsonDerivedType(typeof(SubscriptionsItem), "subscriptions")]
+[JsonDerivedType(typeof(ScriptsItem), "scripts")]
 [JsonDerivedType(typeof(ArchivedItem), "archived")]
 [JsonDerivedType(typeof(EndItem), "end")]
 public abstract record MailItem
@@ -24,6 +27,8 @@ public sealed record MailboxItem(string User, string Name, SpecialUse SpecialUse
 public sealed record MessageItem(uint Uid, MessageFlags Flags, IReadOnlyList<string> Keywords, DateTimeOffset InternalDate, bool HasCrlf = true) : MailItem;
 
 public sealed record SubscriptionsItem(string User, IReadOnlyList<string> Names) : MailItem;
+
+public sealed record ScriptsItem(string User, UserScripts Scripts) : MailItem;
 
 /// <summary>A message of the archive.</summary>
 /// <param name="Id">A name for the message that no other in this store's archive has.</param>

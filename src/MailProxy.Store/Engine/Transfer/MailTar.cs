@@ -70,6 +70,7 @@ public static class MailTar
         {
             MessageItem message => (string.Create(CultureInfo.InvariantCulture, $"{folder}/{message.Uid}.eml"), message.InternalDate),
             ArchivedItem archived => ($"{folder}/{archived.Id}.eml", archived.Time),
+            ScriptsItem scripts => ($"{MaildirNames.OfUser(scripts.User)}/scripts", DateTimeOffset.UnixEpoch),
             EndItem => ("end", DateTimeOffset.UnixEpoch),
             _ => (folder + (item is MailboxItem ? "/mailbox" : "/subscriptions"), DateTimeOffset.UnixEpoch),
         };

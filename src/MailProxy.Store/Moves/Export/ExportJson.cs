@@ -1,3 +1,5 @@
+using MailProxy.Store.Engine.Filters;
+
 namespace MailProxy.Store.Moves.Export;
 
 /// <summary>Reads and writes the JSON that two stores exchange while one copies a user's mail from the other.</summary>
@@ -13,8 +15,11 @@ internal sealed partial class ExportJson : JsonSerializerContext;
 /// <param name="Hold">The id of the hold: the move makes the source store stop serving the user, so that the mail does not change. The id stays the same after
 /// the user has moved away. Null while the store still serves the user.</param>
 /// <param name="LastUidValidity">The greatest UIDVALIDITY that the source store has used for any user.</param>
+/// <param name="Scripts">The user's Sieve scripts, or null if there are none.</param>
+/// <param name="Answered">The senders who got a vacation reply (docs/store-layout.md), or null if there are none.</param>
 public sealed record ExportHead(
-    string User, string Store, string? Hold, uint LastUidValidity, IReadOnlyList<ExportedName> Names, IReadOnlyList<string> Subscriptions);
+    string User, string Store, string? Hold, uint LastUidValidity, IReadOnlyList<ExportedName> Names, IReadOnlyList<string> Subscriptions,
+    UserScripts? Scripts = null, byte[]? Answered = null);
 
 /// <summary>A mailbox name of an exported user.</summary>
 /// <param name="Name">The full name in UTF-8, with <c>/</c> between levels.</param>

@@ -1,0 +1,41 @@
+using System.Collections.Concurrent;
+
+namespace MailProxy.Store.Engine.Filters;
+
+/// <summary>The table <c>sieve</c>: each user's scripts, and the senders who got a vacation reply.</summary>
+internal sealed class FilterRows(StoreDatabase database)
+{
+    private const byte ActiveKind = (byte)'A';
+    private const byte ScriptsKind = (byte)'S';
+    private const byte AnsweredKind = (byte)'V';
+
+    // Nobody is removed while the store runs, because the change that removes a script can still fail.
+    private readonly ConcurrentDictionary<string, bool> _active =
+        new(database.ReadAll(StoreTable.Sieve, [ActiveKind], (key, _) => KeyValuePair.Create(Encoding.UTF8.GetString(key[1..]), true)), StringComparer.Ordinal);
+
+    /// <summary>False if the user has no active script. This method does not read the database.</summary>
+    public bool MayHaveScript(string user) => _active.ContainsKey(user);
+
+    /// <summary>Returns null if the user has no scripts.</summary>
+    public UserScripts? ReadScripts(string user) =>
+        database.Get(StoreTable.Sieve, Key(ScriptsKind, user)) is { } value ? JsonSerializer.Deserialize(value, FilterJson.Default.UserScripts) : null;
+
+    /// <summary>Returns a list in the form of <see cref="AnsweredSenders"/>, or null if there is none.</summary>
+    public byte[]? ReadAnswered(string user) => database.Get(StoreTable.Sieve, Key(AnsweredKind, user));
+
+    public static void WriteAnswered(CommitGroup group, string user, byte[]? answered) => group.SetRow(StoreTable.Sieve, Key(AnsweredKind, user), answered);
+
+    public void WriteScripts(CommitGroup group, string user, UserScripts? scripts)
+    {
+        var value = scripts is { Texts.IsEmpty: false } ? JsonSerializer.SerializeToUtf8Bytes(scripts, FilterJson.Default.UserScripts) : null;
+        var isActive = scripts is { Active.Length: > 0 };
+        group.SetRow(StoreTable.Sieve, Key(ScriptsKind, user), value);
+        group.SetRow(StoreTable.Sieve, Key(ActiveKind, user), isActive ? [] : null);
+        if (isActive)
+        {
+            _active[user] = true;
+        }
+    }
+
+    private static byte[] Key(byte kind, string user) => [kind, .. Encoding.UTF8.GetBytes(user)];
+}

@@ -1,0 +1,166 @@
+using MailProxy.Store.Sieve;
+
+namespace MailProxy.Store.Engine.Filters;
+
+/// <summary>
+/// The scripts' part in the delivery of one message. Redirects are sent before the commit, so that the message can be kept if one fails. Vacation replies are
+/// sent after the commit, so that only delivered mail is answered.
+/// </summary>
+internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, string sender)
+{
+    private const string RedirectField = "X-Sieve-Redirected-From";
+
+    // A message with more Received fields is in a loop. Postfix has the same limit.
+    private const int MaxHops = 50;
+
+    private readonly SieveMessage _message = new(sender, draft.Size, draft.OpenContent);
+    private readonly Dictionary<string, SieveOutcome> _outcomes = new(StringComparer.Ordinal);
+
+    private SieveOptions Options => parts.Options.Sieve;
+
+    private ILogger Logger => parts.Base.Logger;
+
+    /// <summary>The most copies that the scripts want beyond one for each user.</summary>
+    public int ExtraCopies => _outcomes.Values.Sum(outcome => Math.Max(0, outcome.Filings.Count - 1));
+
+    /// <summary>Returns the mailboxes that get the message, for each user. Only the committer's thread may call this method.</summary>
+    public Dictionary<string, IReadOnlyList<Placement>> Place(List<UserState> users) => users.ToDictionary(
+        user => user.Name, user => _outcomes.TryGetValue(user.Name, out var outcome) ? Placement.Of(outcome.Filings, user, parts.Options) : Placement.Inbox);
+
+    /// <summary>Runs the users' scripts, and sends their redirects.</summary>
+    /// <exception cref="StoreFaultException">A user is not served here, or the store has failed.</exception>
+    public async Task BeginAsync(List<string> users, DeliveryId? id)
+    {
+        foreach (var user in users.Where(parts.Filters.MayHaveScript))
+        {
+            if (parts.Filters.ReadScripts(user) is { Active.Length: > 0 } scripts && (_outcomes[user] = Run(user, scripts)).Error is { } error)
+            {
+                Logger.LogInformation("The Sieve script of {User} failed, so the message goes to INBOX: {Problem}", user, error);
+            }
+        }
+
+        var redirecting = users.FindAll(user => _outcomes.GetValueOrDefault(user) is { Redirects.Count: > 0 });
+        if (redirecting.Count == 0)
+        {
+            return;
+        }
+
+        // A redirect cannot be taken back. So nothing is sent for a repeated message, or if the commit would refuse one of the users.
+        var due = await parts.Committer.SubmitAsync(
+            group =>
+            {
+                users.ForEach(group.MustServe);
+                return redirecting.FindAll(user => id is null || group.Deliveries.Find(user, id.Digest) is not { IsAwaited: true });
+            },
+            CancellationToken.None);
+        using var deadline = new CancellationTokenSource(Options.RelayTimeout, parts.Base.Time);
+        foreach (var user in due)
+        {
+            await RedirectAsync(user, _outcomes[user], deadline.Token);
+        }
+    }
+
+    /// <summary>Sends the vacation replies. Failures are only logged, because the message is delivered.</summary>
+    /// <param name="repeats">The users who had the message already.</param>
+    public async Task EndAsync(IReadOnlyList<string> repeats)
+    {
+        using var deadline = new CancellationTokenSource(Options.RelayTimeout, parts.Base.Time);
+        foreach ((var user, var outcome) in _outcomes.Where(pair => pair.Value.Vacation is not null && !repeats.Contains(pair.Key)))
+        {
+            try
+            {
+                await ReplyAsync(user, outcome.Vacation!, deadline.Token);
+            }
+            catch (Exception error)
+            {
+                Logger.LogWarning(error, "The vacation reply of {User} to <{Sender}> failed", user, sender);
+            }
+        }
+    }
+
+    private SieveOutcome Run(string user, UserScripts scripts)
+    {
+        try
+        {
+            // A script from another store may want to send mail although this store has no relay. Its other actions still run.
+            return SieveScript.TryRead(scripts.Texts[scripts.Active], maySend: true, out var error) is { } script
+                ? SieveRun.Run(script, new(_message, user, parts.Base.Time.GetLocalNow(), name => HasMailbox(user, name)))
+                : SieveOutcome.Failed(error);
+        }
+        catch (Exception error)
+        {
+            Logger.LogWarning(error, "The Sieve script of {User} could not read a message", user);
+            return SieveOutcome.Failed("the message cannot be read.");
+        }
+    }
+
+    private bool HasMailbox(string user, string name) =>
+        MailboxName.TryNormalize(name, out var normal) && parts.Users.Read(user, state => state.Mailboxes.GetValueOrDefault(normal)?.Mailbox is not null);
+
+    private async Task RedirectAsync(string user, SieveOutcome outcome, CancellationToken stop)
+    {
+        var obstacle = Options.MaySend ? FindLoop(user) : "Store:Sieve:RelayHost is not set.";
+        foreach (var address in outcome.Redirects)
+        {
+            await using var content = draft.OpenContent();
+
+            // Return-Path belongs to the final delivery (RFC 5321 4.4).
+            var first = Encoding.UTF8.GetBytes($"Return-Path: <{sender}>\r\n");
+            var start = new byte[first.Length];
+            await content.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, CancellationToken.None);
+            content.Position = start.AsSpan().SequenceEqual(first) ? first.Length : 0;
+            var head = Encoding.UTF8.GetBytes($"{RedirectField}: {user}\r\n");
+            if ((obstacle ?? await RelayClient.SendAsync(Options, sender, address, head, content, stop)) is { } problem)
+            {
+                Logger.LogWarning("A message for {User} was not redirected to <{Address}>, so it goes to INBOX: {Problem}", user, address, problem);
+                outcome.Filings.Insert(0, Filing.Keep);
+            }
+            else
+            {
+                Logger.LogInformation("A message for {User} from <{Sender}> was redirected to <{Address}>", user, sender, address);
+            }
+        }
+    }
+
+    private string? FindLoop(string user)
+    {
+        try
+        {
+            return _message.Values(RedirectField).Contains(user, StringComparer.OrdinalIgnoreCase) || _message.Values("Received").Count() > MaxHops
+                ? "The message is in a loop." : null;
+        }
+        catch (FormatException)
+        {
+            return "The message's header cannot be read.";
+        }
+    }
+
+    private async Task ReplyAsync(string user, Vacation vacation, CancellationToken stop)
+    {
+        if ((Options.MaySend ? VacationReply.FindObstacle(vacation, _message, user) : "Store:Sieve:RelayHost is not set") is { } obstacle)
+        {
+            Logger.LogInformation("A message for {User} from <{Sender}> gets no vacation reply: {Reason}", user, sender, obstacle);
+            return;
+        }
+
+        var (now, id) = (parts.Base.Time.GetLocalNow(), AnsweredSenders.IdOf(sender, vacation.Handle));
+        var reply = VacationReply.Write(vacation, _message, user, now);
+
+        // The reply is recorded first, so that neither a crash nor a parallel delivery leads to a second one.
+        if (!await parts.FilterChanges.ChangeAnsweredAsync(
+            user, list => AnsweredSenders.Has(list, id, now.AddDays(-vacation.Days)) ? null : AnsweredSenders.With(list, id, now)))
+        {
+            return;
+        }
+
+        // The empty sender keeps other programs from answering the reply (RFC 5230 5.1).
+        if (await RelayClient.SendAsync(Options, "", sender, reply, Stream.Null, stop) is { } problem)
+        {
+            Logger.LogWarning("The vacation reply of {User} to <{Sender}> was not sent: {Problem}", user, sender, problem);
+            await parts.FilterChanges.ChangeAnsweredAsync(user, list => AnsweredSenders.Without(list, id));
+            return;
+        }
+
+        Logger.LogInformation("{User} sent a vacation reply to <{Sender}>", user, sender);
+    }
+}

@@ -1,0 +1,58 @@
+using MailProxy.Store.Sieve;
+
+namespace MailProxy.Store.Engine.Filters;
+
+/// <summary>A mailbox that gets a delivered message. The mailbox exists, or it can be created.</summary>
+internal sealed record Placement(string Mailbox, MessageFlags Flags, ImmutableArray<string> Keywords)
+{
+    private static readonly FrozenDictionary<string, MessageFlags> SystemFlags =
+        Enum.GetValues<MessageFlags>().ToFrozenDictionary(flag => $"\\{flag}", StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>The placement for a user without a script.</summary>
+    public static IReadOnlyList<Placement> Inbox { get; } = [new(MailboxName.Inbox, MessageFlags.None, [])];
+
+    /// <summary>
+    /// Turns a script's wishes into placements that cannot fail. INBOX stands in for a mailbox that cannot be used. A mailbox gets the message once, with the
+    /// flags that were named last. Invalid flags are ignored (RFC 5232 2, 3). Only the committer's thread may call this method.
+    /// </summary>
+    public static IReadOnlyList<Placement> Of(IReadOnlyList<Filing> filings, UserState user, StoreOptions options)
+    {
+        Dictionary<string, Placement> placements = new(StringComparer.Ordinal);
+        var room = user.PendingMailboxes.IsEmpty ? 0 : options.MaxMailboxes - user.PendingMailboxes.Count;
+        foreach (var filing in filings)
+        {
+            var isUsable = MailboxName.TryNormalize(filing.Mailbox, out var name)
+                && (placements.ContainsKey(name) || user.PendingMailboxes.GetValueOrDefault(name)?.Mailbox is not null
+                    || (filing.Creates && (room -= 1 + MailboxName.Parents(name).Count()) >= 0));
+            name = isUsable ? name : MailboxName.Inbox;
+
+            // A message that is in INBOX only by mistake must not be hidden or expunged there.
+            if (isUsable || !placements.ContainsKey(name))
+            {
+                var flags = isUsable ? filing.Flags : [];
+                placements[name] = new(
+                    name, flags.Aggregate(MessageFlags.None, (all, flag) => all | SystemFlags.GetValueOrDefault(flag)),
+                    [.. flags.Where(IsKeyword).Take(options.MaxKeywords)]);
+            }
+        }
+
+        return [.. placements.Values];
+    }
+
+    /// <summary>Returns the mailbox. A missing mailbox is created and subscribed.</summary>
+    public MailboxState Open(CommitGroup group, UserState user)
+    {
+        if (user.PendingMailboxes.GetValueOrDefault(Mailbox)?.Mailbox is { } present)
+        {
+            return present;
+        }
+
+        ChangeNames.Create(group, user, Mailbox, SpecialUse.None, int.MaxValue);
+        ChangeNames.Subscribe(group, user, Mailbox, subscribed: true, int.MaxValue);
+        return user.PendingMailboxes[Mailbox].Mailbox!;
+    }
+
+    // An atom of IMAP (RFC 9051 9).
+    private static bool IsKeyword(string flag) =>
+        flag.Length <= Changes.Keywords.MaxLength && flag.All(one => one is > ' ' and <= '~' and not ('(' or ')' or '{' or '%' or '*' or '"' or '\\' or ']'));
+}

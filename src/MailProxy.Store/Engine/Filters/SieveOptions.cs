@@ -1,0 +1,27 @@
+using System.ComponentModel.DataAnnotations;
+using MailProxy.Configuration;
+
+namespace MailProxy.Store.Engine.Filters;
+
+/// <summary>Settings of Sieve (docs/store-sieve.md).</summary>
+public sealed class SieveOptions
+{
+    [Description(
+        "Name or address of the SMTP server that takes redirected mail and vacation replies, without TLS and login. "
+        + "If empty, scripts with redirect or vacation are refused.")]
+    public string RelayHost { get; set; } = "";
+
+    [Description("Port of the relay.")]
+    [Range(1, 65_535)]
+    public int RelayPort { get; set; } = 25;
+
+    [Description("Time limit for all redirects of one message, and again for its vacation replies. The delivery waits for them.")]
+    [Range(typeof(TimeSpan), "00:00:01", "00:05:00")]
+    public TimeSpan RelayTimeout { get; set; } = TimeSpan.FromSeconds(10);
+
+    internal bool MaySend => RelayHost.Length > 0;
+
+    internal IEnumerable<string> Validate(string path) => SettingRanges.Validate(this, path).Concat(
+        MaySend && Uri.CheckHostName(RelayHost) == UriHostNameType.Unknown
+            ? [$"{path}:{nameof(RelayHost)}: write a host name or an address, without a port."] : []);
+}

@@ -1,0 +1,95 @@
+using MimeKit.Utils;
+
+namespace MailProxy.Store.Sieve;
+
+/// <summary>Evaluates the tests of one run.</summary>
+internal sealed class SieveConditions(SieveDelivery delivery, SieveMatcher matcher, SieveVariables variables)
+{
+    // The steps that it costs to parse one octet of a header field.
+    private const int StepsOfAnOctet = 20;
+
+    private SieveMessage Message => delivery.Message;
+
+    public bool Holds(SieveNode test) => test.Name switch
+    {
+        "true" => true,
+        "false" => false,
+        "not" => !Holds(test.Tests[0]),
+        "allof" => test.Tests.TrueForAll(Holds),
+        "anyof" => test.Tests.Exists(Holds),
+        "exists" => First(test).TrueForAll(name => Message.Values(name).Any()),
+        "mailboxexists" => First(test).All(delivery.HasMailbox),
+        "size" => test.Tag("size") == ":over" ? Message.Size > test.Arguments[0].Number : Message.Size < test.Arguments[0].Number,
+        "hasflag" => matcher.Matches(test, Flags(test), SieveVariables.SplitFlags(Keys(test))),
+        _ => matcher.Matches(test, Values(test), Keys(test)),
+    };
+
+    private static bool IsOfType(string type, string wanted) =>
+        wanted.Length == 0 || type.Equals(wanted, StringComparison.OrdinalIgnoreCase) || type.StartsWith(wanted + "/", StringComparison.OrdinalIgnoreCase);
+
+    private List<string> First(SieveNode test) => variables.ExpandAll(test, test.Arguments[0]);
+
+    private List<string> Keys(SieveNode test) => variables.ExpandAll(test, test.Arguments[^1]);
+
+    private IEnumerable<string> Flags(SieveNode test) => (test.Arguments.Count == 2 ? test.Arguments[0].Texts : [""]).SelectMany(name =>
+    {
+        matcher.Spend(test, variables[name].Length * StepsOfAnOctet);
+        return SieveVariables.SplitFlags([variables[name]]);
+    });
+
+    private IEnumerable<string> Values(SieveNode test) => test.Name switch
+    {
+        "header" => Fields(test).SelectMany(Message.Values),
+        "address" => Parts(test, Fields(test).SelectMany(Message.Addresses)),
+        "envelope" => Parts(test, Counted(test, First(test).Select(Envelope).OfType<string>())),
+        "string" => Counted(test, First(test)),
+        "body" => Body(test),
+        _ => Date(test) is { } part ? [part] : [],
+    };
+
+    private IEnumerable<string> Fields(SieveNode test)
+    {
+        foreach (var name in First(test))
+        {
+            matcher.Spend(test, (long)Message.LengthOf(name) * StepsOfAnOctet);
+            yield return name;
+        }
+    }
+
+    private string? Envelope(string part) => part.ToLowerInvariant() switch { "from" => Message.Sender, "to" => delivery.User, _ => null };
+
+    // Empty strings and the empty sender count as 0 (RFC 5229 5, RFC 5231 4.2).
+    private static IEnumerable<string> Counted(SieveNode test, IEnumerable<string> values) =>
+        values.Where(value => value.Length > 0 || test.Tag("match") != ":count");
+
+    private static IEnumerable<string> Parts(SieveNode test, IEnumerable<string> addresses) =>
+        addresses.Select(address => SieveAddress.Part(address, test.Tag("part"))).OfType<string>();
+
+    private IEnumerable<string> Body(SieveNode test)
+    {
+        if (test.Tag("transform") == ":raw")
+        {
+            return Message.RawBody is { } body ? [body] : [];
+        }
+
+        var types = test.ValueOf("transform") is { } given ? variables.ExpandAll(test, given) : ["text"];
+        matcher.Spend(test, (long)types.Count * Message.Parts.Count * StepsOfAnOctet);
+        return Message.Parts.Where(part => types.Exists(type => IsOfType(part.Type, type))).Select(part => part.Text);
+    }
+
+    private string? Date(SieveNode test)
+    {
+        var time = delivery.Now;
+
+        // In Received, the date follows the last semicolon.
+        if (test.Name == "date"
+            && !(Fields(test).SelectMany(Message.Values).FirstOrDefault() is { } value && DateUtils.TryParse(value[(value.LastIndexOf(';') + 1)..], out time)))
+        {
+            return null;
+        }
+
+        var zone = test.ValueOf("zone") is { } given ? SieveDate.TryReadZone(variables.Expand(test, given))
+            : test.Tag("originalzone") is null ? delivery.Now.Offset : time.Offset;
+        return zone is null || time.Year is 1 or 9999 ? null : SieveDate.Part(time.ToOffset(zone.Value), variables.Expand(test, test.Arguments[^2]));
+    }
+}
