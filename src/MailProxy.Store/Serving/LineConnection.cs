@@ -200,9 +200,6 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
     }
 }
 
-/// <summary>Finds the end of the first line in a buffer.</summary>
-internal delegate ReadStatus LineFraming(in ReadOnlySequence<byte> buffer, out SequencePosition end);
-
 /// <param name="Line">The line without its CRLF, if the status is Done.</param>
 internal readonly record struct LineRead(LineReadStatus Status, byte[] Line);
 

@@ -16,7 +16,7 @@ internal static class DevBanner
         A mail cluster is running: {settings.Stores} {(settings.Stores == 1 ? "store" : "stores")} behind one proxy. Everything is on 127.0.0.1; Ctrl-C ends it.
 
           IMAP {settings.Port(143)}   IMAPS {settings.Port(993)}   POP3 {settings.Port(110)}   POP3S {settings.Port(995)}
-          submission {settings.Port(587)}   submissions {settings.Port(465)}   MX {settings.Port(25)}   LMTP {settings.Port(24)}
+          submission {settings.Port(587)}   submissions {settings.Port(465)}   MX {settings.Port(25)}   LMTP {settings.Port(24)}   ManageSieve {settings.Port(4190)}
           HTTP {settings.Port(7080)}   admin {settings.Port(7081)}   agent-check {settings.Port(7082)}   admin API {settings.Port(7083)}   Consul API {settings.Port(7500)}
 
           console   http://127.0.0.1:{settings.Port(7083)}/console

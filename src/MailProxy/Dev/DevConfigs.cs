@@ -29,6 +29,7 @@ internal sealed class DevConfigs(DevSettings settings, DevFiles files)
             Listener(MailProtocol.Submission, 465, ListenerTlsMode.Implicit),
             Listener(MailProtocol.Mx, 25, ListenerTlsMode.StartTls),
             Listener(MailProtocol.Lmtp, 24, ListenerTlsMode.StartTls),
+            Listener(MailProtocol.Sieve, 4190, ListenerTlsMode.StartTls),
         ],
         Tls = new TlsOptions { Certificate = files.Server.Certificate, Key = files.Server.Key },
         Authentication = new AuthenticationOptions { ClearText = ClearTextPolicy.Loopback },
@@ -61,6 +62,7 @@ internal sealed class DevConfigs(DevSettings settings, DevFiles files)
             StoreListener(StoreProtocol.Pop3, number, 95),
             StoreListener(StoreProtocol.Lmtp, number, 24),
             StoreListener(StoreProtocol.Http, number, 80),
+            StoreListener(StoreProtocol.Sieve, number, 90),
         ],
         Tls = new TlsOptions
         {

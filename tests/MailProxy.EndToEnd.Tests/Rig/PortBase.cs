@@ -7,7 +7,7 @@ internal static class PortBase
 {
     private static readonly int[] Offsets =
         [24, 25, 110, 143, 465, 587, 993, 995, 4190, 7080, 7081, 7082, 7083, 7500, 9110, 9124, 9141, 9142, 9143, 9180, 9193, 9195, 9210, 9224, 9241, 9242, 9243,
-            9280, 9293, 9295, 9324, 9380, 9393, 9395];
+            9190, 9280, 9290, 9293, 9295, 9324, 9380, 9390, 9393, 9395];
 
     /// <summary>A base that no other test has.</summary>
     public static int Find()
