@@ -8,6 +8,8 @@ public interface IMailbox : IAsyncDisposable
     /// <summary>The name under which the mailbox was opened.</summary>
     string Name { get; }
 
+    uint UidValidity { get; }
+
     /// <summary>The current counters and messages. Reading this property is cheap: all sessions share one immutable object until something changes.</summary>
     MailboxSnapshot Snapshot { get; }
 

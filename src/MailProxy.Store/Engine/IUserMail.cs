@@ -30,6 +30,9 @@ public interface IUserMail
 
     /// <summary>Opens a mailbox. Returns null if the mailbox does not exist or is \Noselect.</summary>
     ValueTask<IMailbox?> OpenAsync(string name, CancellationToken cancellationToken);
+
+    /// <summary>Like <see cref="OpenAsync"/>, but does not read the list of messages. The caller must not use <see cref="IMailbox.Snapshot"/>.</summary>
+    IMailbox? OpenForAppend(string name);
 }
 
 /// <summary>A mailbox with the data that LIST shows.</summary>

@@ -25,6 +25,8 @@ internal sealed class OpenMailbox : IMailbox
 
     public string Name { get; }
 
+    public uint UidValidity => _state.UidValidity;
+
     public MailboxState State => _state;
 
     public MailboxSnapshot Snapshot => _state.Snapshot;

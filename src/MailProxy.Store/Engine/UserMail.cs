@@ -68,31 +68,27 @@ internal sealed class UserMail(StoreParts parts, string user) : IUserMail
         return await ChangeAsync((group, state) => ChangeNames.Rename(group, state, source, target, parts.Options.MaxMailboxes), cancellationToken);
     }
 
-    public ValueTask<IMailbox?> OpenAsync(string name, CancellationToken cancellationToken)
-    {
-        if (!MailboxName.TryNormalize(name, out var normal))
-        {
-            return ValueTask.FromResult<IMailbox?>(null);
-        }
+    public ValueTask<IMailbox?> OpenAsync(string name, CancellationToken cancellationToken) => ValueTask.FromResult<IMailbox?>(Open(name, parts.Loaded.Load));
 
-        return ValueTask.FromResult<IMailbox?>(parts.Users.Read(user, state =>
-        {
-            if (state.Mailboxes.GetValueOrDefault(normal)?.Mailbox is not { } mailbox)
-            {
-                return null;
-            }
-
-            parts.Loaded.Load(mailbox);
-            parts.Users.Hold(state);
-            return new OpenMailbox(parts, state, mailbox, normal);
-        }));
-    }
+    public IMailbox? OpenForAppend(string name) => Open(name, parts.Loaded.Hold);
 
     // Some mailboxes of a new user have a special use, such as Sent. If the user deletes Sent and creates it again, the new mailbox gets the same special use,
     // unless another mailbox has it.
     private static SpecialUse UseOf(string name, MailboxNode node, HashSet<SpecialUse> given) =>
         node.SpecialUse == SpecialUse.None && node.Mailbox is not null && ChangeNames.InitialUseOf(name) is var use && !given.Contains(use)
             ? use : node.SpecialUse;
+
+    private OpenMailbox? Open(string name, Action<MailboxState> hold) => !MailboxName.TryNormalize(name, out var normal) ? null : parts.Users.Read(user, state =>
+    {
+        if (state.Mailboxes.GetValueOrDefault(normal)?.Mailbox is not { } mailbox)
+        {
+            return null;
+        }
+
+        hold(mailbox);
+        parts.Users.Hold(state);
+        return new OpenMailbox(parts, state, mailbox, normal);
+    });
 
     private Task<T> ChangeAsync<T>(Func<CommitGroup, UserState, T> change, CancellationToken cancellationToken) => parts.ChangeUserAsync(
         user,

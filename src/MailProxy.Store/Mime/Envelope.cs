@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace MailProxy.Store.Mime;
 
 /// <summary>Reads the fields of an ENVELOPE that <see cref="EnvelopeWriter"/> has written. Each char of a result stands for one octet.</summary>
@@ -22,6 +24,7 @@ internal static class Envelope
     }
 
     /// <summary>Returns a field as it is written.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static ReadOnlySpan<byte> Raw(ReadOnlySpan<byte> envelope, EnvelopeField field)
     {
         var rest = envelope[Math.Min(1, envelope.Length)..];
@@ -33,6 +36,7 @@ internal static class Envelope
         return rest[..LengthOfValue(rest)];
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static int LengthOfValue(ReadOnlySpan<byte> text)
     {
         var (at, depth) = (0, 0);
@@ -45,6 +49,7 @@ internal static class Envelope
         return at;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static int LengthOfToken(ReadOnlySpan<byte> text)
     {
         switch (text)

@@ -37,6 +37,18 @@ public sealed class ImapAppendTests
     }
 
     [Fact]
+    public async Task Append_does_not_read_the_messages_that_the_mailbox_has()
+    {
+        await using var scene = await ImapScene.StartAsync();
+        await scene.One.AppendAsync(Small, "Sent");
+
+        await using var sent = (await scene.Server.Engine.OpenUserAsync("alice@example.org", TestContext.Current.CancellationToken)).OpenForAppend("Sent");
+
+        Assert.Equal(0, Assert.IsType<Store.Engine.OpenMailbox>(sent).State.LoadedCount);
+        await scene.ExpectAsync("STATUS Sent (MESSAGES)", "STATUS \"Sent\" (MESSAGES 1)");
+    }
+
+    [Fact]
     public async Task Too_many_messages_are_refused()
     {
         await using var scene = await ImapScene.StartAsync();

@@ -59,6 +59,14 @@ public sealed class ImapSortTests
     }
 
     [Fact]
+    public async Task A_search_says_that_it_could_not_read_an_expunged_message()
+    {
+        await using var scene = await ImapScene.StartAsync(ImapScene.Plain(2));
+        await scene.Other.OkAsync("MOVE 1 Trash");
+        Assert.Contains(" OK [EXPUNGEISSUED] ", await scene.One.OkAsync("SEARCH SUBJECT mail"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_search_is_kept_up_to_date_until_it_is_cancelled()
     {
         await using var scene = await ImapScene.StartAsync(ImapScene.Plain(3));

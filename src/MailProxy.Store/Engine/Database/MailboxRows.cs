@@ -1,6 +1,10 @@
+using System.Runtime.CompilerServices;
+
 namespace MailProxy.Store.Engine.Database;
 
-/// <summary>Reads many rows of one mailbox at once.</summary>
+/// <summary>
+/// Reads many rows of one mailbox at once. The code that runs for each row is optimized at its first call: a million rows would be over before .NET finds it hot.
+/// </summary>
 internal static class MailboxRows
 {
     // From this number of UIDs on, several threads read a mailbox.
@@ -36,7 +40,7 @@ internal static class MailboxRows
         void Read(int part)
         {
             var messages = read[part] = new();
-            database.Scan(StoreTable.Messages, KeyOf(part), KeyOf(part + 1), (key, value) =>
+            database.Scan(StoreTable.Messages, KeyOf(part), KeyOf(part + 1), [MethodImpl(MethodImplOptions.AggressiveOptimization)] (key, value) =>
             {
                 messages.Add(StoreRecords.ReadMessage(StoreKeys.UidOf(key), value));
                 return true;
@@ -54,7 +58,7 @@ internal static class MailboxRows
         if (links.Length > 0 && links[^1] - links[0] < ScanStride * (ulong)links.Length)
         {
             var next = 0;
-            database.Scan(StoreTable.Structures, StoreKeys.Number(links[0]), StoreKeys.Number(links[^1] + 1), (key, value) =>
+            database.Scan(StoreTable.Structures, StoreKeys.Number(links[0]), StoreKeys.Number(links[^1] + 1), [MethodImpl(MethodImplOptions.AggressiveOptimization)] (key, value) =>
             {
                 for (var link = StoreKeys.NumberOf(key); next < links.Length && links[next] <= link; next++)
                 {

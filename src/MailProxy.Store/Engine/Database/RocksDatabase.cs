@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace MailProxy.Store.Engine.Database;
 
 /// <summary>The tables of a store in RocksDB.</summary>
@@ -22,6 +24,9 @@ internal sealed class RocksDatabase : StoreDatabase
     private readonly DiskFiles _files;
     private readonly WriteOptions _synced = new WriteOptions().SetSync(true);
     private readonly WriteOptions _unsynced = new WriteOptions().SetSync(false);
+
+    // A search reads far more structures than the cache holds. They would only push other blocks out.
+    private readonly ReadOptions _uncached = new ReadOptions().SetFillCache(false);
 
     // Keeps the database open during a read. RocksDB is native code, and reading a closed database would crash the process.
     private readonly ReaderWriterLockSlim _gate = new();
@@ -149,9 +154,9 @@ internal sealed class RocksDatabase : StoreDatabase
 
     public override byte[]? Get(StoreTable table, byte[] key) => Read(() => _database.Get(key, _tables[(int)table]));
 
-    public override void Scan(StoreTable table, byte[] start, byte[]? end, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> each) => Read(() =>
+    public override void Scan(StoreTable table, byte[] start, byte[]? end, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> each) => Read([MethodImpl(MethodImplOptions.AggressiveOptimization)] () =>
     {
-        using var iterator = _database.NewIterator(_tables[(int)table]);
+        using var iterator = _database.NewIterator(_tables[(int)table], table == StoreTable.Structures ? _uncached : null);
         for (iterator.Seek(start); iterator.Valid(); iterator.Next())
         {
             var key = iterator.GetKeySpan();

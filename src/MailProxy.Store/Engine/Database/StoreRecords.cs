@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace MailProxy.Store.Engine.Database;
@@ -83,6 +84,7 @@ internal static class StoreRecords
     /// <summary>Reads only the size of a message, so that the sizes of many messages can be added up quickly.</summary>
     public static long ReadSize(ReadOnlySpan<byte> value) => BinaryPrimitives.ReadInt64LittleEndian(value[16..]);
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static StoredMessage ReadMessage(uint uid, ReadOnlySpan<byte> value)
     {
         var offset = TimeSpan.FromMinutes(BinaryPrimitives.ReadInt16LittleEndian(value[32..]));

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Runtime.CompilerServices;
 
 namespace MailProxy.Store.Engine.State;
 
@@ -75,6 +76,7 @@ public sealed class MessageList : IReadOnlyList<MessageEntry>
 
     internal static MessageList Join(IEnumerable<Builder> parts) => new([.. parts.SelectMany(part => part.Finish())]);
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     internal ref readonly StoredMessage At(int index)
     {
         var found = _starts.AsSpan().BinarySearch(index);
@@ -160,13 +162,19 @@ public sealed class MessageList : IReadOnlyList<MessageEntry>
         private StoredMessage[] _open = [];
         private int _used;
 
+        [MethodImpl(MethodImplOptions.AggressiveOptimization)]
         public void Add(params ReadOnlySpan<StoredMessage> messages)
         {
             while (!messages.IsEmpty)
             {
-                if (_used == _open.Length)
+                if (_open.Length == 0 && _full.Count > 0)
                 {
-                    Array.Resize(ref _open, _full.Count > 0 ? ChunkLength : Math.Min(ChunkLength, Math.Max(_used + messages.Length, 4 * _used)));
+                    // The chunks of a large mailbox are pinned, because the garbage collector would otherwise copy each of them twice.
+                    _open = GC.AllocateArray<StoredMessage>(ChunkLength, pinned: _full.Count >= ChunkLength);
+                }
+                else if (_used == _open.Length)
+                {
+                    Array.Resize(ref _open, Math.Min(ChunkLength, Math.Max(_used + messages.Length, 4 * _used)));
                 }
 
                 var count = Math.Min(messages.Length, _open.Length - _used);

@@ -36,7 +36,7 @@ internal sealed class AppendCommand(ImapSession session, AppendInput input) : IA
             return old.Count == 0 ? ImapReply.No("No such message.") : ImapReply.ReadOnly;
         }
 
-        await using var mailbox = await session.Mail!.OpenAsync(target, session.Client.Disconnected);
+        await using var mailbox = session.Mail!.OpenForAppend(target);
         await using var append = new AppendCommand(session, input);
         if ((mailbox is null ? ImapReply.TryCreate : await append.ReadMessagesAsync(old is null ? MessageLimit : 1)) is { } failure)
         {
@@ -45,7 +45,7 @@ internal sealed class AppendCommand(ImapSession session, AppendInput input) : IA
 
         var uids = await mailbox!.AppendAsync(
             append._messages, old is null ? null : (session.Selected!.Mailbox, session.Selected[old[0]].Uid), session.Client.Disconnected);
-        var code = string.Create(CultureInfo.InvariantCulture, $"[APPENDUID {mailbox.Snapshot.UidValidity} {ImapSequenceSet.Format(uids)}]");
+        var code = string.Create(CultureInfo.InvariantCulture, $"[APPENDUID {mailbox.UidValidity} {ImapSequenceSet.Format(uids)}]");
 
         // APPENDUID must come before the EXPUNGE response (RFC 8508 4.3).
         session.Client.Write(old is null ? "" : $"* OK {code} Replaced.\r\n");

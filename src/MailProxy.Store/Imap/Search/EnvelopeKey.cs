@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace MailProxy.Store.Imap.Search;
 
 /// <summary>Searches one field of the stored ENVELOPE for a text, so that no message must be opened.</summary>
@@ -6,14 +8,14 @@ internal sealed class EnvelopeKey
     private readonly EnvelopeField _field;
     private readonly string _wanted;
 
-    // The longest run of ASCII letters and digits in the wanted text. A field without encoded text cannot match unless it has this run.
-    private readonly SearchValues<string> _word;
+    // The longest runs of ASCII letters and digits in the wanted text. A field without encoded text cannot match unless it has them all.
+    private readonly SearchValues<string>[] _words;
 
     public EnvelopeKey(EnvelopeField field, string wanted)
     {
         (_field, _wanted) = (field, wanted);
         var words = string.Concat(wanted.Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : ' ')).Split(' ');
-        _word = SearchValues.Create([words.MaxBy(word => word.Length)!], StringComparison.OrdinalIgnoreCase);
+        _words = [.. words.OrderByDescending(word => word.Length).Take(3).Select(word => SearchValues.Create([word], StringComparison.OrdinalIgnoreCase))];
     }
 
     /// <summary>Returns null if ENVELOPE does not show the field as the header has it.</summary>
@@ -29,6 +31,7 @@ internal sealed class EnvelopeKey
         _ => null,
     };
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool Matches(ReadOnlySpan<byte> envelope)
     {
         if (Lacks(Envelope.Raw(envelope, _field)))
@@ -42,9 +45,23 @@ internal sealed class EnvelopeKey
         return CanonicalDecomposition.Of(text).Contains(_wanted, StringComparison.OrdinalIgnoreCase);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool Lacks(ReadOnlySpan<byte> field)
     {
         Span<char> text = stackalloc char[Math.Min(field.Length, 1_024)];
-        return Ascii.ToUtf16(field, text, out var length) == OperationStatus.Done && field.IndexOf("=?"u8) < 0 && !text[..length].ContainsAny(_word);
+        if (Ascii.ToUtf16(field, text, out _) != OperationStatus.Done || field.IndexOf("=?"u8) >= 0)
+        {
+            return false;
+        }
+
+        foreach (var word in _words)
+        {
+            if (!text.ContainsAny(word))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 }

@@ -26,7 +26,10 @@ internal static class SearchCommand
             SearchContext.Begin(session, request.Key, found, byUid);
         }
 
-        return ImapReply.Ok($"{command.Verb} completed.");
+        // A message that another session has expunged cannot be read, so it may be missing from the result (RFC 5530 3).
+        var selected = session.Selected!;
+        return ImapReply.Done(
+            command.Verb, !byUid && request.Key.Cost > 0 && selected.Messages.ChangesTo(selected.Mailbox.Snapshot.Messages).Any(change => change.After < 0));
     }
 
     /// <summary>Returns the indexes of the messages that match, in ascending order.</summary>

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace MailProxy.Store.Imap.Search;
 
 /// <summary>
@@ -21,6 +23,7 @@ internal sealed class SearchTarget(SearchWindow window, CancellationToken cancel
     public bool IsRecent => window.Selected.IsRecent(Entry);
 
     /// <summary>Turns to another message of the window. One object serves them all, because a search may look at a million messages.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public ValueTask MoveToAsync(int position)
     {
         var content = _content;
