@@ -78,7 +78,8 @@ internal sealed class UserMail(StoreParts parts, string user) : IUserMail
         node.SpecialUse == SpecialUse.None && node.Mailbox is not null && ChangeNames.InitialUseOf(name) is var use && !given.Contains(use)
             ? use : node.SpecialUse;
 
-    private OpenMailbox? Open(string name, Action<MailboxState> hold) => !MailboxName.TryNormalize(name, out var normal) ? null : parts.Users.Read(user, state =>
+    private OpenMailbox? Open(string name, Action<MailboxState> hold) =>
+        !MailboxName.TryNormalize(name, out var normal) ? null : parts.Users.Read(user, state =>
     {
         if (state.Mailboxes.GetValueOrDefault(normal)?.Mailbox is not { } mailbox)
         {

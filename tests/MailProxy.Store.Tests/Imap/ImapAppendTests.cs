@@ -73,7 +73,8 @@ public sealed class ImapAppendTests
             "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\nContent-Transfer-Encoding: binary\r\n\r\n\0\n\u00e4\r\n"
             + "--b\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\na=3D= \r\nb\r\n--b\r\nContent-Transfer-Encoding: rot13\r\n\r\nx\r\n--b--\r\n"));
 
-        await scene.ExpectAsync("FETCH 1 (BINARY.SIZE[1] BINARY.PEEK[1] BODY.PEEK[1])", "1 FETCH (BINARY.SIZE[1] 3 BINARY[1] ~{3}|\0\n\u00e4 BODY[1] {6}|AArk|)");
+        await scene.ExpectAsync(
+            "FETCH 1 (BINARY.SIZE[1] BINARY.PEEK[1] BODY.PEEK[1])", "1 FETCH (BINARY.SIZE[1] 3 BINARY[1] ~{3}|\0\n\u00e4 BODY[1] {6}|AArk|)");
         await scene.ExpectAsync("FETCH 1 BINARY.PEEK[2]<1.5>", "1 FETCH (BINARY[2]<1> {2}|=b)");
         await scene.RefuseAsync("FETCH 1 BINARY.PEEK[3]", "NO [UNKNOWN-CTE]");
         await scene.RefuseAsync("FETCH 1 BINARY[HEADER]", "BAD");

@@ -31,10 +31,11 @@ public sealed class PairTests
             await RandomMoveTests.ActAsync(store, random, 60);
             await store.DeliverAsync($"Subject: {turn}\r\n" + new string('x', 600_000), Alice, Bob);
             standby.Start();
-            for (var round = 0; _book.Record!.Standby is null; round++)
+            for (var end = DateTime.UtcNow.AddMinutes(1); _book.Record!.Standby is null;)
             {
                 Assert.True(
-                    round < 300 && !standby.Turn.IsCompleted, $"{standby.Turn.Exception} {string.Join('\n', serving.Log.Entries.Concat(standby.Log.Entries))}");
+                    DateTime.UtcNow < end && !standby.Turn.IsCompleted,
+                    $"{standby.Turn.Exception} {string.Join('\n', serving.Log.Entries.Concat(standby.Log.Entries))}");
                 await RandomMoveTests.ActAsync(store, random, 5);
                 await store.DeliverAsync("for two", Alice, Bob);
             }

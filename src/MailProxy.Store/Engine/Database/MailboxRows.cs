@@ -3,7 +3,8 @@ using System.Runtime.CompilerServices;
 namespace MailProxy.Store.Engine.Database;
 
 /// <summary>
-/// Reads many rows of one mailbox at once. The code that runs for each row is optimized at its first call: a million rows would be over before .NET finds it hot.
+/// Reads many rows of one mailbox at once. The code that runs for each row is optimized at its first call: a million rows would be over before .NET finds it
+/// hot.
 /// </summary>
 internal static class MailboxRows
 {
@@ -58,7 +59,8 @@ internal static class MailboxRows
         if (links.Length > 0 && links[^1] - links[0] < ScanStride * (ulong)links.Length)
         {
             var next = 0;
-            database.Scan(StoreTable.Structures, StoreKeys.Number(links[0]), StoreKeys.Number(links[^1] + 1), [MethodImpl(MethodImplOptions.AggressiveOptimization)] (key, value) =>
+            var (start, end) = (StoreKeys.Number(links[0]), StoreKeys.Number(links[^1] + 1));
+            database.Scan(StoreTable.Structures, start, end, [MethodImpl(MethodImplOptions.AggressiveOptimization)] (key, value) =>
             {
                 for (var link = StoreKeys.NumberOf(key); next < links.Length && links[next] <= link; next++)
                 {

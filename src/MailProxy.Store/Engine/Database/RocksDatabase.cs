@@ -154,22 +154,8 @@ internal sealed class RocksDatabase : StoreDatabase
 
     public override byte[]? Get(StoreTable table, byte[] key) => Read(() => _database.Get(key, _tables[(int)table]));
 
-    public override void Scan(StoreTable table, byte[] start, byte[]? end, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> each) => Read([MethodImpl(MethodImplOptions.AggressiveOptimization)] () =>
-    {
-        using var iterator = _database.NewIterator(_tables[(int)table], table == StoreTable.Structures ? _uncached : null);
-        for (iterator.Seek(start); iterator.Valid(); iterator.Next())
-        {
-            var key = iterator.GetKeySpan();
-            if ((end is not null && key.SequenceCompareTo(end) >= 0) || !each(key, iterator.GetValueSpan()))
-            {
-                return true;
-            }
-        }
-
-        // An iterator that meets a damaged file looks like one that has reached the table's end.
-        Native.Instance.rocksdb_iter_get_error(iterator.Handle);
-        return true;
-    });
+    public override void Scan(StoreTable table, byte[] start, byte[]? end, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> each) =>
+        Read(() => ScanOpen(table, start, end, each));
 
     public override void Dispose()
     {
@@ -190,6 +176,24 @@ internal sealed class RocksDatabase : StoreDatabase
 
     private static ColumnFamilyOptions FamilyOptions(BlockBasedTableOptions blocks)
         => new ColumnFamilyOptions().SetWriteBufferSize(WriteBufferOctets).SetBlockBasedTableFactory(blocks);
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private bool ScanOpen(StoreTable table, byte[] start, byte[]? end, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> each)
+    {
+        using var iterator = _database.NewIterator(_tables[(int)table], table == StoreTable.Structures ? _uncached : null);
+        for (iterator.Seek(start); iterator.Valid(); iterator.Next())
+        {
+            var key = iterator.GetKeySpan();
+            if ((end is not null && key.SequenceCompareTo(end) >= 0) || !each(key, iterator.GetValueSpan()))
+            {
+                return true;
+            }
+        }
+
+        // An iterator that meets a damaged file looks like one that has reached the table's end.
+        Native.Instance.rocksdb_iter_get_error(iterator.Handle);
+        return true;
+    }
 
     private T Read<T>(Func<T> call)
     {

@@ -6,7 +6,8 @@ internal static class StatusCommand
     // The maximum number of items in a command. Only ten items exist.
     private const int ItemLimit = 10;
 
-    private static readonly string[] Known = ["MESSAGES", "RECENT", "UIDNEXT", "UIDVALIDITY", "UNSEEN", "DELETED", "DELETED-STORAGE", "SIZE", "HIGHESTMODSEQ", "MAILBOXID"];
+    private static readonly string[] Known =
+        ["MESSAGES", "RECENT", "UIDNEXT", "UIDVALIDITY", "UNSEEN", "DELETED", "DELETED-STORAGE", "SIZE", "HIGHESTMODSEQ", "MAILBOXID"];
 
     public static async ValueTask<ImapReply> RunAsync(ImapSession session, ImapCommand command)
     {

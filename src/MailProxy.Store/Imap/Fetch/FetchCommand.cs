@@ -100,4 +100,5 @@ internal static class FetchCommand
 }
 
 /// <param name="ChangedSince">Only messages with a higher mod-sequence are fetched (RFC 7162 3.1.4.1). If this value is null, all messages are fetched.</param>
-internal sealed record FetchRequest(ImapSequenceSet Set, IReadOnlyList<FetchItem> Items, ulong? ChangedSince = null, bool WantsVanished = false, PartialRange? Partial = null);
+internal sealed record FetchRequest(
+    ImapSequenceSet Set, IReadOnlyList<FetchItem> Items, ulong? ChangedSince = null, bool WantsVanished = false, PartialRange? Partial = null);

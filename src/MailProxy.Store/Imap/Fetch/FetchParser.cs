@@ -151,31 +151,3 @@ internal sealed record FetchItem(FetchItemKind Kind, string Label)
     /// <summary>True if fetching the item marks the message as \Seen.</summary>
     public bool SetsSeen { get; init; }
 }
-
-/// <summary>The items of FETCH (fetch-att, RFC 9051 6.4.5).</summary>
-internal enum FetchItemKind
-{
-    Uid,
-    Flags,
-    InternalDate,
-    Size,
-    ModSeq,
-    Envelope,
-
-    /// <summary>BODY without a section: the message's structure, without extension data.</summary>
-    Body,
-
-    BodyStructure,
-
-    /// <summary>Octets of the message, for the items BODY[...], BODY.PEEK[...], RFC822, RFC822.HEADER and RFC822.TEXT.</summary>
-    Section,
-
-    /// <summary>A part without its transfer encoding (RFC 3516).</summary>
-    Binary,
-
-    BinarySize,
-    Preview,
-    SaveDate,
-    EmailId,
-    ThreadId,
-}

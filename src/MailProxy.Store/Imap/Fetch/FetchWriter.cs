@@ -4,7 +4,8 @@ namespace MailProxy.Store.Imap.Fetch;
 internal sealed class FetchWriter(ImapSession session, IReadOnlyList<FetchItem> items)
 {
     private readonly bool _needsStructure = items.Any(item => item.Kind is FetchItemKind.Envelope or FetchItemKind.Body or FetchItemKind.BodyStructure);
-    private readonly bool _needsContent = items.Any(item => item.Kind is FetchItemKind.Section or FetchItemKind.Binary or FetchItemKind.BinarySize or FetchItemKind.Preview);
+    private readonly bool _needsContent =
+        items.Any(item => item.Kind is FetchItemKind.Section or FetchItemKind.Binary or FetchItemKind.BinarySize or FetchItemKind.Preview);
     private readonly bool _needsId = items.Any(item => item.Kind == FetchItemKind.EmailId);
     private string? _emailId;
 

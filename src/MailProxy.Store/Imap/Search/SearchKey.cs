@@ -8,7 +8,8 @@ internal sealed record SearchKey(int Cost, Func<SearchTarget, ValueTask<bool>> T
     public static SearchKey OnEntry(Func<SearchTarget, bool> test) => new(0, target => ValueTask.FromResult(test(target)));
 
     /// <summary>A condition that needs only the message's ENVELOPE. It is false for a message that is gone.</summary>
-    public static SearchKey OnEnvelope(Func<ReadOnlySpan<byte>, bool> test) => new(1, target => ValueTask.FromResult(target.Window.Test(test, target.Position)));
+    public static SearchKey OnEnvelope(Func<ReadOnlySpan<byte>, bool> test) =>
+        new(1, target => ValueTask.FromResult(target.Window.Test(test, target.Position)));
 
     public static SearchKey And(IReadOnlyList<SearchKey> keys)
     {

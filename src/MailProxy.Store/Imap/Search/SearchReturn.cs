@@ -45,7 +45,8 @@ internal sealed class SearchReturn
             var value = option == "COUNT" ? found.Count.ToString(CultureInfo.InvariantCulture) : ImapSequenceSet.Format(named.Select(Number));
 
             // If nothing was found, the response has no MIN, MAX or ALL (RFC 4731 3.1).
-            text.Append(option == "PARTIAL" ? $" PARTIAL ({wanted._partial} {(value.Length == 0 ? "NIL" : value)})" : value.Length == 0 ? "" : $" {option} {value}");
+            text.Append(
+                option == "PARTIAL" ? $" PARTIAL ({wanted._partial} {(value.Length == 0 ? "NIL" : value)})" : value.Length == 0 ? "" : $" {option} {value}");
         }
 
         return text.Append(highest == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $" MODSEQ {highest}")).Append("\r\n").ToString();

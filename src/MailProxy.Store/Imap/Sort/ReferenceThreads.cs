@@ -92,7 +92,8 @@ internal sealed class ReferenceThreads
     private static List<ThreadNode> JoinSubjects(List<ThreadNode> threads)
     {
         List<ThreadNode> joined = [];
-        foreach (var same in threads.GroupBy(top => (top.IsMissing ? top.Children.MinBy(child => child.Order)! : top).Subject.Text ?? "", StringComparer.Ordinal))
+        foreach (var same in threads.GroupBy(
+            top => (top.IsMissing ? top.Children.MinBy(child => child.Order)! : top).Subject.Text ?? "", StringComparer.Ordinal))
         {
             if (same.Key.Length == 0)
             {

@@ -54,7 +54,8 @@ internal static class ThreadCommand
                 var header = await target.HeaderAsync();
                 var references = Ids(header, HeaderId.References).TakeLast(ReferenceLimit).ToList();
                 threads.Add(
-                    messages[done++], Ids(header, HeaderId.MessageId).FirstOrDefault(), references.Count > 0 ? references : Ids(header, HeaderId.InReplyTo).Take(1));
+                    messages[done++], Ids(header, HeaderId.MessageId).FirstOrDefault(), references.Count > 0
+                        ? references : Ids(header, HeaderId.InReplyTo).Take(1));
             }
         }
 
