@@ -48,6 +48,22 @@ public sealed class SieveDeliveryTests : LmtpServerFixture
         Assert.Equal((places, 2), (await store.PlacesAsync(), store.Rows(StoreTable.Archive)));
     }
 
+    [Fact]
+    public async Task A_name_in_modified_utf7_finds_its_mailbox_unless_one_has_that_very_name()
+    {
+        await using var store = await OpenAsync();
+        var mail = await store.Engine.OpenUserAsync(Alice, Stop);
+        foreach (var name in (string[])["Család", "A&B", "A&-B"])
+        {
+            await mail.CreateAsync(name, SpecialUse.None, Stop);
+        }
+
+        await store.SetScriptAsync("fileinto 'Csal&AOE-d'; fileinto 'A&-B';");
+        await store.FilterAsync();
+
+        Assert.Equal("A&-B, Család", await store.PlacesAsync());
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("no header\r\n\r\n\0")]

@@ -21,7 +21,7 @@ internal sealed record Placement(string Mailbox, MessageFlags Flags, ImmutableAr
         var room = user.PendingMailboxes.IsEmpty ? 0 : options.MaxMailboxes - user.PendingMailboxes.Count;
         foreach (var filing in filings)
         {
-            var isUsable = MailboxName.TryNormalize(filing.Mailbox, out var name)
+            var isUsable = MailboxName.TryNormalize(NameIn(user, filing.Mailbox), out var name)
                 && (placements.ContainsKey(name) || user.PendingMailboxes.GetValueOrDefault(name)?.Mailbox is not null
                     || (filing.Creates && (room -= 1 + MailboxName.Parents(name).Count()) >= 0));
             name = isUsable ? name : MailboxName.Inbox;
@@ -51,6 +51,11 @@ internal sealed record Placement(string Mailbox, MessageFlags Flags, ImmutableAr
         ChangeNames.Subscribe(group, user, Mailbox, subscribed: true, int.MaxValue);
         return user.PendingMailboxes[Mailbox].Mailbox!;
     }
+
+    // Names in a script are UTF-8 (RFC 5228 4.1), but Roundcube writes them in IMAP's modified UTF-7 unless it is told otherwise.
+    private static string NameIn(UserState user, string written) =>
+        !user.PendingMailboxes.ContainsKey(written) && MailboxArgument.Canonical(ImapModifiedUtf7.DecodeLoosely(Encoding.UTF8.GetBytes(written))) is var decoded
+        && user.PendingMailboxes.ContainsKey(decoded) ? decoded : written;
 
     // An atom of IMAP (RFC 9051 9).
     private static bool IsKeyword(string flag) =>
