@@ -25,6 +25,7 @@ public sealed class ImapUpdateTests
         Assert.Equal("* 1 FETCH (UID 1 FLAGS (\\Deleted \\Recent))\r\n", await idler.ReadLineAsync());
         await other.OkAsync("EXPUNGE");
         Assert.Equal("* 1 EXPUNGE\r\n", await idler.ReadLineAsync());
+        Assert.Equal("* 1 RECENT\r\n", await idler.ReadLineAsync());
         await idler.SendAsync("DONE\r\n");
         Assert.StartsWith("i OK ", await idler.ReadLineAsync(), StringComparison.Ordinal);
         Assert.Contains("* SEARCH 2\r\n", await idler.OkAsync("UID SEARCH ALL"), StringComparison.Ordinal);

@@ -149,6 +149,11 @@ internal sealed class SelectedMailbox : IAsyncDisposable
             TakeRecent(now);
             text.Append(CultureInfo.InvariantCulture, $"* {Count} EXISTS\r\n* {RecentCount} RECENT\r\n");
         }
+        else if (!HasPendingExpunges && gone.Exists(change => IsRecent(change.Message.Entry)))
+        {
+            // A client need not know which messages were \Recent, so it cannot lower its count by itself (RFC 3501 7.3.2).
+            text.Append(CultureInfo.InvariantCulture, $"* {RecentCount} RECENT\r\n");
+        }
 
         WriteKeywords(session.Client);
         session.Client.Write(text.ToString());
