@@ -28,6 +28,28 @@ public sealed class ImapSyncTests
     }
 
     [Fact]
+    public async Task Select_describes_one_moment_while_mail_arrives()
+    {
+        await using var scene = await ImapScene.StartAsync();
+        var arriving = Task.Run(
+            async () =>
+            {
+                foreach (var message in ImapScene.Plain(200))
+                {
+                    await scene.Other.AppendAsync(message);
+                }
+            },
+            TestContext.Current.CancellationToken);
+
+        while (!arriving.IsCompleted)
+        {
+            Assert.Equal(1, Regex.Count(await scene.SayAsync("SELECT INBOX"), "EXISTS"));
+        }
+
+        await arriving;
+    }
+
+    [Fact]
     public async Task The_mod_sequence_that_a_client_is_told_does_not_pass_an_expunge_that_waits()
     {
         await using var scene = await ImapScene.StartAsync(ImapScene.Plain(2));

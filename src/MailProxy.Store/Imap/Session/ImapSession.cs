@@ -116,7 +116,7 @@ internal sealed class ImapSession(
     {
         if (!IsCondstore && Selected is { } selected)
         {
-            client.Write(string.Create(CultureInfo.InvariantCulture, $"* OK [HIGHESTMODSEQ {selected.Seen.HighestModSeq}] Highest mod-sequence.\r\n"));
+            client.Write(string.Create(CultureInfo.InvariantCulture, $"* OK [HIGHESTMODSEQ {selected.ToldModSeq}] Highest mod-sequence.\r\n"));
         }
 
         IsCondstore = true;

@@ -66,7 +66,8 @@ internal sealed class ImapSessionLoop(ImapSession session)
             await SkipAsync(unread, skipped);
         }
 
-        await AnswerAsync(reply, entry is not { DelaysExpunge: true });
+        // SELECT describes one moment. A client with QRESYNC could not tell later changes from those that it has missed.
+        await AnswerAsync(reply, entry is not { DelaysExpunge: true }, withChanges: command.Verb is not ("SELECT" or "EXAMINE"));
     }
 
     private string StateText(ImapCommandEntry entry) =>
@@ -136,13 +137,13 @@ internal sealed class ImapSessionLoop(ImapSession session)
         await Append.AppendInput.ReadRestAsync(session);
     }
 
-    private async ValueTask AnswerAsync(ImapReply reply, bool mayExpunge)
+    private async ValueTask AnswerAsync(ImapReply reply, bool mayExpunge, bool withChanges = true)
     {
         _junk = session.Mail is null || reply.Status == "BAD" ? _junk + 1 : 0;
         if (reply.Status.Length > 0)
         {
             // After BYE only the tagged response may follow (RFC 3501 3.4).
-            if (!session.IsEnding && await session.WriteChangesAsync(mayExpunge) is { } modSeq)
+            if (withChanges && !session.IsEnding && await session.WriteChangesAsync(mayExpunge) is { } modSeq)
             {
                 var code = string.Create(CultureInfo.InvariantCulture, $"[HIGHESTMODSEQ {modSeq}]");
                 var hasRoom = reply is { Status: "OK", Text: not ['[', ..] };
