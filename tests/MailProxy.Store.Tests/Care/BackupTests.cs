@@ -33,6 +33,24 @@ public sealed class BackupTests
         }
     }
 
+    [Theory]
+    [InlineData("Trash", true)]
+    [InlineData("INBOX", false)]
+    public async Task A_mailbox_takes_its_uidvalidity_only_from_one_that_never_had_mail(string twin, bool isTaken)
+    {
+        await using var store = await OpenAsync();
+        await store.DeliverAsync("one", Alice);
+        var mail = await store.Engine.OpenUserAsync(Alice, Stop);
+        var wanted = mail.ReadMarks()[twin].UidValidity;
+        await using var desk = new MailDesk(store.Engine, ownsEngine: false);
+
+        await desk.ImportAsync(new MailItem[] { new MailboxItem(Alice, "Old", SpecialUse.None, wanted, 1) }.ToAsyncEnumerable(), new(), Stop);
+
+        var marks = mail.ReadMarks();
+        Assert.Equal(isTaken, marks["Old"].UidValidity == wanted);
+        Assert.Distinct(marks.Values.Select(one => one.UidValidity));
+    }
+
     [Fact]
     public async Task Sieve_scripts_are_restored_and_replace_none()
     {

@@ -67,18 +67,27 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
     {
         group.MustServe(user.Name);
 
-        // No two mailboxes of a user may have the same UIDVALIDITY, because MAILBOXID is made from it.
-        if (uidValidity == 0 || user.PendingMailboxes.GetValueOrDefault(name) is not { Mailbox: { PendingCounters.UidNext: 1 } unused } node
-            || user.PendingMailboxes.Values.Any(other => other.Mailbox?.UidValidity == uidValidity))
+        // No two mailboxes of a user may have the same UIDVALIDITY, because MAILBOXID is made from it. One that has never had a message gives way.
+        var twins = user.PendingMailboxes.Where(pair => pair.Value.Mailbox?.UidValidity == uidValidity).ToList();
+        if (uidValidity == 0 || !IsUnused(user.PendingMailboxes.GetValueOrDefault(name)) || twins.Exists(twin => twin.Key == name || !IsUnused(twin.Value)))
         {
             return false;
         }
 
-        group.ReleaseMailbox(unused);
         group.RaiseUidValidity(uidValidity);
         group.Touch(user);
-        user.PendingMailboxes = user.PendingMailboxes.SetItem(name, node with { Mailbox = group.NewMailbox(uidValidity) });
+        twins.ForEach(twin => Renew(twin.Key, null));
+        Renew(name, uidValidity);
         return true;
+
+        static bool IsUnused(MailboxNode? node) => node is { Mailbox.PendingCounters.UidNext: 1 };
+
+        void Renew(string unused, uint? value)
+        {
+            var node = user.PendingMailboxes[unused];
+            group.ReleaseMailbox(node.Mailbox!);
+            user.PendingMailboxes = user.PendingMailboxes.SetItem(unused, node with { Mailbox = group.NewMailbox(value) });
+        }
     }
 
     private async Task AddAsync(MessageItem message, CancellationToken stop)
