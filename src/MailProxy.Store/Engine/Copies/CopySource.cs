@@ -67,8 +67,8 @@ internal sealed class CopySource(StoreParts parts)
             return null;
         }
 
-        // If the copy has lost the earlier link, it asks again, and then gets the content itself.
+        // If the copy has lost the earlier link, it asks again. A link refers only to a lower one, so the lowest link then gets the content itself.
         (var earlier, _sent[digest]) = (_sent[digest], link);
-        return earlier == link ? null : earlier;
+        return earlier < link ? earlier : null;
     }
 }
