@@ -25,7 +25,7 @@ public sealed class LiveCommandTests(DevClusterFixture cluster)
         await trace.ExitAsync();
         await using var logins = Run("logins", "--json");
         Assert.Equal(0, await logins.ExitAsync());
-        Assert.True(JsonNode.Parse(logins.Output)!["minutes"]!.AsArray().Sum(minute => (int)minute!["served"]!) > 0);
+        Assert.True(logins.Json["minutes"]!.AsArray().Sum(minute => (int)minute!["served"]!) > 0);
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class LiveCommandTests(DevClusterFixture cluster)
         Assert.True(again.IsAuthenticated);
         await using var route = Run("route", user, "--json");
         await route.ExitAsync();
-        Assert.Equal("nothing", (string)JsonNode.Parse(route.Output)![0]!["rules"]![0]!["says"]!);
+        Assert.Equal("nothing", (string)route.Json[0]!["rules"]![0]!["says"]!);
         await using var twice = Run("user", "release", user);
         Assert.Equal(1, await twice.ExitAsync());
         Assert.Contains($"{user} is not on hold.", twice.Output, StringComparison.Ordinal);

@@ -19,7 +19,7 @@ public sealed class OperatorCommandTests(DevClusterFixture cluster)
         await using (var list = Run("sessions", user, "--json"))
         {
             Assert.Equal(0, await list.ExitAsync());
-            var session = Assert.Single(JsonNode.Parse(list.Output)!["sessions"]!.AsArray())!;
+            var session = Assert.Single(list.Json["sessions"]!.AsArray())!;
             Assert.Equal(
                 ("proxy-1", "imaps", "Splicing", user, "store-1", "home in the directory"),
                 (Text(session, "node"), Text(session, "protocol"), Text(session, "phase"), Text(session, "user"), Text(session, "store"),
@@ -71,8 +71,7 @@ public sealed class OperatorCommandTests(DevClusterFixture cluster)
 
             await using var list = Run("proxies", "--json");
             Assert.Equal(1, await list.ExitAsync());
-            var end = list.Output.LastIndexOf(']') + 1;
-            var rows = JsonNode.Parse(list.Output[list.Output.IndexOf('[', StringComparison.Ordinal)..end])!.AsArray();
+            var rows = list.Json.AsArray();
             Assert.Equal(["proxy-1", "proxy-dead"], rows.Select(row => Text(row!["listed"]!, "node")));
             Assert.Equal("serving", Text(rows[0]!["node"]!, "state"));
         }
@@ -88,7 +87,7 @@ public sealed class OperatorCommandTests(DevClusterFixture cluster)
         await using (var unblock = Run("user", "unblock", "nobody@example.org", "--client", "192.0.2.7", "--json"))
         {
             Assert.Equal(0, await unblock.ExitAsync());
-            var told = JsonNode.Parse(unblock.Output)!;
+            var told = unblock.Json;
             Assert.Equal((0, "proxy-1"), ((int)told["forgotten"]!, Text(told["nodes"]![0]!, "node")));
         }
 
@@ -111,7 +110,7 @@ public sealed class OperatorCommandTests(DevClusterFixture cluster)
             await cluster.Process.SeeAsync("store-2");
             await using var list = Run("stores", "--json");
             Assert.Equal(0, await list.ExitAsync());
-            var store = JsonNode.Parse(list.Output)!["stores"]!.AsArray().Single(entry => Text(entry!, "id") == "store-2")!;
+            var store = list.Json["stores"]!.AsArray().Single(entry => Text(entry!, "id") == "store-2")!;
             Assert.Equal(("online", "offline"), (Text(store, "health"), Text(store, "operator")));
             await Assert.ThrowsAnyAsync<Exception>(async () => await MailClients.ImapAsync(cluster, user));
         }

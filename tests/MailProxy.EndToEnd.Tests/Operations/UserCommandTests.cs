@@ -55,7 +55,7 @@ public sealed class UserCommandTests : IDisposable
     {
         await using var process = await TestAsync("ann@example.org", "right", "--json");
         Assert.Equal(0, await process.ExitAsync());
-        var report = JsonNode.Parse(process.Output)!;
+        var report = process.Json;
         Assert.Equal("authenticated", (string?)report["verdict"]!["outcome"]);
         Assert.Equal("store-7", (string?)report["verdict"]!["user"]!["home"]);
         Assert.Equal("10G", (string?)report["verdict"]!["user"]!["attributes"]!["quota"]);

@@ -67,7 +67,7 @@ public sealed class UserMoveTests(DevClusterFixture cluster) : IDisposable
         await using (var status = Move(user, "--status", "--json"))
         {
             Assert.Equal(0, await status.ExitAsync());
-            var told = JsonNode.Parse(status.Output)!;
+            var told = status.Json;
             Assert.Equal(("freezing", false, "store-2"), ((string?)told["step"], (bool)told["running"]!, (string?)told["to"]));
         }
 

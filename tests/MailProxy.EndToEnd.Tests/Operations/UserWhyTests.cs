@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Routing.Health;
 using MailProxy.Testing;
@@ -143,7 +142,7 @@ public sealed class UserWhyTests : IAsyncLifetime
 
         await using var json = MailProxyProcess.Start("user", "why", "carol", "--json", "--config", Config);
         Assert.Equal(1, await json.ExitAsync());
-        var told = JsonNode.Parse(json.Output)!;
+        var told = json.Json;
         Assert.Equal(
             ("disabled", "carol@example.org", "store-1"), ((string?)told["cause"], (string?)told["user"], (string?)told["nodes"]![0]!["route"]!["store"]));
         Assert.DoesNotContain("secret", json.Output, StringComparison.Ordinal);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using System.Text.Json.Nodes;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
@@ -14,6 +15,7 @@ internal class WatchedProcess : IAsyncDisposable
 
     private readonly Process _process;
     private readonly ConcurrentQueue<string> _lines = new();
+    private readonly ConcurrentQueue<string> _standardOutput = new();
     private readonly List<(Predicate<string> IsWanted, TaskCompletionSource<string> Seen)> _waiting = [];
     private readonly Lock _lock = new();
 
@@ -23,7 +25,11 @@ internal class WatchedProcess : IAsyncDisposable
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
         _process = new Process { StartInfo = start };
-        _process.OutputDataReceived += (_, line) => OnLine(line.Data);
+        _process.OutputDataReceived += (_, line) =>
+        {
+            _standardOutput.Enqueue(line.Data ?? "");
+            OnLine(line.Data);
+        };
         _process.ErrorDataReceived += (_, line) => OnLine(line.Data);
         _process.Start();
         _process.BeginOutputReadLine();
@@ -33,8 +39,11 @@ internal class WatchedProcess : IAsyncDisposable
     /// <summary>Its number.</summary>
     public int Id => _process.Id;
 
-    /// <summary>Everything it wrote so far.</summary>
+    /// <summary>Everything it wrote so far. Lines of standard output and of standard error are mixed in any order.</summary>
     public string Output => string.Join('\n', _lines);
+
+    /// <summary>Its standard output, parsed as one JSON value.</summary>
+    public JsonNode Json => JsonNode.Parse(string.Join('\n', _standardOutput))!;
 
     /// <summary>CPU time that it has used, user and system.</summary>
     public TimeSpan CpuTime
