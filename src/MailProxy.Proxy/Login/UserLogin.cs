@@ -131,7 +131,7 @@ internal sealed class UserLogin(
         }
 
         var credential = StoreCredential.For(
-            session.Route!.Store!, User, session.Master, attempt, services.Settings, ProtocolNames.Of(Protocol), session.Id);
+            session.Route!.Store!, User, session.Master, attempt, services.Settings, ProtocolNames.Of(Protocol), session.Number);
         if (!credential.IsDone)
         {
             return Fail(credential.Report!);
@@ -268,7 +268,7 @@ internal sealed class UserLogin(
     }
 
     private StoreLeg LegTo(StoreConnection store) => new(
-        _addresses!.Node, NameAtStore, _credential!.Method, services.Settings.Master, _credential.Secret, store.UpgradeWith, session.Id, session.Client,
+        _addresses!.Node, NameAtStore, _credential!.Method, services.Settings.Master, _credential.Secret, store.UpgradeWith, session.Number, session.Client,
         session.Local, session.TimeToLive - _referrals, services.Settings.HostName, _addresses);
 
     // Returns false if the user has moved.

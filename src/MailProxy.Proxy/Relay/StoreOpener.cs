@@ -70,7 +70,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
         // The proxy does not log in for a user here. Stores know the proxy by its certificate or network.
         var leg = new StoreLeg(
             node, hop.Account?.User ?? "", hop.Account is null ? StoreLoginMethod.External : StoreLoginMethod.Password, null, hop.Account?.Password ?? nothing,
-            connection.Connection.UpgradeWith, session.Id, session.Client, session.Local, session.TimeToLive, services.Settings.HostName, attempts)
+            connection.Connection.UpgradeWith, session.Number, session.Client, session.Local, session.TimeToLive, services.Settings.HostName, attempts)
         {
             TellLogin = hop is { IsLmtp: false, TellsClient: true } ? session.User : null,
         };

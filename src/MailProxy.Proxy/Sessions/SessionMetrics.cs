@@ -89,8 +89,12 @@ internal sealed class SessionMetrics : IDisposable
 
     private void CountLogin(string protocol, string store, string outcome, string reason)
     {
-        _logins.Add(1, Protocol(protocol), new("mailproxy.login.outcome", outcome), new("error.type", reason));
-        if (store.Length > 0)
+        if (_logins.Enabled)
+        {
+            _logins.Add(1, Protocol(protocol), new("mailproxy.login.outcome", outcome), new("error.type", reason));
+        }
+
+        if (_storeLogins.Enabled && store.Length > 0)
         {
             _storeLogins.Add(1, new("mailproxy.store", store), new("mailproxy.login.outcome", outcome));
         }

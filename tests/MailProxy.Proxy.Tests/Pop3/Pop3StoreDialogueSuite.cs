@@ -25,7 +25,7 @@ public abstract class Pop3StoreDialogueSuite(RigTransport on)
     {
         await using var rig = new ProxyRig(on);
         var (welcome, store) = await StartAsync(rig, "+OK [XCLIENT] Dovecot ready.");
-        await store.ExpectAsync("XCLIENT ADDR=192.0.2.7 PORT=4711 SESSION=s1 TTL=5");
+        await store.ExpectAsync("XCLIENT ADDR=192.0.2.7 PORT=4711 SESSION=1000000000000 TTL=5");
         await store.SendLineAsync(answer);
         await store.ExpectAsync("AUTH PLAIN *");
         await store.SendLineAsync("+OK Logged in.");
@@ -65,7 +65,7 @@ public abstract class Pop3StoreDialogueSuite(RigTransport on)
             "store-1", "store-1.example.org", FrozenDictionary<StoreService, int>.Empty, StoreTlsMode.StartTls, "master", StoreState.Online);
         var leg = new StoreLeg(
             node, "alice@example.org", StoreLoginMethod.Master, new MasterAccount("proxy", new Secret("master"u8.ToArray())), new Secret([]), rig.ClientTls,
-            "s1", new IPEndPoint(IPAddress.Parse("192.0.2.7"), 4711), null, 5, "mail.example.org");
+            1, new IPEndPoint(IPAddress.Parse("192.0.2.7"), 4711), null, 5, "mail.example.org");
         var welcome = new Pop3StoreDialogue(tellClientAddress: true).LogInAsync(wire, leg, CancellationToken.None).AsTask();
         var store = await listener.AcceptOneAsync();
         await store.SendLineAsync(greeting);

@@ -23,7 +23,7 @@ public abstract class SieveStoreDialogueSuite(RigTransport on) : IAsyncDisposabl
     private readonly List<ConnectionContext> _dialled = [];
 
     [Theory]
-    [InlineData("\"XCLIENT\"", "XCLIENT ADDR=192.0.2.7 PORT=4711 SESSION=s1 TTL=5")]
+    [InlineData("\"XCLIENT\"", "XCLIENT ADDR=192.0.2.7 PORT=4711 SESSION=1000000000000 TTL=5")]
     [InlineData("\"XCLIENT\" \"ADDR TTL\"", "XCLIENT ADDR=192.0.2.7 TTL=5")]
     public async Task Xclient_is_sent_only_over_tls(string offer, string said)
     {
@@ -163,7 +163,7 @@ public abstract class SieveStoreDialogueSuite(RigTransport on) : IAsyncDisposabl
             "store-1", "store-1.example.org", FrozenDictionary<StoreService, int>.Empty, StoreTlsMode.StartTls, "master", StoreState.Online);
         var leg = new StoreLeg(
             node, "alice@example.org", method, new MasterAccount("proxy", _master), _secrets[^1], isUpgraded ? rig.ClientTls : null,
-            "s1", new IPEndPoint(IPAddress.Parse("192.0.2.7"), 4711), null, 5, "mail.example.org");
+            1, new IPEndPoint(IPAddress.Parse("192.0.2.7"), 4711), null, 5, "mail.example.org");
         return (new SieveStoreDialogue(tellClientAddress: true, Scripts).LogInAsync(wire, leg, CancellationToken.None).AsTask(), listener);
     }
 }

@@ -16,13 +16,15 @@ internal sealed record StoreLeg(
     MasterAccount? Master,
     Secret Secret,
     TlsClientSettings? UpgradeWith,
-    string SessionId,
+    ulong SessionNumber,
     IPEndPoint? Client,
     IPEndPoint? Local,
     int ProxyTtl,
     string HostName,
     ConnectAttempts? Attempts = null)
 {
+    public string SessionId => SessionIds.TextOf(SessionNumber);
+
     /// <summary>The user's name for the attribute LOGIN of XCLIENT, or null if the server must not learn it.</summary>
     public string? TellLogin { get; init; }
 }

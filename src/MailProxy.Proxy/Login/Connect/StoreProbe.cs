@@ -50,7 +50,7 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
 
             using var nothing = new Secret([]);
             var leg = new StoreLeg(
-                store, "", StoreLoginMethod.External, null, nothing, !isImplicit && store.Tls == StoreTlsMode.StartTls ? settings : null, "", null, null, 1,
+                store, "", StoreLoginMethod.External, null, nothing, !isImplicit && store.Tls == StoreTlsMode.StartTls ? settings : null, 0, null, null, 1,
                 hostName);
             var wire = new ProtocolConnection(connection);
             var (failed, goodbye) = service switch

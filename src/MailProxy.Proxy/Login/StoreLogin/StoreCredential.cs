@@ -18,7 +18,7 @@ internal sealed class StoreCredential : IDisposable
     /// </summary>
     /// <param name="master">The master user whose password the client sent, or null if the client sent the user's own password.</param>
     public static Outcome<StoreCredential> For(
-        StoreNode node, DirectoryUser user, string? master, LoginAttempt attempt, ProxySettings settings, string protocol, string sessionId)
+        StoreNode node, DirectoryUser user, string? master, LoginAttempt attempt, ProxySettings settings, string protocol, ulong sessionNumber)
     {
         if (StoreLoginMethods.Of(node, settings.Stores.Login) is not { } method)
         {
@@ -32,7 +32,7 @@ internal sealed class StoreCredential : IDisposable
             case StoreLoginMethod.Token when settings.Tokens is null:
                 return Refused($"{node.Id} asks for login 'token', but this proxy cannot sign any: set Stores:TokenKeyFile");
             case StoreLoginMethod.Token:
-                var token = settings.Tokens.Sign(node.Id, user.Login?.Name ?? user.Name, protocol, sessionId);
+                var token = settings.Tokens.Sign(node.Id, user.Login?.Name ?? user.Name, protocol, SessionIds.TextOf(sessionNumber));
                 return new StoreCredential(method, token, token);
             case StoreLoginMethod.Password or StoreLoginMethod.Bearer:
                 return OfClient(node, method, user, master, attempt);

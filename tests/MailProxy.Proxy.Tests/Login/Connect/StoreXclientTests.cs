@@ -18,7 +18,7 @@ public sealed class StoreXclientTests
     public void Addresses_are_written_in_the_form_of_each_protocol(string client, string inSmtp, string elsewhere)
     {
         Assert.Equal($"ADDR={inSmtp} PORT=4711", StoreXclient.OfSmtp(Leg(client), ["PORT", "addr"]));
-        Assert.Equal($"ADDR={elsewhere} PORT=4711 SESSION=s1 TTL=5", StoreXclient.OfOthers(Leg(client), []));
+        Assert.Equal($"ADDR={elsewhere} PORT=4711 SESSION=1000000000000 TTL=5", StoreXclient.OfOthers(Leg(client), []));
         Assert.Equal("TTL=5", StoreXclient.OfOthers(Leg(client), ["TTL"]));
     }
 
@@ -33,5 +33,5 @@ public sealed class StoreXclientTests
 
     private static StoreLeg Leg(string client) => new(
         new StoreNode("store-1", "store-1.example.org", FrozenDictionary<StoreService, int>.Empty, StoreTlsMode.StartTls, "master", StoreState.Online),
-        "", StoreLoginMethod.External, null, new Secret([]), null, "s1", new IPEndPoint(IPAddress.Parse(client), 4711), null, 5, "mail.example.org");
+        "", StoreLoginMethod.External, null, new Secret([]), null, 1, new IPEndPoint(IPAddress.Parse(client), 4711), null, 5, "mail.example.org");
 }

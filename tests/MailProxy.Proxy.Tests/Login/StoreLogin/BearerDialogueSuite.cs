@@ -232,7 +232,7 @@ public abstract class BearerDialogueSuite(RigTransport on)
         var wire = new ProtocolConnection(await rig.Transport.ConnectAsync(listener.EndPoint, CancellationToken.None));
         var node = new StoreNode("store-1", "store-1.example.org", FrozenDictionary<StoreService, int>.Empty, StoreTlsMode.None, null, StoreState.Online);
         var leg = new StoreLeg(
-            node, "alice@example.org", method, null, new Secret(Encoding.ASCII.GetBytes(token)), null, "s1", null, null, 5, "mail.example.org");
+            node, "alice@example.org", method, null, new Secret(Encoding.ASCII.GetBytes(token)), null, 1, null, null, 5, "mail.example.org");
         var welcome = dialogue.LogInAsync(wire, leg, CancellationToken.None).AsTask();
         var store = await listener.AcceptOneAsync();
         await store.SendLineAsync(greeting);

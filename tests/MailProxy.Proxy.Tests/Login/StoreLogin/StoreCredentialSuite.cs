@@ -134,7 +134,7 @@ public abstract class StoreCredentialSuite(RigTransport on)
             new ProxySettings(
                 "mail.example.org", null, ClearTextPolicy.Always, new LimitOptions(), new StoreLegOptions(), new StoreTlsIdentity(null, null), null,
                 new RelayOptions());
-        return StoreCredential.For(node, user, master, attempt, settings, "imap", "s1");
+        return StoreCredential.For(node, user, master, attempt, settings, "imap", 1);
     }
 
     private static async Task<DialogueClient> LogInAsync(ProxyRig rig)
