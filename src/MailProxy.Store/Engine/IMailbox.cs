@@ -57,7 +57,8 @@ public interface IMailbox : IAsyncDisposable
     /// Calls a function with the ENVELOPE of each wanted message and its position in <paramref name="indexes"/>, in any order. Messages that are gone are left
     /// out. The function must not use the store.
     /// </summary>
-    void ReadEnvelopes(MessageList messages, IReadOnlyList<int> indexes, Action<int, ReadOnlySpan<byte>> each);
+    /// <returns>The number of calls.</returns>
+    int ReadEnvelopes(MessageList messages, IReadOnlyList<int> indexes, Action<int, ReadOnlySpan<byte>> each);
 
     /// <summary>Returns the SHA-256 digest of a message's content, or null if the message is gone.</summary>
     byte[]? ReadDigest(uint uid);

@@ -111,7 +111,7 @@ internal sealed class OpenMailbox : IMailbox
         return StructureRow.IsOld(record) ? await RenewStructureAsync(uid, message.Link, cancellationToken) : StructureRow.Read(record);
     }
 
-    public void ReadEnvelopes(MessageList messages, IReadOnlyList<int> indexes, Action<int, ReadOnlySpan<byte>> each) =>
+    public int ReadEnvelopes(MessageList messages, IReadOnlyList<int> indexes, Action<int, ReadOnlySpan<byte>> each) =>
         MailboxRows.ReadEnvelopes(_parts.Database, [.. indexes.Select(index => messages.At(index).Link)], each);
 
     public byte[]? ReadDigest(uint uid)

@@ -1,4 +1,5 @@
 using MailProxy.Store.Imap.Sort;
+using MailProxy.Store.Tests.Engine;
 using Xunit;
 
 namespace MailProxy.Store.Tests.Imap;
@@ -64,6 +65,23 @@ public sealed class ImapSortTests
         await using var scene = await ImapScene.StartAsync(ImapScene.Plain(2));
         await scene.Other.OkAsync("MOVE 1 Trash");
         Assert.Contains(" OK [EXPUNGEISSUED] ", await scene.One.OkAsync("SEARCH SUBJECT mail"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("SUBJECT mail")]
+    [InlineData("BODY body")]
+    public async Task A_search_that_misses_a_message_says_so_while_the_expunge_is_still_being_written(string key)
+    {
+        await using var scene = await ImapScene.StartAsync(ImapScene.Plain(2));
+        await scene.Other.OkAsync(@"STORE 1 +FLAGS (\Deleted)");
+        using var held = new HeldGroup(scene.Server.Engine.Parts.Committer);
+        var expunge = scene.Other.OkAsync("EXPUNGE");
+        await held.IsWritten;
+
+        Assert.Matches(@"SEARCH 1 2\r| OK \[EXPUNGEISSUED\] ", await scene.One.OkAsync($"SEARCH {key}"));
+
+        held.Release();
+        await expunge;
     }
 
     [Fact]

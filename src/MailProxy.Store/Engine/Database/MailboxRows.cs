@@ -52,8 +52,10 @@ internal static class MailboxRows
     }
 
     /// <summary>Calls a function with the position of each link and its message's envelope, in any order. Links that are gone are left out.</summary>
-    public static void ReadEnvelopes(StoreDatabase database, ulong[] links, Action<int, ReadOnlySpan<byte>> each)
+    /// <returns>The number of calls.</returns>
+    public static int ReadEnvelopes(StoreDatabase database, ulong[] links, Action<int, ReadOnlySpan<byte>> each)
     {
+        var found = 0;
         int[] positions = [.. Enumerable.Range(0, links.Length)];
         Array.Sort(links, positions);
         if (links.Length > 0 && links[^1] - links[0] < ScanStride * (ulong)links.Length)
@@ -67,12 +69,13 @@ internal static class MailboxRows
                     if (links[next] == link)
                     {
                         each(positions[next], StructureRow.EnvelopeOf(value));
+                        found++;
                     }
                 }
 
                 return true;
             });
-            return;
+            return found;
         }
 
         foreach (var (index, row) in database.Get(StoreTable.Structures, Array.ConvertAll(links, StoreKeys.Number)).Index())
@@ -80,7 +83,10 @@ internal static class MailboxRows
             if (row is not null)
             {
                 each(positions[index], StructureRow.EnvelopeOf(row));
+                found++;
             }
         }
+
+        return found;
     }
 }

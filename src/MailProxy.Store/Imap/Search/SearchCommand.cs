@@ -19,6 +19,7 @@ internal static class SearchCommand
         }
 
         var byUid = MessageSet.IsByUid(command);
+        session.Selected!.HasMissedMessage = false;
         var found = await FindAsync(session, request);
         session.Client.Write(SearchReturn.Describe(session, "SEARCH", request, found, byUid));
         if (request.Return is { WantsUpdates: true })
@@ -27,9 +28,7 @@ internal static class SearchCommand
         }
 
         // A message that another session has expunged cannot be read, so it may be missing from the result (RFC 5530 3).
-        var selected = session.Selected!;
-        return ImapReply.Done(
-            command.Verb, !byUid && request.Key.Cost > 0 && selected.Messages.ChangesTo(selected.Mailbox.Snapshot.Messages).Any(change => change.After < 0));
+        return ImapReply.Done(command.Verb, !byUid && session.Selected.HasMissedMessage);
     }
 
     /// <summary>Returns the indexes of the messages that match, in ascending order.</summary>

@@ -66,6 +66,11 @@ internal sealed class SearchTarget(SearchWindow window, CancellationToken cancel
     private async ValueTask<Stream?> OpenAsync()
     {
         _content ??= await window.Selected.Mailbox.OpenContentAsync(Entry.Uid, cancellationToken);
+        if (_content is null)
+        {
+            window.Selected.HasMissedMessage = true;
+        }
+
         _content?.Position = 0;
         return _content;
     }

@@ -60,7 +60,13 @@ internal sealed class SearchWindow(SelectedMailbox selected, int[] indexes)
     });
 
     /// <summary>Calls a function with each message's position and envelope. Messages that are gone are left out.</summary>
-    public void ReadEnvelopes(Action<int, ReadOnlySpan<byte>> each) => selected.Mailbox.ReadEnvelopes(selected.Messages, indexes, each);
+    public void ReadEnvelopes(Action<int, ReadOnlySpan<byte>> each)
+    {
+        if (selected.Mailbox.ReadEnvelopes(selected.Messages, indexes, each) < indexes.Length)
+        {
+            selected.HasMissedMessage = true;
+        }
+    }
 
     public bool Test(Func<ReadOnlySpan<byte>, bool> test, int position) => (_results.GetValueOrDefault(test) ?? TestAll(test))[position];
 

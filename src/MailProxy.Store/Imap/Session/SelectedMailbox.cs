@@ -36,6 +36,9 @@ internal sealed class SelectedMailbox : IAsyncDisposable
     /// <summary>True if the mailbox was opened with EXAMINE.</summary>
     public bool IsReadOnly { get; }
 
+    /// <summary>A search sets this if it cannot read a message. That can happen a moment before the mailbox shows the expunge.</summary>
+    public bool HasMissedMessage { get; set; }
+
     /// <summary>The latest snapshot whose changes were sent to the client.</summary>
     public MailboxSnapshot Seen => _seen;
 

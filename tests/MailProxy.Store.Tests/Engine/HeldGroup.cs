@@ -1,0 +1,42 @@
+using MailProxy.Store.Engine.Commit;
+
+namespace MailProxy.Store.Tests.Engine;
+
+/// <summary>Stops the committer after it has written the next durable group, before readers can see the group. A slow standby does the same.</summary>
+internal sealed class HeldGroup : ICommitWatcher, IDisposable
+{
+    private readonly TaskCompletionSource _written = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly object _gate = new();
+    private bool _isReleased;
+
+    public HeldGroup(Committer committer) => committer.Watch(this);
+
+    public Task IsWritten => _written.Task;
+
+    public void Writing(CommitGroup group, ReadOnlyMemory<byte> rows)
+    {
+    }
+
+    public void Written(CommitGroup group, bool isWritten)
+    {
+        lock (_gate)
+        {
+            while (group.MustBeDurable && !_isReleased)
+            {
+                _written.TrySetResult();
+                Monitor.Wait(_gate);
+            }
+        }
+    }
+
+    public void Release()
+    {
+        lock (_gate)
+        {
+            _isReleased = true;
+            Monitor.PulseAll(_gate);
+        }
+    }
+
+    public void Dispose() => Release();
+}
