@@ -64,7 +64,7 @@ public sealed class ImapSortTests
     {
         await using var scene = await ImapScene.StartAsync(ImapScene.Plain(2));
         await scene.Other.OkAsync("MOVE 1 Trash");
-        Assert.Contains(" OK [EXPUNGEISSUED] ", await scene.One.OkAsync("SEARCH SUBJECT mail"), StringComparison.Ordinal);
+        Assert.Contains(" OK [EXPUNGEISSUED] ", await scene.One.OkAsync("SEARCH BODY body"), StringComparison.Ordinal);
     }
 
     [Theory]
