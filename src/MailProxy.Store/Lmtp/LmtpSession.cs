@@ -134,7 +134,11 @@ internal sealed class LmtpSession(
     public void End(string why) => _end ??= why;
 
     /// <summary>Drops a message that was not delivered.</summary>
-    public ValueTask DisposeAsync() => Transaction.ResetAsync();
+    public ValueTask DisposeAsync()
+    {
+        Peer.Dispose();
+        return Transaction.ResetAsync();
+    }
 
     private async ValueTask ServeAsync(byte[] line)
     {

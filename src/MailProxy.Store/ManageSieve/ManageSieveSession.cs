@@ -59,6 +59,7 @@ internal sealed class ManageSieveSession(
     {
         _visit?.Dispose();
         _ending.Dispose();
+        _peer.Dispose();
     }
 
     // Returns null if the line was invalid or the session has ended. The client has its response then.

@@ -165,6 +165,7 @@ internal sealed class Pop3Session(
         await (_transaction?.Maildrop.DisposeAsync() ?? ValueTask.CompletedTask);
         _visit?.Dispose();
         _ending.Dispose();
+        Peer.Dispose();
     }
 
     private async ValueTask StepAsync(LineRead read)

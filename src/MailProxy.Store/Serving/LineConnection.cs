@@ -10,11 +10,13 @@ namespace MailProxy.Store.Serving;
 /// </summary>
 /// <param name="connection">The connection. Do not keep its pipes in a field, because STARTTLS replaces them.</param>
 /// <param name="writeLimit">How long the server waits for the client to accept output.</param>
-internal sealed class LineConnection(ConnectionContext connection, TimeSpan writeLimit, TimeProvider time)
+internal sealed class LineConnection(ConnectionContext connection, TimeSpan writeLimit, TimeProvider time) : IDisposable
 {
     // When this many octets of replies are buffered, they are sent even if commands are waiting, so that no client can fill the memory.
     private const int UnsentLimit = 32 * 1024;
 
+    private readonly WaitLimit _reading = new(time);
+    private readonly WaitLimit _writing = new(time);
     private bool _isBroken;
 
     public ConnectionContext Connection => connection;
@@ -58,8 +60,6 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
         }
 
         await connection.ReturnHomeAsync();
-        using var deadline = new CancellationTokenSource(idle, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, stop);
         try
         {
             while (true)
@@ -79,7 +79,8 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
                         return new(LineReadStatus.Closed, []);
                     }
 
-                    result = await Input.ReadAsync(either.Token);
+                    _reading.Start(idle, stop);
+                    result = await Input.ReadAsync(_reading.Token);
                 }
 
                 if (TakeLine(result, limit, framing) is { } read)
@@ -91,8 +92,12 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
         catch (Exception exception) when (ConnectionFaults.IsDisconnect(exception) || exception is OperationCanceledException)
         {
             return new(
-                stop.IsCancellationRequested ? LineReadStatus.Stopping : deadline.IsCancellationRequested ? LineReadStatus.Idle : LineReadStatus.Closed,
+                stop.IsCancellationRequested ? LineReadStatus.Stopping : _reading.Token.IsCancellationRequested ? LineReadStatus.Idle : LineReadStatus.Closed,
                 []);
+        }
+        finally
+        {
+            _reading.End();
         }
     }
 
@@ -102,7 +107,6 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
     /// </summary>
     public async ValueTask<ReadOnlySequence<byte>?> ReadPieceAsync(TimeSpan idle)
     {
-        using var deadline = new CancellationTokenSource(idle, time);
         try
         {
             if (!Input.TryRead(out var result))
@@ -112,7 +116,8 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
                     return null;
                 }
 
-                result = await Input.ReadAsync(deadline.Token);
+                _reading.Start(idle);
+                result = await Input.ReadAsync(_reading.Token);
             }
 
             return result.Buffer.IsEmpty ? null : result.Buffer;
@@ -120,6 +125,10 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
         catch (Exception exception) when (ConnectionFaults.IsDisconnect(exception) || exception is OperationCanceledException)
         {
             return null;
+        }
+        finally
+        {
+            _reading.End();
         }
     }
 
@@ -133,14 +142,23 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
             return false;
         }
 
-        using var deadline = new CancellationTokenSource(writeLimit, time);
         try
         {
-            _isBroken = (await Output.FlushAsync(deadline.Token)).IsCompleted;
+            var flushing = Output.FlushAsync(_writing.Token);
+            if (!flushing.IsCompleted)
+            {
+                _writing.Start(writeLimit);
+            }
+
+            _isBroken = (await flushing).IsCompleted;
         }
         catch (Exception exception) when (ConnectionFaults.IsDisconnect(exception) || exception is OperationCanceledException)
         {
             _isBroken = true;
+        }
+        finally
+        {
+            _writing.End();
         }
 
         if (_isBroken)
@@ -173,6 +191,12 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
 
     /// <summary>Counts octets that were written to <see cref="Output"/> directly.</summary>
     public void CountSent(long octets) => Sent += octets;
+
+    public void Dispose()
+    {
+        _reading.Dispose();
+        _writing.Dispose();
+    }
 
     private LineRead? TakeLine(ReadResult result, int limit, LineFraming? framing)
     {
