@@ -4,12 +4,14 @@ namespace MailProxy.Proxy.Milter;
 /// The time that all milters together have for one message, after the client has sent it completely. Limits for single replies are not enough, because there
 /// may be many milters and replies.
 /// </summary>
-internal sealed class MilterBudget(TimeSpan all, TimeProvider time)
+internal sealed class MilterBudget(TimeSpan all, TimeProvider time) : IDisposable
 {
-    private readonly long _began = time.GetTimestamp();
+    private readonly CancellationTokenSource _over = new(all, time);
 
     public TimeSpan All => all;
 
-    /// <summary>The time that is left, or a negative value if the time is over.</summary>
-    public TimeSpan Left => all - time.GetElapsedTime(_began);
+    /// <summary>Is cancelled when the time is over.</summary>
+    public CancellationToken Over => _over.Token;
+
+    public void Dispose() => _over.Dispose();
 }

@@ -229,7 +229,7 @@ internal sealed class MilterChain : IAsyncDisposable
             return new(new(552, "5.3.4 The header of this message is too long."), null);
         }
 
-        var budget = new MilterBudget(_services.Settings.Milter.MessageTimeout, _services.Time);
+        using var budget = new MilterBudget(_services.Settings.Milter.MessageTimeout, _services.Time);
 
         foreach (var milter in _milters.Where(milter => !milter.IsDone))
         {

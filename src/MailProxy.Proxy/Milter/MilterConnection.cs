@@ -26,7 +26,8 @@ internal sealed class MilterConnection(Stream stream, TimeProvider time) : IAsyn
             return;
         }
 
-        using var deadline = new CancellationTokenSource(Within(ref limit), time);
+        using var deadline = new CancellationTokenSource(limit, time);
+        await using var shared = EndWithBudget(deadline);
         try
         {
             await stream.WriteAsync(_output.WrittenMemory, deadline.Token);
@@ -41,7 +42,8 @@ internal sealed class MilterConnection(Stream stream, TimeProvider time) : IAsyn
     public async ValueTask<MilterPacket> AskAsync(TimeSpan limit)
     {
         await FlushAsync(limit);
-        using var deadline = new CancellationTokenSource(Within(ref limit), time);
+        using var deadline = new CancellationTokenSource(limit, time);
+        await using var shared = EndWithBudget(deadline);
         try
         {
             while (true)
@@ -83,15 +85,9 @@ internal sealed class MilterConnection(Stream stream, TimeProvider time) : IAsyn
         $"no time is left: all milters together have {budget.All.TotalSeconds:0.#} s for a message (Milter:{nameof(MilterOptions.MessageTimeout)})", inner);
 
     private MilterException Fault(Exception exception, TimeSpan limit) =>
-        exception is OperationCanceledException && Budget is { } budget && budget.Left <= TimeSpan.Zero ? IsOver(budget, exception) : Failed(exception, limit);
+        exception is OperationCanceledException && Budget is { Over.IsCancellationRequested: true } ? IsOver(Budget, exception) : Failed(exception, limit);
 
-    private TimeSpan Within(ref TimeSpan limit)
-    {
-        if (Budget is { } budget && budget.Left is var left && left < limit)
-        {
-            limit = left > TimeSpan.Zero ? left : throw IsOver(budget, null);
-        }
-
-        return limit;
-    }
+    private CancellationTokenRegistration EndWithBudget(CancellationTokenSource deadline) => Budget is { Over.IsCancellationRequested: true }
+        ? throw IsOver(Budget, null)
+        : Budget?.Over.UnsafeRegister(static source => ((CancellationTokenSource)source!).Cancel(), deadline) ?? default;
 }
