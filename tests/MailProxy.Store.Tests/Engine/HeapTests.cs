@@ -26,6 +26,30 @@ public sealed class HeapTests
     }
 
     [Fact]
+    public async Task Direct_and_cached_writes_take_turns_in_one_segment()
+    {
+        await using var store = await OpenAsync();
+        var random = new Random(1);
+        List<string> contents = [];
+        for (var number = 1; number <= 60; number++)
+        {
+            var length = (number % 4) switch { 0 => random.Next(20, 9_000), 1 => random.Next(32_000, 33_000), _ => random.Next(40_000, 40_000 * number) };
+            contents.Add($"message {number}\r\n".PadRight(length, (char)('a' + (number % 26))));
+            await store.DeliverAsync(contents[^1], Alice);
+            await using var inbox = await store.MailboxAsync(Alice);
+            Assert.Equal(contents[^1], await ContentAsync(inbox, (uint)number));
+            if (number % 25 == 0)
+            {
+                await inbox.DisposeAsync();
+                await store.ReopenAsync();
+            }
+        }
+
+        Assert.InRange(Size(store), contents.Sum(content => content.Length), contents.Sum(content => content.Length + 5_000));
+        await AssertRebuildsAsync(store, await MailDump.OfAsync(store, Alice));
+    }
+
+    [Fact]
     public async Task Space_is_won_back_in_the_quiet_hours()
     {
         await using var store = await FilledAsync(100);
@@ -39,7 +63,7 @@ public sealed class HeapTests
 
         _time.Advance(TimeSpan.FromHours(14));
         await store.Engine.Reclaimer.RunAsync();
-        Assert.InRange(Size(store), 50 * 10_000, 50 * 10_000 * 1.15);
+        Assert.InRange(Size(store), 50 * 10_000, 50 * 10_000 * 1.2);
         Assert.Equal(Content(1), await new StreamReader(open!).ReadToEndAsync(Stop));
         Assert.Equal(expected, await MailDump.OfAsync(store, Alice));
         Assert.DoesNotContain(Files(store, "*"), file => File.ReadAllText(file).Contains(Content(100), StringComparison.Ordinal));

@@ -14,6 +14,7 @@ internal static class NativeFiles
 
     private const int ReadOnly = 0;
     private const int NoSuchFile = 2;
+    private const int SetStatusFlags = 4;
 
     // O_CLOEXEC has one value on macOS, and another on Linux (x64 and arm64).
     private static readonly int CloseOnExec = OperatingSystem.IsMacOS() ? 0x1000000 : 0x80000;
@@ -85,6 +86,14 @@ internal static class NativeFiles
         }
     }
 
+    /// <summary>Sets O_DIRECT, whose value depends on the processor. Returns false if that is not possible.</summary>
+    public static bool TrySetDirect(SafeFileHandle file) => OperatingSystem.IsLinux() && RuntimeInformation.ProcessArchitecture switch
+    {
+        Architecture.X64 => fcntl(file, SetStatusFlags, 0x4000) == 0,
+        Architecture.Arm64 => fcntl(file, SetStatusFlags, 0x10000) == 0,
+        _ => false,
+    };
+
     /// <summary>Removes a file. Returns false if there is none.</summary>
     public static bool TryRemove(string path)
     {
@@ -152,6 +161,9 @@ internal static class NativeFiles
 
     [DllImport("libc", SetLastError = true)]
     private static extern int fdatasync(SafeFileHandle descriptor);
+
+    [DllImport("libc")]
+    private static extern int fcntl(SafeFileHandle descriptor, int command, nint argument);
 
     [DllImport("libc", SetLastError = true)]
     private static extern int unlink(byte[] path);

@@ -25,8 +25,7 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
         (Files, _database, _options, _last, _committed) = (files, database, options, end.Segment, end.Offset);
         _deleted = new(database.ReadAll(
             StoreTable.Segments, [], (key, value) => KeyValuePair.Create((uint)StoreKeys.NumberOf(key), BinaryPrimitives.ReadInt64LittleEndian(value))));
-        var path = files.PathOf(end.Segment, HeapFiles.Segment);
-        _writer = File.Exists(path) ? new(files.Disk, files.Disk.Open(path, FileAccess.ReadWrite), end.Offset) : files.CreateSegment(end.Segment);
+        _writer = File.Exists(files.PathOf(end.Segment, HeapFiles.Segment)) ? files.OpenSegment(end) : files.CreateSegment(end.Segment);
     }
 
     public HeapFiles Files { get; }
@@ -94,8 +93,7 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
             batch.Set(StoreTable.Segments, StoreKeys.Number(segment), octets > 0 ? value.ToArray() : null);
         }
 
-        _writer.Add(HeapRecordKind.Rows, 0, batch.Octets.Span);
-        _writer.Flush();
+        _writer.Commit(batch.Octets.Span);
         _committed = _writer.End;
         try
         {

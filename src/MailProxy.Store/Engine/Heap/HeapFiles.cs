@@ -41,7 +41,7 @@ internal sealed class HeapFiles(StoreFolders folders) : IDisposable
         try
         {
             Disk.SyncFolder(Folder);
-            return new(Disk, file, 0);
+            return new(Disk, file, 0, DirectFile.TryOpen(Disk, path));
         }
         catch
         {
@@ -49,6 +49,13 @@ internal sealed class HeapFiles(StoreFolders folders) : IDisposable
             Disk.Remove(path);
             throw;
         }
+    }
+
+    /// <summary>Opens a segment to append to it.</summary>
+    public RecordWriter OpenSegment(HeapPlace end)
+    {
+        var path = PathOf(end.Segment, Segment);
+        return new(Disk, Disk.Open(path, FileAccess.ReadWrite), end.Offset, DirectFile.TryOpen(Disk, path));
     }
 
     /// <summary>Writes a file of records. It gets its name when it is complete and durable.</summary>

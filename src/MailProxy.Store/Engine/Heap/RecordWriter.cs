@@ -3,9 +3,16 @@ namespace MailProxy.Store.Engine.Heap;
 /// <summary>Appends records to a file. Records are collected in memory, so that a commit group usually needs a single write.</summary>
 /// <param name="file">The writer closes this file.</param>
 /// <param name="length">The position of the first new record.</param>
-internal sealed class RecordWriter(DiskFiles files, SafeFileHandle file, long length) : IDisposable
+/// <param name="direct">The same file, for direct writes. The writer closes it too.</param>
+internal sealed class RecordWriter(DiskFiles files, SafeFileHandle file, long length, DirectFile? direct = null) : IDisposable
 {
     private const int FlushOctets = 1 << 20;
+    private const int Block = DirectFile.BlockOctets;
+
+    // From this size on, a write is direct. Smaller writes stay in the page cache for their first reader, and a filler would waste too much of their space.
+    private const int DirectOctets = 32 * 1024;
+
+    private static readonly byte[] Zeros = new byte[Block];
 
     private byte[] _buffer = new byte[64 * 1024];
     private int _buffered;
@@ -38,11 +45,36 @@ internal sealed class RecordWriter(DiskFiles files, SafeFileHandle file, long le
         return offset;
     }
 
+    /// <summary>Adds the batch that ends a group, and writes all records.</summary>
+    /// <exception cref="IOException">The records stay in memory.</exception>
+    public void Commit(ReadOnlySpan<byte> rows)
+    {
+        // A blob that no message uses lets the group end with a block. It comes first, because a replay takes a batch for synced if something follows it.
+        if (direct is not null && _buffered >= DirectOctets)
+        {
+            Add(HeapRecordKind.Blob, 0, Zeros.AsSpan(0, ToBlockEnd(End + (2 * HeapRecord.HeadOctets) + rows.Length)));
+        }
+
+        Add(HeapRecordKind.Rows, 0, rows);
+        Flush();
+    }
+
     /// <exception cref="IOException">The records stay in memory.</exception>
     public void Flush()
     {
         _isTorn = true;
-        files.Write(file, _buffer.AsSpan(0, _buffered), _written);
+        var records = _buffer.AsSpan(0, _buffered);
+        var (start, end) = (ToBlockEnd(_written), _buffered - (int)(End % Block));
+        if (_buffered >= DirectOctets && direct?.TryWrite(records[start..end], _written + start) == true)
+        {
+            files.Write(file, records[..start], _written);
+            files.Write(file, records[end..], _written + end);
+        }
+        else
+        {
+            files.Write(file, records, _written);
+        }
+
         (_written, _buffered, _isTorn) = (End, 0, false);
     }
 
@@ -62,5 +94,11 @@ internal sealed class RecordWriter(DiskFiles files, SafeFileHandle file, long le
         return mustCut;
     }
 
-    public void Dispose() => file.Dispose();
+    public void Dispose()
+    {
+        direct?.Dispose();
+        file.Dispose();
+    }
+
+    private static int ToBlockEnd(long offset) => (int)(-offset & (Block - 1));
 }
