@@ -172,6 +172,8 @@ internal sealed class LmtpTransaction(LmtpSession session)
         }
     }
 
+    private string Clock() => session.Logger.IsEnabled(LogLevel.Debug) ? ServedInterval.Clock(session.Time) : "";
+
     private ValueTask EndWithinMessage()
     {
         LmtpLog.Vanished(session.Logger, session.Peer.Name);
@@ -182,9 +184,9 @@ internal sealed class LmtpTransaction(LmtpSession session)
     // Delivers the message and sends one reply for each accepted RCPT, in order (RFC 2033 4.2).
     private async ValueTask DeliverAsync(LmtpEnvelope envelope, LmtpMessage message)
     {
-        var from = ServedInterval.Clock(session.Time);
+        var from = Clock();
         var reply = await message.DeliverAsync();
-        var until = ServedInterval.Clock(session.Time);
+        var until = Clock();
         var recipients = string.Join(", ", envelope.Recipients);
         if (message.Fault is not null)
         {

@@ -25,6 +25,8 @@ internal sealed class AddressListReader
     private readonly int _lastBracket;
 
     private readonly List<HeaderAddress> _found = [];
+    private readonly StringBuilder _word = new(64);
+    private readonly StringBuilder _all = new(64);
     private int _at;
     private string _comment = "";
     private bool _isInGroup;
@@ -152,8 +154,7 @@ internal sealed class AddressListReader
     private List<Word> ReadWords(string stops, out string phrase)
     {
         var words = new List<Word>();
-        var word = new StringBuilder();
-        var all = new StringBuilder();
+        var (word, all) = (_word, _all.Clear());
         var atSign = -1;
         var isApart = false;
         for (; _at < _text.Length && !stops.Contains(_text[_at], StringComparison.Ordinal);)

@@ -5,16 +5,19 @@ public sealed class MimeKitMessageAnalyzer : IMessageAnalyzer
     public ValueTask<MessageStructure> AnalyzeAsync(Stream content, CancellationToken cancellationToken)
     {
         var root = MimeTreeReader.Read(content, cancellationToken);
-        return ValueTask.FromResult(new MessageStructure(
-            Write(writer => EnvelopeWriter.Write(writer, root)),
-            Write(writer => BodyWriter.Write(writer, root, extended: false)),
-            Write(writer => BodyWriter.Write(writer, root, extended: true))));
+        var writer = new ArrayBufferWriter<byte>();
+        EnvelopeWriter.Write(writer, root);
+        var envelope = Take(writer);
+        BodyWriter.Write(writer, root, extended: false);
+        var body = Take(writer);
+        BodyWriter.Write(writer, root, extended: true);
+        return ValueTask.FromResult(new MessageStructure(envelope, body, Take(writer)));
     }
 
-    private static byte[] Write(Action<IBufferWriter<byte>> write)
+    private static byte[] Take(ArrayBufferWriter<byte> writer)
     {
-        var writer = new ArrayBufferWriter<byte>();
-        write(writer);
-        return writer.WrittenSpan.ToArray();
+        var octets = writer.WrittenSpan.ToArray();
+        writer.ResetWrittenCount();
+        return octets;
     }
 }

@@ -11,7 +11,7 @@ internal sealed class MimeNode
     public ContentType? Type { get; init; }
 
     /// <summary>The header fields that ENVELOPE and BODYSTRUCTURE need, in order.</summary>
-    public IReadOnlyList<Header> Fields { get; init; } = [];
+    public List<Header> Fields { get; init; } = [];
 
     /// <summary>The parts of this entity. If the entity is an embedded message, its only child is the message inside.</summary>
     public List<MimeNode> Children { get; } = [];
@@ -32,10 +32,23 @@ internal sealed class MimeNode
     /// <summary>The entities without parts, in order, also those in embedded messages.</summary>
     public IEnumerable<MimeNode> Leaves => Kind == MimeNodeKind.Leaf ? [this] : Children.SelectMany(child => child.Leaves);
 
-    public Header? Field(HeaderId id) => Fields.FirstOrDefault(field => field.Id == id);
+    public Header? Field(HeaderId id) => Find(id, 0, 1);
 
     /// <summary>
     /// Returns the last field with this name, or null. If a message wrongly repeats a field, the last one is the oldest, because servers add fields at the top.
     /// </summary>
-    public Header? LastField(HeaderId id) => Fields.LastOrDefault(field => field.Id == id);
+    public Header? LastField(HeaderId id) => Find(id, Fields.Count - 1, -1);
+
+    private Header? Find(HeaderId id, int index, int step)
+    {
+        for (; index >= 0 && index < Fields.Count; index += step)
+        {
+            if (Fields[index].Id == id)
+            {
+                return Fields[index];
+            }
+        }
+
+        return null;
+    }
 }

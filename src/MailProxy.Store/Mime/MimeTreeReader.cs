@@ -19,6 +19,10 @@ internal sealed class MimeTreeReader : MimeReader
         HeaderId.ContentTransferEncoding, HeaderId.ContentMd5, HeaderId.ContentDisposition, HeaderId.ContentLanguage, HeaderId.ContentLocation,
     ];
 
+    // A reader has buffers of several kB, so each thread uses its reader again. A large message may have made these buffers large.
+    [ThreadStatic]
+    private static MimeTreeReader? _spare;
+
     private readonly Stack<MimeNode> _open = new();
     private List<Header> _fields = [];
     private MimeNode? _root;
@@ -35,17 +39,26 @@ internal sealed class MimeTreeReader : MimeReader
     public static MimeNode Read(Stream content, CancellationToken cancellationToken)
     {
         content.Position = 0;
-        var reader = new MimeTreeReader(content);
+        (var reader, _spare) = (_spare ?? new(content), null);
+        reader.SetStream(content, MimeFormat.Entity);
         try
         {
             reader.ReadMessage(cancellationToken);
         }
         catch (Exception exception) when (IsParserError(exception))
         {
-            reader._root = null;
+            return SingleLeaf(content);
         }
 
-        return reader._root is { } root && reader._open.Count == 0 ? root : SingleLeaf(content);
+        if (reader._root is not { } root || reader._open.Count > 0)
+        {
+            return SingleLeaf(content);
+        }
+
+        (reader._root, reader._parts) = (null, 0);
+        reader.SetStream(Stream.Null, MimeFormat.Entity);
+        _spare = content.Length <= BufferSize ? reader : null;
+        return root;
     }
 
     /// <summary>Returns the offset at which the message's header ends, without reading the body. Returns 0 if there is no header.</summary>

@@ -8,6 +8,9 @@ internal static class NStringWriter
     // The maximum length in octets of a written value, such as a Subject. The message itself keeps the whole header.
     private const int ValueLimit = 65_536;
 
+    // Shorter values are converted on the stack.
+    private const int StackOctets = 256;
+
     /// <summary>Writes the value of a field, or NIL if there is no field.</summary>
     public static void WriteValue(IBufferWriter<byte> writer, Header? field) => WriteOctets(writer, field is null ? null : Unfold(field));
 
@@ -20,7 +23,9 @@ internal static class NStringWriter
         }
         else
         {
-            ImapStringWriter.WriteServerString(writer, Encoding.Latin1.GetBytes(text));
+            var octets = text.Length <= StackOctets ? stackalloc byte[text.Length] : new byte[text.Length];
+            Encoding.Latin1.GetBytes(text, octets);
+            ImapStringWriter.WriteServerString(writer, octets);
         }
     }
 
@@ -34,7 +39,8 @@ internal static class NStringWriter
     public static string Unfold(Header field, int limit = ValueLimit)
     {
         var raw = field.RawValue;
-        var value = new byte[Math.Min(raw.Length, limit)];
+        var most = Math.Min(raw.Length, limit);
+        var value = most <= StackOctets ? stackalloc byte[most] : new byte[most];
         var length = 0;
         foreach (var octet in raw)
         {
@@ -44,7 +50,7 @@ internal static class NStringWriter
             }
         }
 
-        return Encoding.Latin1.GetString(value.AsSpan(0, length).Trim(" \t"u8));
+        return Encoding.Latin1.GetString(value[..length].Trim(" \t"u8));
     }
 
     /// <summary>Replaces each run of spaces and tabs with one space.</summary>

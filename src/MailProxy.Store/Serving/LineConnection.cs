@@ -28,7 +28,7 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
     public long Sent { get; private set; }
 
     /// <summary>The client's address in the form that log lines show.</summary>
-    public string Name => connection.RemoteEndPoint?.ToString() ?? "?";
+    public string Name => field ??= connection.RemoteEndPoint?.ToString() ?? "?";
 
     /// <summary>The writer for pieces of content. Call <see cref="FlushAsync"/> after each piece.</summary>
     public PipeWriter Output => connection.Transport.Output;
