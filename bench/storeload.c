@@ -15,7 +15,8 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { MESSAGE = 10240 };
+enum { MESSAGE = 10240, PROSE = 1 << 20, WORDS = 4096 };
+static char prose[PROSE + MESSAGE + 16];
 static const char *mode, *master;
 static int port, users;
 static double end;
@@ -89,6 +90,14 @@ static void log_in(struct connection *c, const char *verb, long user, const char
   expect(c, command, success);
 }
 
+/* Random words, a few of them frequent. This compresses about as well as English does. */
+static void make_prose(void) {
+  static char words[WORDS][12];
+  for (int word = 0; word < WORDS; word++)
+    for (int letter = 0, length = 2 + rand() % (word < 32 ? 3 : 9); letter < length; letter++) words[word][letter] = "eeettaaooiinnsshrrdlcumwfgypbv"[rand() % 30];
+  for (int at = 0; at < PROSE + MESSAGE;) at += sprintf(prose + at, "%s ", words[rand() % (4 << rand() % 11)]);
+}
+
 static void deliver(struct connection *c, long number) {
   char text[MESSAGE + 4];
   sprintf(text, "MAIL FROM:<sender@example.net>\r\nRCPT TO:<user%ld@example.org>\r\nDATA\r\n", number % users);
@@ -96,7 +105,7 @@ static void deliver(struct connection *c, long number) {
   expect(c, NULL, "250");
   expect(c, NULL, "354");
   int at = sprintf(text, "From: <sender@example.net>\r\nTo: <user@example.org>\r\nSubject: Number %ld\r\nMessage-ID: <%ld.%d@example.net>\r\n\r\n", number, number, getpid());
-  memset(text + at, 'x', MESSAGE - at);
+  memcpy(text + at, prose + number * 7919 % PROSE, MESSAGE - at);
   for (at += 76; at < MESSAGE - 4; at += 78) memcpy(text + at, "\r\n", 2);
   memcpy(text + MESSAGE - 2, "\r\n.\r\n", 5);
   say(c, text, MESSAGE + 3);
@@ -139,6 +148,7 @@ int main(int count, char **arguments) {
   int sessions = count == 7 ? atoi(arguments[3]) : 0;
   if (sessions < 1 || sessions > 256) return fputs("usage: storeload lmtp|pop3|imap PORT SESSIONS SECONDS USERS MASTER\n", stderr), 2;
   mode = arguments[1], port = atoi(arguments[2]), users = atoi(arguments[5]), master = arguments[6];
+  make_prose();
   double start = now();
   end = start + atof(arguments[4]);
   for (int i = 0; i < sessions; i++) pthread_create(&threads[i], NULL, session, NULL);
