@@ -43,6 +43,9 @@ public interface IStoreEngine : IAsyncDisposable
     /// <exception cref="StoreFaultException">The exception's kind is UserHeld or UserMoved, or Limit if the user's name is invalid.</exception>
     void MustServe(string user);
 
+    /// <summary>True if the user's INBOX is small and in memory, so that it opens at once. This method does not wait for the disk.</summary>
+    bool HasInboxAtHand(string user);
+
     /// <summary>True if the user has a limit of mail. This method does not wait for the disk.</summary>
     bool HasQuota(string user);
 

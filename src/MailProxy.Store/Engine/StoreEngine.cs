@@ -14,6 +14,9 @@ public sealed class StoreEngine : IStoreEngine
     // The maximum length of a user name in octets. RFC 5321 4.5.3.1 allows 64 + 1 + 255, and internationalized addresses need some more.
     private const int MaxUserOctets = 512;
 
+    // A session needs some microseconds to look at so many messages.
+    private const int SmallInbox = 1_000;
+
     private readonly StoreParts _parts;
     private readonly List<IDisposable> _workers = [];
     private readonly Func<string, bool> _mayHaveScript;
@@ -124,11 +127,6 @@ public sealed class StoreEngine : IStoreEngine
         var file = (MessageDraft)draft;
         List<string> names = [.. users.Distinct(StringComparer.Ordinal)];
         names.ForEach(CheckUser);
-        foreach (var name in id is null ? [] : names)
-        {
-            _parts.Deliveries.Expect(name, id!.Digest);
-        }
-
         List<UserState> states = new(names.Count), toWarn = [];
         try
         {
@@ -209,6 +207,19 @@ public sealed class StoreEngine : IStoreEngine
         }
 
         return new UserMail(_parts, user);
+    }
+
+    public bool HasInboxAtHand(string user)
+    {
+        if (_parts.Users.TryAcquire(user) is not { } state)
+        {
+            return false;
+        }
+
+        var inbox = state.Mailboxes.GetValueOrDefault(MailboxName.Inbox)?.Mailbox;
+        var isAtHand = inbox is { IsLoaded: true, LoadedCount: <= SmallInbox };
+        _parts.Users.Release(state);
+        return isAtHand;
     }
 
     public bool HasQuota(string user) => _parts.Quotas.HasLimit(user);

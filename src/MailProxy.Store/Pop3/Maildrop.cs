@@ -26,6 +26,8 @@ internal sealed class Maildrop : IAsyncDisposable
     /// <summary>The total size in octets of the messages that are not marked as deleted.</summary>
     public long Octets { get; private set; }
 
+    public bool HasChanges => _deleted.Count + _retrieved.Count > 0;
+
     /// <summary>The numbers of the messages that are not marked as deleted. The first message has the number 1.</summary>
     public IEnumerable<int> Numbers => Enumerable.Range(1, _snapshot.Messages.Length).Where(number => !_deleted.Contains(number));
 

@@ -109,6 +109,11 @@ internal sealed class Pop3Session(
     /// <summary>Opens the user's maildrop. Returns false if another session has locked the maildrop. Throws if the engine fails.</summary>
     public async ValueTask<bool> TryLogInAsync(AccessResult result)
     {
+        if (!engine.HasInboxAtHand(result.User))
+        {
+            await Peer.LeaveHomeAsync();
+        }
+
         var visit = engine.Sessions.Enter(result.User, () => _ = _ending.CancelAsync(), Peer.Connection.Abort);
         try
         {
@@ -285,6 +290,11 @@ internal sealed class Pop3Session(
 
         try
         {
+            if (Transaction.Maildrop.HasChanges)
+            {
+                await Peer.LeaveHomeAsync();
+            }
+
             _deleted = await Transaction.Maildrop.UpdateAsync(CancellationToken.None);
             Peer.Write("+OK Bye.\r\n");
         }

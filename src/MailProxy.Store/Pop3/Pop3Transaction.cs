@@ -94,7 +94,14 @@ internal sealed class Pop3Transaction(Pop3Session session, Maildrop maildrop)
         foreach (var number in maildrop.Numbers)
         {
             await session.Say(string.Create(CultureInfo.InvariantCulture, $"{number} {about(number)}"));
-            if (session.Peer.Output.UnflushedBytes > UnsentLimit && !await session.Peer.FlushAsync())
+            if (session.Peer.Output.UnflushedBytes <= UnsentLimit)
+            {
+                continue;
+            }
+
+            // A long list must not hold up the other sessions of the thread.
+            await session.Peer.LeaveHomeAsync();
+            if (!await session.Peer.FlushAsync())
             {
                 session.End("client");
                 return;
@@ -107,6 +114,7 @@ internal sealed class Pop3Transaction(Pop3Session session, Maildrop maildrop)
     // Sends a response that contains a message. Returns true if the whole message was sent.
     private async ValueTask<bool> SendAsync(int number, string heading, TopFilter? filter)
     {
+        await session.Peer.LeaveHomeAsync();
         Stream? content;
         try
         {

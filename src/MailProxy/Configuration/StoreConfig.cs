@@ -13,8 +13,8 @@ public sealed class StoreConfig : INodeConfig
     public NodeOptions Node { get; set; } = new();
 
     [Description(
-        "How LMTP connections are handled. linux: io_uring (epoll where the system does not allow it) and OpenSSL. epoll: the same without io_uring. "
-        + "portable: .NET's sockets and TLS. auto: linux where it works, otherwise portable. Other protocols always use portable.")]
+        "How LMTP and POP3 connections are handled. linux: io_uring (epoll where the system does not allow it) and OpenSSL. epoll: the same without "
+        + "io_uring. portable: .NET's sockets and TLS. auto: linux where it works, otherwise portable. Other protocols always use portable.")]
     [RestartOnly]
     public TransportKind Transport { get; set; } = TransportKind.Auto;
 

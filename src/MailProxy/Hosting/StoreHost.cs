@@ -30,7 +30,7 @@ internal sealed class StoreHost : INode
     private readonly ConfigSource<StoreConfig>? _source;
     private readonly BackgroundWarmup _warmup = new();
     private StoreReload? _reload;
-    private IMailTransport? _lmtpTransport;
+    private IMailTransport? _sharedTransport;
     private ServerTlsFiles? _tls;
     private CertificateWatch? _certificates;
     private StoreTokenVerifier? _tokens;
@@ -90,7 +90,7 @@ internal sealed class StoreHost : INode
     /// <summary>Waits until this store is registered in Consul, even if Consul does not answer for a long time.</summary>
     public Task RegisteredAsync(CancellationToken cancellationToken) => _registration!.RegisteredAsync(cancellationToken);
 
-    public Task PingAsync() => (_lmtpTransport as LinuxTransport)?.PingAsync() ?? Task.CompletedTask;
+    public Task PingAsync() => (_sharedTransport as LinuxTransport)?.PingAsync() ?? Task.CompletedTask;
 
     public void Reload() => _ = _reload?.RunAsync(isAsked: true);
 
@@ -127,7 +127,7 @@ internal sealed class StoreHost : INode
             await server.DisposeAsync();
         }
 
-        (_lmtpTransport as IDisposable)?.Dispose();
+        (_sharedTransport as IDisposable)?.Dispose();
 
         await (_desk?.DisposeAsync() ?? ValueTask.CompletedTask);
 
@@ -190,9 +190,9 @@ internal sealed class StoreHost : INode
     {
         var startTls = listener.Tls == ListenerTlsMode.StartTls ? _tls?.Tls : null;
 
-        // IMAP and POP3 wait for the disk when they read mail. The Linux transport has only a few threads, which must never wait for the disk.
-        var transport = listener.Protocol == StoreProtocol.Lmtp
-            ? _lmtpTransport ??= TransportFactory.Create(_config.Transport, _time, _logger)
+        // The Linux transport has only a few threads, which must never wait for the disk. Only LMTP and POP3 leave these threads before they do.
+        var transport = listener.Protocol is StoreProtocol.Lmtp or StoreProtocol.Pop3
+            ? _sharedTransport ??= TransportFactory.Create(_config.Transport, _time, _logger)
             : new PortableTransport(_time);
         var server = new ConnectionServer(
             transport,

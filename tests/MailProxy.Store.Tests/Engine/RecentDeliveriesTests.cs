@@ -39,6 +39,16 @@ public abstract class RecentDeliveriesTests(EngineKind engine) : EngineTests(eng
     }
 
     [Fact]
+    public async Task An_announced_repeat_is_known_after_a_restart()
+    {
+        await using var store = await TestStore.OpenAsync(time: _time);
+        await store.DeliverOnceAsync(First, "a.1", Alice, Bob);
+        await store.AwaitRepeatAsync("a.1", Alice);
+        await store.ReopenAsync();
+        Assert.Equal([Alice], await store.DeliverOnceAsync(First, "b.1", Alice, Bob));
+    }
+
+    [Fact]
     public async Task A_repeat_can_be_repeated_itself()
     {
         await using var store = await TestStore.OpenAsync(time: _time);

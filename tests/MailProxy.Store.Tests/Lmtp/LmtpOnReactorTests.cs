@@ -167,6 +167,8 @@ public sealed class LmtpOnReactorTests : IAsyncLifetime
         public ValueTask AwaitRepeatAsync(string attempt, IReadOnlyList<string> users, CancellationToken cancellationToken) =>
             engine.AwaitRepeatAsync(attempt, users, cancellationToken);
 
+        public bool HasInboxAtHand(string user) => engine.HasInboxAtHand(user);
+
         public bool HasQuota(string user) => engine.HasQuota(user);
 
         public ValueTask<QuotaState?> ReadQuotaAsync(string user, CancellationToken cancellationToken) => engine.ReadQuotaAsync(user, cancellationToken);

@@ -13,7 +13,7 @@ internal static class AddMessages
         CommitGroup group, MessageDraft draft, IReadOnlyList<UserState> all, DeliveryId? id, DateTimeOffset now, Archive.ArchiveIndex? archive = null,
         Dictionary<string, IReadOnlyList<Placement>>? placed = null)
     {
-        List<UserState> users = [.. all.Where(user => id is null || group.Deliveries.Find(user.Name, id.Digest) is not { IsAwaited: true })];
+        List<UserState> users = [.. all.Where(user => id is null || !group.Deliveries.IsAwaited(user.Name, id.Digest))];
 
         // All hard links are made first, because only this step can fail.
         List<(UserState User, Placement Place, ulong Link)> copies = new(users.Count);

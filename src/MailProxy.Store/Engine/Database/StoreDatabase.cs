@@ -6,8 +6,8 @@ internal abstract class StoreDatabase : IDisposable
     /// <summary>Completes when this process has lost the right to write.</summary>
     public virtual Task Lost { get; } = new TaskCompletionSource().Task;
 
-    /// <summary>True if each read is a question to a server.</summary>
-    public virtual bool IsRemote => false;
+    /// <summary>Returns the keys of the deliveries whose repeat is awaited. Returns null if reading a row for each delivery is cheap enough.</summary>
+    public virtual List<byte[]>? ListAwaited() => null;
 
     /// <summary>Writes a batch. If <paramref name="durable"/> is true, the method returns when the batch is on the disk.</summary>
     /// <exception cref="DatabaseException">The batch was not written, or nobody knows whether it was.</exception>

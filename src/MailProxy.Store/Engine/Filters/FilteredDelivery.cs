@@ -50,7 +50,7 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, str
             group =>
             {
                 users.ForEach(group.MustServe);
-                return redirecting.FindAll(user => id is null || group.Deliveries.Find(user, id.Digest) is not { IsAwaited: true });
+                return redirecting.FindAll(user => id is null || !group.Deliveries.IsAwaited(user, id.Digest));
             },
             CancellationToken.None);
         using var deadline = new CancellationTokenSource(Options.RelayTimeout, parts.Base.Time);

@@ -9,6 +9,9 @@ internal sealed class PostgresDatabase : StoreDatabase
     private const int FirstPage = 64;
     private const int LastPage = 16_384;
 
+    // The rows of taken whose repeat is expected (RecentDeliveryKeys).
+    private const string IsAwaited = "substr(v, 9, 1) = decode('01', 'hex')";
+
     private readonly NpgsqlDataSource _source;
     private readonly PostgresWriter _writer;
     private readonly DiskFiles _files;
@@ -22,8 +25,6 @@ internal sealed class PostgresDatabase : StoreDatabase
         (_source, _writer, _files) = (source, writer, files);
         _tables = [.. Enum.GetNames<StoreTable>().Select(name => $"\"{schema}\".\"{name.ToLowerInvariant()}\"")];
     }
-
-    public override bool IsRemote => true;
 
     public override Task Lost => _writer.Lost;
 
@@ -96,6 +97,8 @@ internal sealed class PostgresDatabase : StoreDatabase
         }
     }
 
+    public override List<byte[]> ListAwaited() => Query($"SELECT k, v FROM {_tables[(int)StoreTable.Taken]} WHERE {IsAwaited}").ConvertAll(row => row.Key);
+
     // A full disk of the server ends the connection's use like any other failure.
     public override bool TryReopen() => false;
 
@@ -111,7 +114,7 @@ internal sealed class PostgresDatabase : StoreDatabase
     private void CreateTables(string schema)
     {
         // Creating needs rights that a role may have had only at the first start.
-        if (Query("SELECT ''::bytea, ''::bytea WHERE to_regclass($1) IS NOT NULL", _tables[^1]).Count > 0)
+        if (Query("SELECT ''::bytea, ''::bytea WHERE to_regclass($1) IS NOT NULL", $"\"{schema}\".awaited").Count > 0)
         {
             return;
         }
@@ -120,54 +123,32 @@ internal sealed class PostgresDatabase : StoreDatabase
         var tables = _tables.Select((table, index) => $"CREATE TABLE IF NOT EXISTS {table} (k bytea PRIMARY KEY, v bytea NOT NULL)"
             + ((StoreTable)index is StoreTable.Default or StoreTable.Counters ? " WITH (fillfactor = 50)" : ""));
         var hasSchema = Query("SELECT ''::bytea, ''::bytea FROM pg_namespace WHERE nspname = $1", schema).Count > 0;
-        _writer.Execute(
-            $"{(hasSchema ? "" : $"CREATE SCHEMA \"{schema}\";")} {string.Join(';', tables)};"
-            + $"ALTER TABLE {_tables[(int)StoreTable.Octets]} ALTER v SET STORAGE EXTERNAL");
+
+        // A compressed blob stays in its row if it fits into a page. A server without lz4 stores blobs as they are, because its other method is slow.
+        var octets = _tables[(int)StoreTable.Octets];
+        _writer.Execute($"""
+            {(hasSchema ? "" : $"CREATE SCHEMA \"{schema}\";")} {string.Join(';', tables)};
+            ALTER TABLE {octets} ALTER v SET STORAGE EXTERNAL, SET (toast_tuple_target = 8160);
+            DO $$ BEGIN EXECUTE 'ALTER TABLE {octets} ALTER v SET STORAGE MAIN, ALTER v SET COMPRESSION lz4';
+                EXCEPTION WHEN syntax_error OR feature_not_supported THEN NULL; END $$;
+            CREATE INDEX IF NOT EXISTS awaited ON {_tables[(int)StoreTable.Taken]} (k) WHERE {IsAwaited}
+            """);
     }
 
     // Sends all statements at once. Without BEGIN, they are one transaction.
-    private void Send(StoreBatch batch, string? before, string? after)
+    private void Send(StoreBatch batch, string? before, string? after) => _writer.Run(connection =>
     {
-        var tables = new Dictionary<byte[], byte[]?>?[_tables.Length];
-        foreach (var write in batch)
+        using var statements = new NpgsqlBatch(connection);
+        foreach (var statement in new[] { before is null ? null : new(before), BatchStatement.Of(batch, _tables), after is null ? null : new(after) })
         {
-            (tables[(int)write.Table] ??= new(KeyComparer.Instance))[write.Key.ToArray()] = write.IsDeletion ? null : write.Value.ToArray();
+            if (statement is not null)
+            {
+                statements.BatchCommands.Add(statement);
+            }
         }
 
-        _writer.Run(connection =>
-        {
-            using var statements = new NpgsqlBatch(connection);
-            Add(before);
-            for (var table = 0; table < tables.Length; table++)
-            {
-                var rows = (tables[table] ?? []).ToLookup(row => row.Value is null);
-                if (rows[false].Any())
-                {
-                    Add(
-                        $"INSERT INTO {_tables[table]} SELECT unnest($1), unnest($2) ON CONFLICT (k) DO UPDATE SET v = excluded.v",
-                        [.. rows[false].Select(row => row.Key)], [.. rows[false].Select(row => row.Value!)]);
-                }
-
-                if (rows[true].Any())
-                {
-                    Add($"DELETE FROM {_tables[table]} WHERE k = ANY($1)", [.. rows[true].Select(row => row.Key)]);
-                }
-            }
-
-            Add(after);
-            return statements.ExecuteNonQuery();
-
-            void Add(string? sql, params byte[][][] values)
-            {
-                if (sql is not null)
-                {
-                    var statement = new NpgsqlBatchCommand(sql);
-                    Array.ForEach(values, value => statement.Parameters.Add(new NpgsqlParameter<byte[][]> { TypedValue = value }));
-                    statements.BatchCommands.Add(statement);
-                }
-            }
-        });
-    }
+        return statements.ExecuteNonQuery();
+    });
 
     private List<(byte[] Key, byte[] Value)> Query(string sql, params object[] values)
     {

@@ -5,6 +5,9 @@ namespace MailProxy.Store.Engine.Postgres;
 /// <summary>Settings of the engine <c>database</c>.</summary>
 public sealed class PostgresOptions
 {
+    // Each full buffer costs a system call, and wakes the server.
+    private const int WriteBufferOctets = 64 * 1024;
+
     [Description(
         "Connection string as Npgsql reads it, e.g. Host=db1,db2;Database=mail;Username=store;SSL Mode=VerifyFull. Of several hosts, the store uses the "
         + "primary. Keep the password in PasswordFile, or in an environment variable as ${NAME}. Do not connect through a pooler.")]
@@ -42,6 +45,7 @@ public sealed class PostgresOptions
     {
         var settings = new NpgsqlConnectionStringBuilder(ConnectionString) { MaxAutoPrepare = 200, AutoPrepareMinUsages = 1, NoResetOnClose = true };
         settings.ApplicationName ??= "mailproxy store";
+        settings.WriteBufferSize = Math.Max(settings.WriteBufferSize, WriteBufferOctets);
 
         // Each statement finds its rows by the primary key. A plan that was made while a table was small would read the whole table.
         settings.Options += " -c enable_seqscan=off -c enable_bitmapscan=off -c plan_cache_mode=force_generic_plan -c jit=off";

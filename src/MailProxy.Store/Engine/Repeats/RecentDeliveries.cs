@@ -1,11 +1,9 @@
-using System.Collections.Concurrent;
-
 namespace MailProxy.Store.Engine.Repeats;
 
 /// <summary>
 /// Remembers recent deliveries, so that a message is stored only once even if its sender got no reply and repeats it. An entry is written in the same batch as
 /// its delivery, so a crash keeps both or neither. Each batch also removes some old entries, so that no single delivery has to remove many. Only the
-/// committer's thread may use this class, except for IsOn, Now, Expect, DigestOf and Read. DigestOf and Read see only durable entries.
+/// committer's thread may use this class, except for IsOn, Now, DigestOf and Read. DigestOf and Read see only durable entries.
 /// </summary>
 internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, TimeProvider time)
 {
@@ -13,7 +11,7 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
     private const int RemovedForEachAdded = 2;
     private const int RemovedAtLeast = 16;
 
-    private readonly Dictionary<string, (byte[] Key, RecentDelivery Copy)> _pending = new(StringComparer.Ordinal);
+    private readonly Dictionary<byte[], RecentDelivery> _pending = new(KeyComparer.Instance);
 
     // The key of the last entry that was deleted because of its age. Searches for old entries begin here, so that the database need not skip over deleted
     // entries.
@@ -22,13 +20,16 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
     // No entry with this time or an earlier one is left. Until the next second begins, there is nothing to search for.
     private long? _removedUntil;
 
-    // The keys that waiting changes will look for, and the rows that the current group has read.
-    private readonly ConcurrentQueue<byte[]> _expected = [];
-    private readonly Dictionary<byte[], byte[]?> _read = new(KeyComparer.Instance);
+    // The keys of all entries whose repeat is awaited, and perhaps some more. Null if the database is asked for each delivery.
+    private readonly HashSet<byte[]>? _awaited = database.ListAwaited()?.ToHashSet(KeyComparer.Instance);
 
     public bool IsOn => window > TimeSpan.Zero;
 
     public bool IsIdle => _pending.Count == 0;
+
+    /// <summary>True if the user has this message, and its sender is expected to repeat it.</summary>
+    public bool IsAwaited(string user, byte[] digest) =>
+        _awaited?.Contains(RecentDeliveryKeys.OfDelivery(user, digest)) != false && Find(user, digest) is { IsAwaited: true };
 
     /// <summary>
     /// Returns the entry of a message that the user got recently, or null if there is none. Deliveries that are not durable yet are included.
@@ -41,23 +42,9 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
         }
 
         var key = RecentDeliveryKeys.OfDelivery(user, digest);
-        if (_pending.TryGetValue(Name(key), out var present))
-        {
-            return present.Copy;
-        }
-
-        return ReadRow(key) is { } value && IsFresh(RecentDeliveryKeys.ReadTime(value))
+        return _pending.GetValueOrDefault(key) ?? (database.Get(StoreTable.Taken, key) is { } value && IsFresh(RecentDeliveryKeys.ReadTime(value))
             ? RecentDeliveryKeys.ReadValue(digest, value)
-            : null;
-    }
-
-    /// <summary>Announces a call of <see cref="Find"/>, so that a database on another machine is asked once for a whole group.</summary>
-    public void Expect(string user, byte[] digest)
-    {
-        if (IsOn && database.IsRemote)
-        {
-            _expected.Enqueue(RecentDeliveryKeys.OfDelivery(user, digest));
-        }
+            : null);
     }
 
     /// <summary>Records a delivery in the current group of changes, even if the user already has the message.</summary>
@@ -96,7 +83,11 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
         if (IsOn && IsFresh(copy.Seconds))
         {
             var key = RecentDeliveryKeys.OfDelivery(user, copy.Digest);
-            _pending[Name(key)] = (key, copy);
+            _pending[key] = copy;
+            if (copy.IsAwaited)
+            {
+                _awaited?.Add(key);
+            }
         }
     }
 
@@ -141,7 +132,7 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
 
         // Old entries are removed first, because the batch may add one of them again.
         RemoveOld(batch, RemovedAtLeast + (RemovedForEachAdded * _pending.Count));
-        foreach ((var key, var copy) in _pending.Values)
+        foreach ((var key, var copy) in _pending)
         {
             batch.Put(StoreTable.Taken, key, RecentDeliveryKeys.Value(copy));
             batch.Put(StoreTable.Taken, RecentDeliveryKeys.ByTime(key, copy.Seconds), []);
@@ -149,30 +140,7 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
     }
 
     /// <summary>Drops the entries of the current group of changes. Call this after each group, even if the group could not be written.</summary>
-    public void Forget()
-    {
-        _pending.Clear();
-        _read.Clear();
-    }
-
-    private byte[]? ReadRow(byte[] key)
-    {
-        if (!_read.ContainsKey(key))
-        {
-            List<byte[]> keys = [key];
-            while (_expected.TryDequeue(out var expected))
-            {
-                keys.Add(expected);
-            }
-
-            foreach ((var wanted, var value) in keys.Zip(database.Get(StoreTable.Taken, keys)))
-            {
-                _read[wanted] = value;
-            }
-        }
-
-        return _read[key];
-    }
+    public void Forget() => _pending.Clear();
 
     // True if the entry's time is near enough to the current time. The entry may be from the future, because the clock may have been set back.
     private bool IsFresh(long seconds) => Math.Abs(Now - seconds) < window.TotalSeconds;
@@ -202,14 +170,16 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
             if (values[i] is { } value && RecentDeliveryKeys.ReadTime(value) == seconds)
             {
                 batch.Delete(StoreTable.Taken, keys[i]);
+                if (!_pending.ContainsKey(keys[i]))
+                {
+                    _awaited?.Remove(keys[i]);
+                }
             }
 
             batch.Delete(StoreTable.Taken, old[i]);
             _oldest = old[i];
         }
     }
-
-    private static string Name(byte[] key) => Convert.ToHexString(key);
 }
 
 /// <summary>An entry for a message that a user got recently.</summary>
