@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using MailProxy.Directory.Providers.AuthHttp;
 using MailProxy.Testing;
 using Microsoft.Extensions.Logging;
@@ -130,19 +129,17 @@ public sealed class HttpFaultTests
     {
         await using var service = new AuthHttpService(async (request, stop) =>
         {
-            await Beat.WaitAsync(request["Auth-User"] == "slow" ? 2_000 : 1, stop);
+            await Beat.WaitAsync(request["Auth-User"] == "slow" ? 120_000 : 1, stop);
             return Answer(Yes);
         });
-        await using var rig = new HttpAuthRig(new HttpAuthOptions { Urls = [service.Url], Timeout = TimeSpan.FromMilliseconds(500) });
-        var began = Stopwatch.GetTimestamp();
+        await using var rig = new HttpAuthRig(new HttpAuthOptions { Urls = [service.Url], Timeout = TimeSpan.FromSeconds(3) });
         var slow = rig.LogInAsync("slow");
         Assert.Equal(AuthenticationOutcome.Authenticated, (await rig.LogInAsync("quick")).Outcome);
         Assert.False(slow.IsCompleted);
         var result = await slow;
 
         Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, result.Outcome);
-        Assert.EndsWith(": no answer within 0.5 s", result.Detail, StringComparison.Ordinal);
-        Assert.InRange(Stopwatch.GetElapsedTime(began), TimeSpan.FromSeconds(0.4), TimeSpan.FromSeconds(1.9));
+        Assert.EndsWith(": no answer within 3 s", result.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

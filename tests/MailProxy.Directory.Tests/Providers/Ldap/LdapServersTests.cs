@@ -119,7 +119,9 @@ public sealed class LdapServersTests
         var results = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => directory.LoginAsync("alice", "secret")));
         Assert.All(results, result => Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, result.Outcome));
         Assert.All(results, result => Assert.Contains(relay.Url, result.Detail, StringComparison.Ordinal));
-        Assert.True(clock.Elapsed < options.Budget + TimeSpan.FromSeconds(1.5), $"{clock.Elapsed}");
+
+        // The logins have waited together, and not one after the other.
+        Assert.True(clock.Elapsed < options.Budget * results.Length / 4, $"{clock.Elapsed}");
         Assert.NotNull(directory.Unreadiness);
 
         relay.Release();

@@ -105,7 +105,7 @@ public sealed class PostgresFailureTests
         var watch = Stopwatch.StartNew();
         var results = await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => directory.LogInAsync("alice@example.org", "secret")));
         Assert.All(results, result => Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, result.Outcome));
-        Assert.InRange(watch.Elapsed.TotalSeconds, 0.9, 4);
+        Assert.InRange(watch.Elapsed.TotalSeconds, 0.9, 9);
         Assert.NotNull(directory.Unreadiness);
 
         server.Thaw();

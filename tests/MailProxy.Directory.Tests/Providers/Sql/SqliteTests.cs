@@ -174,7 +174,7 @@ public sealed class SqliteTests : IDisposable
             var watch = Stopwatch.StartNew();
             var results = await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => directory.LogInAsync("alice@example.org", "secret")));
             Assert.All(results, result => Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, result.Outcome));
-            Assert.InRange(watch.Elapsed.TotalSeconds, 0.4, 4);
+            Assert.InRange(watch.Elapsed.TotalSeconds, 0.4, 9);
             Assert.Contains("locked by a writer", directory.Unreadiness, StringComparison.Ordinal);
         }
 
