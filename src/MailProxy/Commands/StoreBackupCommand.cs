@@ -39,7 +39,7 @@ internal static class StoreBackupCommand
                 await using var input = path == "-" ? new BufferedStream(Console.OpenStandardInput(), 64 * 1024) : (Stream)File.OpenRead(path);
                 await using var desk = await StoreDataCommand.OpenDeskAsync(config.Store, mayCreate: true, logger, stop);
                 var (wanted, current) = (parsed.GetValue(user), "");
-                await desk.ImportAsync(MailTar.ReadAsync(input, null, stop).Where(IsWanted), counts, stop);
+                await desk.ImportAsync(MailTar.ReadAsync(input, null, Array.MaxLength, stop).Where(IsWanted), counts, stop);
                 return counts.Mailboxes > 0 || wanted is null
                     ? $"Restored {StoreDataCommand.Describe(counts)}." : throw new IOException($"The backup has no mail of {wanted}.");
 

@@ -51,6 +51,27 @@ public sealed class BackupTests
         Assert.Distinct(marks.Values.Select(one => one.UidValidity));
     }
 
+    [Theory]
+    [InlineData(5u, uint.MaxValue, 1u)]
+    [InlineData(5u, 2u, uint.MaxValue - 1)]
+    [InlineData(uint.MaxValue, 2u, 1u)]
+    public async Task Imported_numbers_at_the_end_of_their_range_leave_room_for_new_mail(uint uidValidity, uint uidNext, uint uid)
+    {
+        await using var store = await OpenAsync();
+        await using var desk = new MailDesk(store.Engine, ownsEngine: false);
+        MailItem[] items =
+        [
+            new MailboxItem(Alice, "INBOX", SpecialUse.None, uidValidity, uidNext),
+            new MessageItem(uid, MessageFlags.None, [], DateTimeOffset.UnixEpoch) { Content = new MemoryStream("old"u8.ToArray()) },
+        ];
+
+        await desk.ImportAsync(items.ToAsyncEnumerable(), new(), Stop);
+        await store.DeliverAsync("new", Alice, Bob);
+
+        await using var inbox = await store.MailboxAsync(Alice);
+        Assert.Equal(("old", "new"), (await ContentAsync(inbox, 1), await ContentAsync(inbox, 2)));
+    }
+
     [Fact]
     public async Task Sieve_scripts_are_restored_and_replace_none()
     {
@@ -121,7 +142,7 @@ public sealed class BackupTests
         Assert.Contains("ends too early", await ErrorAsync(() => RestoreAsync(store, [])), StringComparison.Ordinal);
         Assert.Contains("does not match", await ErrorAsync(() => RestoreAsync(store, [.. backup[..at], 0, .. backup[(at + 1)..]])), StringComparison.Ordinal);
         Assert.Contains("no backup", await ErrorAsync(() => RestoreAsync(store, Encoding.ASCII.GetBytes(new string('x', 2_000)))), StringComparison.Ordinal);
-        Assert.Contains("5 octets at most", await ErrorAsync(() => RestoreAsync(target, backup)), StringComparison.Ordinal);
+        Assert.Contains("INBOX/1.eml is larger than Store:MaxMessageOctets", await ErrorAsync(() => RestoreAsync(target, backup)), StringComparison.Ordinal);
         Assert.Contains("has no mail on this store", await ErrorAsync(() => BackUpAsync(store, Carol)), StringComparison.Ordinal);
         Assert.Equal(1, store.StoredLinks());
 
@@ -149,7 +170,7 @@ public sealed class BackupTests
         await using var server = DeskServer.TryStart(store.Engine)!;
         await using var desk = (await DeskClient.TryConnectAsync(store.Data, Stop))!;
         var counts = new TransferCounts();
-        await desk.ImportAsync(MailTar.ReadAsync(new MemoryStream(backup), null, Stop), counts, Stop);
+        await desk.ImportAsync(MailTar.ReadAsync(new MemoryStream(backup), null, Array.MaxLength, Stop), counts, Stop);
         return counts;
     }
 }

@@ -29,7 +29,7 @@ public sealed class DeskClient : IMailDesk
     public async IAsyncEnumerable<MailItem> ReadAsync(MailRequest request, [EnumeratorCancellation] CancellationToken stop)
     {
         await AskAsync(request, stop);
-        await foreach (var item in MailTar.ReadAsync(new BufferedStream(_stream, 64 * 1024), null, stop))
+        await foreach (var item in MailTar.ReadAsync(new BufferedStream(_stream, 64 * 1024), null, Array.MaxLength, stop))
         {
             yield return item;
         }
@@ -49,7 +49,7 @@ public sealed class DeskClient : IMailDesk
             // The store has stopped reading. Its answer says why.
         }
 
-        await MailTar.ReadAsync(_stream, own => (counts.Messages, counts.Octets, counts.Skipped) = (own.Messages, own.Octets, own.Skipped), stop)
+        await MailTar.ReadAsync(_stream, own => (counts.Messages, counts.Octets, counts.Skipped) = (own.Messages, own.Octets, own.Skipped), 0, stop)
             .CountAsync(stop);
     }
 

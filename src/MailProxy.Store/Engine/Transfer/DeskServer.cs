@@ -124,7 +124,7 @@ public sealed class DeskServer : IAsyncDisposable
         if (request.Kind == MailRequestKind.Import)
         {
             var counts = new TransferCounts();
-            await _desk.ImportAsync(MailTar.ReadAsync(input, null, _stop.Token), counts, _stop.Token);
+            await _desk.ImportAsync(MailTar.ReadAsync(input, null, _desk.MaxMessageOctets, _stop.Token), counts, _stop.Token);
             yield return new EndItem(counts);
             yield break;
         }

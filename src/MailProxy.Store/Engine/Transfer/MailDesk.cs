@@ -6,6 +6,8 @@ namespace MailProxy.Store.Engine.Transfer;
 /// <param name="ownsEngine">True if disposing the desk closes the store.</param>
 public sealed class MailDesk(StoreEngine engine, bool ownsEngine) : IMailDesk
 {
+    public long MaxMessageOctets => engine.Parts.Options.MaxMessageOctets;
+
     public IAsyncEnumerable<MailItem> ReadAsync(MailRequest request, CancellationToken stop)
     {
         var (export, user) = (new MailExport(engine.Parts), request.User is null ? null : CanonicalUser.Require(request.User));

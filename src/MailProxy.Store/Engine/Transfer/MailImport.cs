@@ -13,6 +13,8 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
     // So many messages are written with one sync.
     private const int Together = 64;
 
+    private const uint MaxNumber = int.MaxValue;
+
     private readonly StoreParts _parts = engine.Parts;
     private readonly List<(MessageDraft Draft, MessageEntry Entry)> _waiting = [];
     private Dictionary<(long Size, long Seconds), List<uint>> _present = [];
@@ -52,6 +54,12 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
         if (!MailboxName.TryNormalize(source.Name, out var name))
         {
             throw new StoreFaultException(StoreFaultKind.Limit, $"{source.User} has a mailbox whose name this store cannot use; rename it.");
+        }
+
+        // Numbers near the end of their range would leave none for new messages and mailboxes. Such a mailbox gets new numbers.
+        if (source.UidNext > MaxNumber || source.UidValidity > Math.Max(MaxNumber, _parts.Base.Time.GetUtcNow().ToUnixTimeSeconds()))
+        {
+            source = source with { UidValidity = 0 };
         }
 
         await mail.CreateAsync(name, source.SpecialUse, stop);
@@ -168,7 +176,7 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
 
                 void SkipTo(uint uid)
                 {
-                    if (mailbox.UidValidity == _source.UidValidity && uid > mailbox.PendingCounters.UidNext)
+                    if (mailbox.UidValidity == _source.UidValidity && uid > mailbox.PendingCounters.UidNext && uid <= MaxNumber)
                     {
                         group.Touch(mailbox);
                         mailbox.PendingCounters = mailbox.PendingCounters with { UidNext = uid };

@@ -45,14 +45,15 @@ public static class MailTar
 
     /// <summary>Reads the items before the end.</summary>
     /// <param name="ended">Gets what the writer has counted.</param>
+    /// <param name="maxOctets">A larger message is refused before it is read into memory.</param>
     /// <exception cref="IOException">The stream is damaged or incomplete, or its writer has reported an error.</exception>
     public static async IAsyncEnumerable<MailItem> ReadAsync(
-        Stream input, Action<TransferCounts>? ended, [EnumeratorCancellation] CancellationToken stop)
+        Stream input, Action<TransferCounts>? ended, long maxOctets, [EnumeratorCancellation] CancellationToken stop)
     {
         await using var tar = new TarReader(input, leaveOpen: true);
         while (true)
         {
-            var item = await NextAsync(tar, stop);
+            var item = await NextAsync(tar, maxOctets, stop);
             if (item is EndItem end)
             {
                 var counts = end.Error is null ? end.Counts : throw new IOException(end.Error);
@@ -83,11 +84,11 @@ public static class MailTar
     }
 
     // One message at a time is in memory, so that a damaged one is noticed before anybody uses it.
-    private static async Task<MailItem> NextAsync(TarReader tar, CancellationToken stop)
+    private static async Task<MailItem> NextAsync(TarReader tar, long maxOctets, CancellationToken stop)
     {
         try
         {
-            if (await tar.GetNextEntryAsync(copyData: true, stop) is not { } entry)
+            if (await tar.GetNextEntryAsync(copyData: false, stop) is not { } entry)
             {
                 throw new EndOfStreamException();
             }
@@ -96,8 +97,10 @@ public static class MailTar
                 ? JsonSerializer.Deserialize(json, TransferJson.Default.MailItem) : null;
             if ((item ?? throw new InvalidDataException("An entry was not written by MailProxy.")).Sha256 is not null || item is MessageItem)
             {
-                item.Content = entry.DataStream ?? new MemoryStream();
-                item.Content.Position = 0;
+                var content = entry.Length <= Math.Min(maxOctets, Array.MaxLength)
+                    ? new byte[entry.Length] : throw new IOException($"{entry.Name.ReplaceLineEndings(" ")} is larger than Store:MaxMessageOctets.");
+                await (entry.DataStream ?? Stream.Null).ReadExactlyAsync(content, stop);
+                item.Content = new MemoryStream(content);
                 if (Convert.ToHexStringLower(await SHA256.HashDataAsync(item.Content, stop)) != item.Sha256)
                 {
                     throw new InvalidDataException($"{entry.Name.ReplaceLineEndings(" ")} does not match its digest.");
