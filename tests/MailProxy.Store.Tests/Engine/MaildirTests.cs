@@ -104,6 +104,31 @@ public sealed class MaildirTests() : EngineTests(EngineKind.Maildir)
     }
 
     [Fact]
+    public async Task A_Maildir_that_cannot_be_written_holds_up_no_other()
+    {
+        await using var store = await OpenAsync();
+        var obstacle = Path.Combine(store.Data, "maildir", Alice);
+        Directory.CreateDirectory(Path.GetDirectoryName(obstacle)!);
+        await File.WriteAllTextAsync(obstacle, "", Stop);
+        await store.DeliverAsync(Message, Alice, Bob);
+
+        await store.Engine.Maildirs!.RunAsync();
+        Assert.Single(Directory.GetFiles(Path.Combine(store.Data, "maildir", Bob, "cur")));
+
+        File.Delete(obstacle);
+        await store.Engine.Maildirs.RunAsync();
+        Assert.Single(Directory.GetFiles(Path.Combine(obstacle, "cur")));
+    }
+
+    [Fact]
+    public void A_shortened_name_is_not_the_folder_of_another_name()
+    {
+        var name = new string('a', 300);
+        Assert.NotEqual(MaildirNames.OfMailbox(name), MaildirNames.OfMailbox(MaildirNames.OfMailbox(name)[1..]));
+        Assert.NotEqual(MaildirNames.OfUser(name), MaildirNames.OfUser(MaildirNames.OfUser(name)));
+    }
+
+    [Fact]
     public void Any_name_gives_one_folder_below_its_parent() => Gen.String[Gen.OneOf(Gen.Char["./\\%&-2e5cü€ "], Gen.Char.AlphaNumeric), 1, 300].Sample(
         name =>
         {

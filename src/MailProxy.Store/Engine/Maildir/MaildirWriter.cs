@@ -71,11 +71,12 @@ internal sealed class MaildirWriter : ICommitWatcher, IDisposable
             return;
         }
 
+        Exception? failure;
         try
         {
             // This change follows the groups that listed the users, so their changes are visible afterwards.
             _parts.Committer.Commit(_ => { });
-            Write(users);
+            failure = Write(users);
         }
         catch
         {
@@ -86,18 +87,32 @@ internal sealed class MaildirWriter : ICommitWatcher, IDisposable
 
             throw;
         }
+
+        if (failure is not null)
+        {
+            throw new IOException(failure.Message, failure);
+        }
     }
 
-    private void Write(List<KeyValuePair<string, bool>> users)
+    // A Maildir that cannot be written stays due, and holds up no other. Returns the first such error.
+    private Exception? Write(List<KeyValuePair<string, bool>> users)
     {
+        List<(string User, Exception Error)> failed = [];
         foreach ((var user, var isSuspect) in users.Where(user => !StagedCopy.IsStagedUser(user.Key)))
         {
-            if (!_parts.Users.Read(user, state => new UserMaildir(_parts, state, isSuspect).TryUpdate()))
+            try
             {
-                _parts.Base.Logger.LogWarning(
-                    "Another program made the Maildir of {User} in {Folder}, so the store leaves it alone. Move it away, then run mailproxy store import",
-                    user, _parts.Base.Folders.Maildirs);
+                Write(user, isSuspect);
             }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                failed.Add((user, error));
+            }
+        }
+
+        lock (_due)
+        {
+            failed.ForEach(one => _due[one.User] = true);
         }
 
         _parts.Base.Folders.Files.SyncFileSystem(_parts.Base.Folders.Messages);
@@ -110,8 +125,20 @@ internal sealed class MaildirWriter : ICommitWatcher, IDisposable
                     .ForEach(user => group.SetLocalRow(StoreTable.Unwritten, Encoding.UTF8.GetBytes(user.Key), null));
             }
 
+            failed.ForEach(one => group.SetLocalRow(StoreTable.Unwritten, Encoding.UTF8.GetBytes(one.User), []));
             group.SetLocalRow(StoreTable.Default, StoreKeys.HasMaildirs, new byte[sizeof(ulong)]);
         });
         _isComplete = true;
+        return failed.Count > 0 ? failed[0].Error : null;
+    }
+
+    private void Write(string user, bool isSuspect)
+    {
+        if (!_parts.Users.Read(user, state => new UserMaildir(_parts, state, isSuspect).TryUpdate()))
+        {
+            _parts.Base.Logger.LogWarning(
+                "Another program made the Maildir of {User} in {Folder}, so the store leaves it alone. Move it away, then run mailproxy store import",
+                user, _parts.Base.Folders.Maildirs);
+        }
     }
 }
