@@ -16,6 +16,9 @@ namespace MailProxy.Store.Pairs;
 /// <param name="ClientOptions">Reads the certificate that this node shows to other stores, and their CAs.</param>
 public sealed record PairNetwork(string Host, int Port, StoreAccess Access, ServerTls? Tls, Func<SslClientAuthenticationOptions> ClientOptions)
 {
+    /// <summary>A node that sends nothing for so long counts as dead.</summary>
+    internal TimeSpan Silence { get; init; } = TimeSpan.FromSeconds(3);
+
     /// <exception cref="ListenFailedException">The port cannot be used.</exception>
     internal Socket Listen()
     {
@@ -56,7 +59,7 @@ public sealed record PairNetwork(string Host, int Port, StoreAccess Access, Serv
     {
         // The socket stays in blocking mode, which saves a thread's wake-up for each group.
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        using var limit = new CancellationTokenSource(PairWire.Silence);
+        using var limit = new CancellationTokenSource(Silence);
         try
         {
             using var abort = limit.Token.Register(socket.Dispose);
@@ -78,19 +81,19 @@ public sealed record PairNetwork(string Host, int Port, StoreAccess Access, Serv
 
     private PairWire Open(Socket socket, Action<SslStream> shakeHands)
     {
-        using var limit = new CancellationTokenSource(PairWire.Silence);
+        using var limit = new CancellationTokenSource(Silence);
         try
         {
             using var abort = limit.Token.Register(socket.Dispose);
             if (Tls is null)
             {
                 return Access.AllowsClear(((IPEndPoint)socket.RemoteEndPoint!).Address is var peer && peer.IsIPv4MappedToIPv6 ? peer.MapToIPv4() : peer)
-                    ? new(socket, null) : throw new IOException("Without TLS, a pair works only on loopback, with Access:AllowClearText.");
+                    ? new(socket, null, Silence) : throw new IOException("Without TLS, a pair works only on loopback, with Access:AllowClearText.");
             }
 
             var tls = new SslStream(new NetworkStream(socket));
             shakeHands(tls);
-            return new(socket, tls);
+            return new(socket, tls, Silence);
         }
         catch (Exception error) when (PairWire.IsEnd(error) || error is AuthenticationException or CertificateFileException)
         {

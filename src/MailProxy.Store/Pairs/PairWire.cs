@@ -12,9 +12,6 @@ internal sealed class PairWire : IDisposable
     /// <summary>The first number that each side sends.</summary>
     public const ulong Version = 1;
 
-    /// <summary>A node that is silent for so long counts as dead.</summary>
-    public static readonly TimeSpan Silence = TimeSpan.FromSeconds(3);
-
     private const int BufferOctets = 64 * 1024;
 
     private readonly Socket _socket;
@@ -23,9 +20,13 @@ internal sealed class PairWire : IDisposable
     private readonly Lock _sending = new();
     private readonly ManualResetEventSlim _closed = new();
 
-    public PairWire(Socket socket, SslStream? tls)
+    /// <param name="silence">A node that sends nothing for so long counts as dead.</param>
+    public PairWire(Socket socket, SslStream? tls, TimeSpan silence)
     {
-        (_socket, socket.NoDelay, socket.ReceiveTimeout) = (socket, true, (int)Silence.TotalMilliseconds);
+        (_socket, socket.NoDelay, socket.ReceiveTimeout) = (socket, true, (int)silence.TotalMilliseconds);
+
+        // A node whose disk hangs stops reading, but may still send heartbeats.
+        socket.SendTimeout = 5 * socket.ReceiveTimeout;
         var stream = tls ?? (Stream)new NetworkStream(socket);
         _reader = new(new BufferedStream(stream, BufferOctets));
         _writer = new(new BufferedStream(stream, BufferOctets));
@@ -74,7 +75,7 @@ internal sealed class PairWire : IDisposable
     /// <summary>Sends a heartbeat every second, on a thread of its own, as long as the node is well.</summary>
     public void StartHeartbeat(Func<bool> isWell) => new Thread(() =>
     {
-        while (!_closed.Wait(Silence / 3))
+        while (!_closed.Wait(TimeSpan.FromSeconds(1)))
         {
             if (isWell())
             {

@@ -8,6 +8,8 @@ public sealed class ServingNode : IAsyncDisposable
     // The book is read again after this time, in case an operator has promoted the other node.
     private static readonly TimeSpan CheckEvery = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+
     private readonly PairPartner? _partner;
     private readonly Socket? _listener;
     private readonly StandbyFeed _feed;
@@ -51,7 +53,7 @@ public sealed class ServingNode : IAsyncDisposable
         await _stop.CancelAsync();
 
         // The last changes may wait for a standby that is gone, while Consul does not answer.
-        await using (TimeProvider.System.CreateTimer(_ => _feed.GiveUp(), null, PairWire.Silence, Timeout.InfiniteTimeSpan))
+        await using (TimeProvider.System.CreateTimer(_ => _feed.GiveUp(), null, Patience, Timeout.InfiniteTimeSpan))
         {
             await Task.Run(Engine.Close);
         }
@@ -71,7 +73,7 @@ public sealed class ServingNode : IAsyncDisposable
             }
             catch (SocketException)
             {
-                await Task.Delay(PairWire.Silence, _stop.Token);
+                await Task.Delay(Patience, _stop.Token);
             }
         }
     }
@@ -85,7 +87,7 @@ public sealed class ServingNode : IAsyncDisposable
             wire.StartHeartbeat(() => _feed.IsWell);
             var name = await OwnThread.RunAsync(() => wire.ReadFrame() == PairFrame.Hello && wire.ReadNumber() == PairWire.Version
                 ? Encoding.UTF8.GetString(wire.ReadOctets()).ReplaceLineEndings(" ") : throw new IOException("It has another version."));
-            if (!await _oneStandby.WaitAsync(PairWire.Silence, _stop.Token))
+            if (!await _oneStandby.WaitAsync(Patience, _stop.Token))
             {
                 throw new IOException("The store has a standby already.");
             }

@@ -3,7 +3,7 @@ namespace MailProxy.Store.Pairs;
 /// <summary>A node of a pair until its turn comes. Meanwhile it follows the serving node as its standby (docs/store-standby.md).</summary>
 public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork network, IPairBook book, ILogger logger, TimeProvider time)
 {
-    // The new serving node skips so many link numbers. The old node may have used some that the standby has never seen.
+    // A node skips so many link numbers when it begins to serve. After a crash, the other node may have links that this node has never stored.
     private const ulong LinkGap = 1 << 22;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
@@ -94,7 +94,7 @@ public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork
                 : record?.Standby == partner.Name && record.Term == hasFailedIn?.Term;
             if (mayServe)
             {
-                if (!isOwn)
+                if (record is not null)
                 {
                     SkipLinks();
                 }

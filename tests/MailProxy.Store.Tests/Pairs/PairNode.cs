@@ -31,7 +31,11 @@ internal sealed class PairNode(PairRole role, EngineKind engine, MemoryPairBook.
         new PairNetwork(
             "127.0.0.1", _port, new StoreAccess(new AccessOptions { TrustedStores = { "store-2" } }),
             new ServerTls(Certificates.ServerSettings with { Certificates = [Certificates.LocalServer] }),
-            () => PullClients.ClientOptions(Certificate, Certificates.Authorities)),
+            () => PullClients.ClientOptions(Certificate, Certificates.Authorities))
+        {
+            // On a busy machine, a node can be silent for seconds.
+            Silence = TimeSpan.FromMinutes(1),
+        },
         Book,
         Log,
         TimeProvider.System);
@@ -46,7 +50,7 @@ internal sealed class PairNode(PairRole role, EngineKind engine, MemoryPairBook.
         return this;
     }
 
-    public async Task<TestStore> StoreAsync() => TestStore.Around((await Turn.WaitAsync(TestStore.Stop)).Engine, Options);
+    public async Task<TestStore> StoreAsync() => TestStore.Around((await Turn.WaitAsync(TimeSpan.FromMinutes(2), TestStore.Stop)).Engine, Options);
 
     public async Task StopAsync()
     {

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Pairs;
 using MailProxy.Store.Tests.Engine;
@@ -133,6 +135,31 @@ public sealed class PairTests
         await UntilAsync(() => Has(second, "waits for the first node"));
         await using var first = new PairNode(PairRole.First, EngineKind.Heap, _book).Start();
         Assert.Contains("mail of another store", (await Assert.ThrowsAsync<StoreUnusableException>(() => second.Turn)).Message, StringComparison.Ordinal);
+    }
+
+    // The standby may have stored a group that the serving node has lost in a power failure.
+    [Fact]
+    public async Task A_node_that_serves_again_skips_the_link_numbers_that_it_may_have_sent()
+    {
+        await using var first = new PairNode(PairRole.First, EngineKind.Heap, _book).Start();
+        var before = (await first.StoreAsync()).Engine.Parts.Base.Sequences.Links.Bounds.Next;
+        await first.StopAsync();
+
+        Assert.InRange((await first.Start().StoreAsync()).Engine.Parts.Base.Sequences.Links.Bounds.Next - before, 1_000_000ul, 10_000_000ul);
+    }
+
+    [Fact]
+    public async Task Sending_to_a_node_that_does_not_read_ends_the_connection()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(listener.LocalEndpoint, Stop);
+        using var wire = new PairWire(socket, null, TimeSpan.FromMilliseconds(20));
+
+        await OwnThread.RunAsync(() => wire.Send(PairFrame.Page, writer => writer.Write(new byte[32 << 20]))).WaitAsync(TimeSpan.FromMinutes(1), Stop);
+
+        Assert.True(wire.IsClosed);
     }
 
     [Fact]
