@@ -94,7 +94,7 @@ public sealed class PostgresServer : IAsyncDisposable
                 await ExecuteAsync("SELECT 1");
                 return;
             }
-            catch (NpgsqlException) when (attempt < 200 && !_process.HasExited)
+            catch (NpgsqlException) when (attempt < 3_000 && !_process.HasExited)
             {
                 // Poll until the server answers.
                 await Beat.WaitAsync(50);

@@ -74,12 +74,12 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
 
                 if (!isThere)
                 {
+                    _reading.Start(idle, stop);
                     if (!await FlushAsync())
                     {
                         return new(LineReadStatus.Closed, []);
                     }
 
-                    _reading.Start(idle, stop);
                     result = await Input.ReadAsync(_reading.Token);
                 }
 
@@ -111,12 +111,12 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
         {
             if (!Input.TryRead(out var result))
             {
+                _reading.Start(idle);
                 if (!await FlushAsync())
                 {
                     return null;
                 }
 
-                _reading.Start(idle);
                 result = await Input.ReadAsync(_reading.Token);
             }
 
@@ -144,13 +144,8 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
 
         try
         {
-            var flushing = Output.FlushAsync(_writing.Token);
-            if (!flushing.IsCompleted)
-            {
-                _writing.Start(writeLimit);
-            }
-
-            _isBroken = (await flushing).IsCompleted;
+            _writing.Start(writeLimit);
+            _isBroken = (await Output.FlushAsync(_writing.Token)).IsCompleted;
         }
         catch (Exception exception) when (ConnectionFaults.IsDisconnect(exception) || exception is OperationCanceledException)
         {

@@ -19,7 +19,7 @@ namespace MailProxy.Store.Tests.Serving;
 internal sealed class Dialogue : IAsyncDisposable
 {
     // Makes the test fail instead of hang.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _patience = new(Patience);

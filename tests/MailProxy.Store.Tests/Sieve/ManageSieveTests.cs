@@ -6,6 +6,7 @@ using MailProxy.Store.Tests.Engine;
 using MailProxy.Store.Tests.Moves;
 using MailProxy.Store.Tests.Serving;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
@@ -117,7 +118,7 @@ public sealed class ManageSieveTests
     [Fact]
     public async Task A_move_ends_the_session_and_refuses_the_next_login()
     {
-        await using var node = await MoveNode.OpenAsync("store-1");
+        await using var node = await MoveNode.OpenAsync("store-1", new FakeTimeProvider(DateTimeOffset.UtcNow));
         await using var dialogue = await LoggedInAsync(node.Store);
         await node.Client.HoldAsync(Alice, new HoldRequest("m-1", 60), Stop);
         await dialogue.PlayAsync("S: BYE (TRYLATER) *\nEND");
