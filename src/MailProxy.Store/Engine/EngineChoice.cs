@@ -45,13 +45,17 @@ internal static class EngineChoice
             Directory.CreateDirectory(folders.Heap);
         }
 
-        if (present is null)
+        // The engine database is recorded when its tables exist, so that a later start can tell lost tables from new ones.
+        if (present is null && engine != EngineKind.Database)
         {
-            new DiskFiles().Replace(folders.EngineFile, Encoding.ASCII.GetBytes(NameOf(engine) + "\n"), durable: true);
+            Record(folders, engine);
         }
 
         return engine;
     }
+
+    public static void Record(StoreFolders folders, EngineKind engine) =>
+        new DiskFiles().Replace(folders.EngineFile, Encoding.ASCII.GetBytes(NameOf(engine) + "\n"), durable: true);
 
     private static bool HasEntries(string folder) => Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any();
 }

@@ -102,7 +102,20 @@ internal sealed class StoreBase : IDisposable
         {
             database = Engine == EngineKind.Database
                 ? PostgresDatabase.Open(Options.Database, Folders.Files) : RocksDatabase.Open(Folders.Database, Folders.Files);
+            var isRecorded = File.Exists(Folders.EngineFile);
+            if (Engine == EngineKind.Database && isRecorded && database.Get(StoreTable.Default, StoreKeys.Layout) is null)
+            {
+                throw new StoreUnusableException(
+                    $"The schema {Options.Database.Schema} has no store, but {Folders.Data} has been used with one. Correct Store:Database. "
+                    + $"To begin with an empty store, remove {Folders.EngineFile}.");
+            }
+
             StoreLayout.Check(database, Engine, Folders.Data);
+            if (Engine == EngineKind.Database && !isRecorded)
+            {
+                EngineChoice.Record(Folders, Engine);
+            }
+
             Heap = Engine == EngineKind.Heap ? HeapBlobs.Open(Folders, database, Options.Heap, Logger) : null;
             return database;
         }

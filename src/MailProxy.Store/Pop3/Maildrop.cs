@@ -70,8 +70,9 @@ internal sealed class Maildrop : IAsyncDisposable
     public long SizeOf(int number) => _snapshot.Messages[number - 1].Size;
 
     /// <summary>Returns the message's id for UIDL (RFC 1939 7). The id consists of UIDVALIDITY and UID, so it never changes and is never reused.</summary>
-    public string UniqueIdOf(int number) =>
-        string.Create(CultureInfo.InvariantCulture, $"{_snapshot.UidValidity:x}.{_snapshot.Messages[number - 1].Uid:x}");
+    public string UniqueIdOf(int number, UidlFormat format = UidlFormat.Own) => format == UidlFormat.Dovecot
+        ? string.Create(CultureInfo.InvariantCulture, $"{_snapshot.Messages[number - 1].Uid:x8}{_snapshot.UidValidity:x8}")
+        : string.Create(CultureInfo.InvariantCulture, $"{_snapshot.UidValidity:x}.{_snapshot.Messages[number - 1].Uid:x}");
 
     /// <summary>Opens a message's content. Returns null if another session has expunged the message by IMAP.</summary>
     public async ValueTask<Stream?> OpenContentAsync(int number, CancellationToken cancellationToken) =>

@@ -2,7 +2,7 @@ using System.ComponentModel.DataAnnotations;
 
 namespace MailProxy.Store.Pop3;
 
-/// <summary>How often a user may look for mail by POP3.</summary>
+/// <summary>Settings of the store's POP3 server.</summary>
 public sealed class Pop3Options
 {
     [Description("Least time between two POP3 logins of a user. Mail programs see it as LOGIN-DELAY (RFC 2449). 0: no limit.")]
@@ -11,6 +11,17 @@ public sealed class Pop3Options
 
     [Description("What an earlier login gets. refuse: an error. stale: the messages that the last login saw, without a look at the mailbox.")]
     public EarlyLogin EarlyLogin { get; set; }
+
+    [Description(
+        "Form of the messages' ids. dovecot: Dovecot's default form, for mail that was imported from there. After a change, mail programs that leave mail "
+        + "on the server fetch all of it again.")]
+    public UidlFormat UidlFormat { get; set; }
+}
+
+public enum UidlFormat
+{
+    Own,
+    Dovecot,
 }
 
 public enum EarlyLogin

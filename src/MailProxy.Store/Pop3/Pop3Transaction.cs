@@ -22,7 +22,7 @@ internal sealed class Pop3Transaction(Pop3Session session, Maildrop maildrop)
         ListAsync(argument, $"+OK {maildrop.Count} messages ({maildrop.Octets} octets)",
             number => maildrop.SizeOf(number).ToString(CultureInfo.InvariantCulture));
 
-    public ValueTask ListUniqueIds(ReadOnlySequence<byte> argument) => ListAsync(argument, "+OK", maildrop.UniqueIdOf);
+    public ValueTask ListUniqueIds(ReadOnlySequence<byte> argument) => ListAsync(argument, "+OK", number => maildrop.UniqueIdOf(number, session.UidlFormat));
 
     public ValueTask Delete(ReadOnlySequence<byte> argument)
     {

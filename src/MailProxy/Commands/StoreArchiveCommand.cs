@@ -19,7 +19,7 @@ internal static class StoreArchiveCommand
                 var request = new MailRequest(
                     folder is null ? MailRequestKind.ListArchive : MailRequestKind.ReadArchive, parsed.GetRequiredValue(user),
                     parsed.GetValue(since) ?? DateTimeOffset.UnixEpoch, parsed.GetValue(until) ?? DateTimeOffset.MaxValue);
-                await using var desk = await StoreDataCommand.OpenDeskAsync(config.Store, mayCreate: false, logger, stop);
+                await using var desk = await StoreDataCommand.OpenDeskAsync(config, addsMail: false, logger, stop);
                 var found = new List<ArchivedItem>();
                 await foreach (var message in desk.ReadAsync(request, stop).Cast<ArchivedItem>())
                 {

@@ -7,13 +7,13 @@ internal static class StoreBackupCommand
 {
     public static Command CreateBackup()
     {
-        var file = new Argument<string>("FILE") { Description = "The new tar file, or - for standard output." };
+        var file = new Argument<string>("FILE") { Description = "The tar file, or - for standard output. An old file is replaced at the end." };
         var user = new Option<string?>("--user") { Description = "Only this user's mail." };
         return StoreDataCommand.With(
             new Command("backup", "Write the users' mail to a file, while the store runs or is stopped.") { file, user },
             async (parsed, config, counts, logger, stop) =>
             {
-                await using var desk = await StoreDataCommand.OpenDeskAsync(config.Store, mayCreate: false, logger, stop);
+                await using var desk = await StoreDataCommand.OpenDeskAsync(config, addsMail: false, logger, stop);
                 var (items, path) = (desk.ReadAsync(new(MailRequestKind.Backup, parsed.GetValue(user)), stop), parsed.GetRequiredValue(file));
                 if (path == "-")
                 {
@@ -37,11 +37,11 @@ internal static class StoreBackupCommand
             {
                 var path = parsed.GetRequiredValue(file);
                 await using var input = path == "-" ? new BufferedStream(Console.OpenStandardInput(), 64 * 1024) : (Stream)File.OpenRead(path);
-                await using var desk = await StoreDataCommand.OpenDeskAsync(config.Store, mayCreate: true, logger, stop);
+                await using var desk = await StoreDataCommand.OpenDeskAsync(config, addsMail: true, logger, stop);
                 var (wanted, current) = (parsed.GetValue(user), "");
                 await desk.ImportAsync(MailTar.ReadAsync(input, null, Array.MaxLength, stop).Where(IsWanted), counts, stop);
                 return counts.Mailboxes > 0 || wanted is null
-                    ? $"Restored {StoreDataCommand.Describe(counts)}." : throw new IOException($"The backup has no mail of {wanted}.");
+                    ? StoreDataCommand.DescribeAdded("Restored", counts) : throw new IOException($"The backup has no mail of {wanted}.");
 
                 bool IsWanted(MailItem item)
                 {

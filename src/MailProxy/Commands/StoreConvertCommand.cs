@@ -19,7 +19,9 @@ internal static class StoreConvertCommand
                 var conversion = new StoreConversion(config.Store, new MimeKitMessageAnalyzer(), counts, logger, TimeProvider.System);
                 return await conversion.RunAsync(Enum.Parse<EngineKind>(name, ignoreCase: true), stop)
                     ? $"Converted {StoreDataCommand.Describe(counts)}. {config.Store.Data} has the engine {name} now.\n"
-                        + $"{conversion.Before} has the mail as it was. Remove it when the store works well."
+                        + (conversion.From == EngineKind.Database
+                            ? $"The schema {config.Store.Database.Schema} has the mail as it was. Drop it and remove {conversion.Before} when the store works well."
+                            : $"{conversion.Before} has the mail as it was. Remove it when the store works well.")
                     : $"{config.Store.Data} has the engine {name} already.";
             });
     }

@@ -2,6 +2,7 @@ using MailProxy.Directory.Editing;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Transfer;
 using MailProxy.Store.Mime;
+using MailProxy.Store.Pairs;
 
 namespace MailProxy.Commands;
 
@@ -50,17 +51,28 @@ internal static class StoreDataCommand
         $"{counts.Messages:N0} {(counts.Messages == 1 ? "message" : "messages")} ({counts.Octets / 1e6:N1} MB)"
         + $"{(counts.Skipped > 0 ? $", and {counts.Skipped:N0} that were there already" : "")}{(counts.Checked > 0 ? $", {counts.Checked:N0} checked" : "")}");
 
+    /// <summary>Returns the result of an import or a restore, such as "Imported 1,200 messages (35.2 MB)."</summary>
+    public static string DescribeAdded(string verb, TransferCounts counts) => $"{verb} {Describe(counts)}." + (counts.Renumbered == 0 ? "" : string.Create(
+        CultureInfo.InvariantCulture, $"\nMailboxes that could not keep their UIDs: {counts.Renumbered:N0}. Mail programs fetch their messages again."));
+
     /// <summary>Reaches the running store. If it does not run, opens its mail in this process.</summary>
-    /// <param name="mayCreate">False if a data folder without mail is an error.</param>
-    public static async Task<IMailDesk> OpenDeskAsync(StoreOptions store, bool mayCreate, ILogger logger, CancellationToken stop)
+    /// <param name="addsMail">False if the command only reads. A data folder without mail is an error then.</param>
+    public static async Task<IMailDesk> OpenDeskAsync(StoreConfig config, bool addsMail, ILogger logger, CancellationToken stop)
     {
+        var store = config.Store;
         if (await DeskClient.TryConnectAsync(store.Data, stop) is { } running)
         {
             return running;
         }
 
+        // Mail that only one node of a pair has would be lost when that node catches up with the other.
+        if (addsMail && config.Pair.Role != PairRole.None)
+        {
+            throw new StoreUnusableException("This node of a pair does not serve now. Run the command on the node that serves.");
+        }
+
         RequireOwner(store);
-        return mayCreate || System.IO.Directory.Exists(Path.Combine(store.Data, "db"))
+        return addsMail || System.IO.Directory.Exists(Path.Combine(store.Data, "db"))
             ? new MailDesk(await StoreEngine.OpenAsync(store, new MimeKitMessageAnalyzer(), logger, TimeProvider.System, stop), ownsEngine: true)
             : throw new StoreUnusableException($"{store.Data} has no mail, or this user may not read it.");
     }

@@ -13,10 +13,10 @@ internal static class StoreImportCommand
             new Command("import", "Add a Maildir of Dovecot or Courier to a user's mail. A second run adds only what is new.") { user, maildir },
             async (parsed, config, counts, logger, stop) =>
             {
-                await using var desk = await StoreDataCommand.OpenDeskAsync(config.Store, mayCreate: true, logger, stop);
+                await using var desk = await StoreDataCommand.OpenDeskAsync(config, addsMail: true, logger, stop);
                 await desk.ImportAsync(
                     MaildirReader.Read(parsed.GetRequiredValue(maildir).FullName, parsed.GetRequiredValue(user)).ToAsyncEnumerable(), counts, stop);
-                return $"Imported {StoreDataCommand.Describe(counts)}.";
+                return StoreDataCommand.DescribeAdded("Imported", counts);
             });
     }
 }

@@ -53,6 +53,8 @@ public sealed class StoreCareTests : IDisposable
         Assert.Contains("has the engine maildir now", await RunAsync(0, "convert", "maildir"), StringComparison.Ordinal);
         Assert.Equal(2, System.IO.Directory.GetFiles(_folder.File($"data/maildir/{Alice}/cur")).Length);
         System.IO.Directory.Delete(_folder.File("data"), recursive: true);
+        Assert.Contains(
+            "on the node that serves", await RunAsync(1, "restore", _folder.File("backup.tar"), "--set", "Pair:Role=second"), StringComparison.Ordinal);
         Assert.Contains("Restored 2 messages", await RunAsync(0, "restore", _folder.File("backup.tar"), "--user", Alice), StringComparison.Ordinal);
     }
 

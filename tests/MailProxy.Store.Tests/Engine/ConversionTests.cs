@@ -142,6 +142,21 @@ public sealed class ConversionTests
         Assert.Equal("mine", await ContentAsync(inbox, 1));
     }
 
+    [Fact]
+    public async Task A_mistyped_schema_does_not_become_an_empty_store()
+    {
+        await using var store = await OpenAsync(options => options.Engine = EngineKind.Database);
+        await store.DeliverAsync("mine", Alice);
+        (var right, store.Options.Database) = (store.Options.Database, await SharedPostgres.NewAsync());
+
+        await Assert.ThrowsAsync<StoreUnusableException>(store.ReopenAsync);
+        Assert.Contains("has no store", (await Assert.ThrowsAsync<StoreUnusableException>(store.ReopenAsync)).Message, StringComparison.Ordinal);
+
+        store.Options.Database = right;
+        await store.ReopenAsync();
+        Assert.Equal(1, store.StoredLinks());
+    }
+
     private static StoreConversion Conversion(TestStore store, TransferCounts counts) =>
         new(store.Options, new SizeAnalyzer(), counts, NullLogger.Instance, TimeProvider.System);
 

@@ -1,6 +1,11 @@
+using MailProxy.Store.Access;
 using MailProxy.Store.Engine;
+using MailProxy.Store.Engine.Transfer;
+using MailProxy.Store.Pop3;
 using MailProxy.Store.Tests.Engine;
 using MailProxy.Store.Tests.Serving;
+using MailProxy.Testing;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace MailProxy.Store.Tests.Pop3;
@@ -121,6 +126,25 @@ public sealed class Pop3ServerTests : Pop3ServerFixture
         await using var again = await LoggedInAsync();
         await again.PlayAsync($"C: UIDL 1\nS: +OK 1 {first}\nC: UIDL 2\n");
         Assert.NotEqual($"+OK 2 {second}", await again.ReadLineAsync());
+    }
+
+    // Dovecot 2.3 gives this id to the message with UID 5 in a mailbox with the UIDVALIDITY 1234567.
+    [Fact]
+    public async Task An_imported_message_can_keep_the_id_that_Dovecot_gave_it()
+    {
+        await using var desk = new MailDesk(Store.Engine, ownsEngine: false);
+        MailItem[] items =
+        [
+            new MailboxItem(TestStore.Alice, "INBOX", SpecialUse.None, 1_234_567, 6),
+            new MessageItem(5, MessageFlags.None, [], DateTimeOffset.UnixEpoch) { Content = new MemoryStream("old\r\n"u8.ToArray()) },
+        ];
+        await desk.ImportAsync(items.ToAsyncEnumerable(), new(), TestStore.Stop);
+        var pop3 = new Pop3Server(
+            Store.Engine, new(new AccessOptions { TrustedClients = { "proxy-1" } }),
+            new() { HostName = "store.test", Logins = new() { UidlFormat = UidlFormat.Dovecot } }, NullLogger.Instance, TimeProvider.System);
+
+        await using var dialogue = await Dialogue.WithTlsAsync(pop3.ServeAsync, Certificates.Proxy);
+        await dialogue.PlayAsync($"S: +OK *\n{LogIn}C: UIDL 1\nS: +OK 1 000000050012d687");
     }
 
     [Fact]

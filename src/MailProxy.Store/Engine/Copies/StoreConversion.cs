@@ -22,6 +22,9 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
     /// <summary>After the conversion, this is a data folder with the old engine and the mail as it was.</summary>
     public string Before => Path.Combine(_folders.Data, "before-conversion");
 
+    /// <summary>After the conversion, this is the old engine.</summary>
+    public EngineKind? From => EngineChoice.Read(new(Before));
+
     /// <summary>Returns false if the folder has the engine already.</summary>
     /// <exception cref="StoreUnusableException">The conversion is not possible. The folder still has its old engine, unless the message says
     /// otherwise.</exception>

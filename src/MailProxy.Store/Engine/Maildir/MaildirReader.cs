@@ -2,21 +2,22 @@ using MailProxy.Store.Engine.Transfer;
 
 namespace MailProxy.Store.Engine.Maildir;
 
-/// <summary>Reads a user's Maildir++ that Dovecot, Courier or this store has written. Nothing in it is changed.</summary>
+/// <summary>Reads a user's Maildir that Dovecot, Courier or this store has written. Nothing in it is changed.</summary>
 public static class MaildirReader
 {
     /// <exception cref="IOException">The folder is not a Maildir, or cannot be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">A folder or file may not be read.</exception>
     public static IEnumerable<MailItem> Read(string root, string user)
     {
-        if (!IsMailbox(root))
+        if (!Directory.Exists(root) || !IsMailbox(root))
         {
             throw new IOException($"{root} is not a Maildir: it has neither a folder cur nor a folder new.");
         }
 
-        foreach (var folder in Directory.GetDirectories(root, ".*").Where(IsMailbox).Order(StringComparer.Ordinal).Prepend(root))
+        foreach (var folder in FoldersBelow(root).Where(IsMailbox).Order(StringComparer.Ordinal).Prepend(root).ToList())
         {
             var head = MaildirHead.Read(ReadFile(folder, MaildirHead.FileName));
-            var name = folder == root ? MailboxName.Inbox : head?.Name ?? MaildirNames.Undotted(Path.GetFileName(folder)[1..]);
+            var name = folder == root ? MailboxName.Inbox : head?.Name ?? NameOf(Path.GetRelativePath(root, folder));
             var uids = UidList.Read(Lines(folder, "dovecot-uidlist") ?? Lines(folder, "courierimapuiddb") ?? []);
             var keywords = ReadKeywords(Lines(folder, "dovecot-keywords") ?? []);
             var files = ((string[])["cur", "new"]).Select(below => new DirectoryInfo(Path.Combine(folder, below))).Where(below => below.Exists)
@@ -31,7 +32,7 @@ public static class MaildirReader
             foreach ((var file, var uid) in files)
             {
                 var (flags, words) = MaildirNames.FlagsOf(file.Name, keywords);
-                using var content = file.OpenRead();
+                using var content = MaildirFile.Open(file);
                 yield return new MessageItem(uid ?? next++, flags, words, file.LastWriteTimeUtc, HasCrlf: MaildirNames.IsOurs(file.Name)) { Content = content };
             }
         }
@@ -42,7 +43,16 @@ public static class MaildirReader
         }
     }
 
-    private static bool IsMailbox(string folder) => Directory.Exists(Path.Combine(folder, "cur")) || Directory.Exists(Path.Combine(folder, "new"));
+    // Directory.Exists would take a folder that may not be read for a missing one.
+    private static bool IsMailbox(string folder) => Directory.EnumerateDirectories(folder).Any(below => Path.GetFileName(below) is "cur" or "new");
+
+    // Maildir++ has a folder ".A.B" for the mailbox A/B. Dovecot's LAYOUT=fs has a folder B in a folder A. Links are not searched, because they can form loops.
+    private static IEnumerable<string> FoldersBelow(string folder) => new DirectoryInfo(folder).EnumerateDirectories()
+        .Where(below => below.Name is not ("cur" or "new" or "tmp" or "lost+found"))
+        .SelectMany(below => (below.Name.StartsWith('.') || below.LinkTarget is not null ? [] : FoldersBelow(below.FullName)).Append(below.FullName));
+
+    private static string NameOf(string path) => path.StartsWith('.')
+        ? MaildirNames.Undotted(path[1..]) : ImapModifiedUtf7.DecodeLoosely(Encoding.UTF8.GetBytes(path.Replace(Path.DirectorySeparatorChar, '/')));
 
     // Dovecot's version 2 has a head of two lines, and tabs between the levels of a name.
     private static List<string>? ReadSubscriptions(string root) => Lines(root, "subscriptions") switch

@@ -49,8 +49,10 @@ public sealed class DeskClient : IMailDesk
             // The store has stopped reading. Its answer says why.
         }
 
-        await MailTar.ReadAsync(_stream, own => (counts.Messages, counts.Octets, counts.Skipped) = (own.Messages, own.Octets, own.Skipped), 0, stop)
-            .CountAsync(stop);
+        await MailTar.ReadAsync(_stream, TakeCounts, maxOctets: 0, stop).CountAsync(stop);
+
+        void TakeCounts(TransferCounts own) =>
+            (counts.Messages, counts.Octets, counts.Skipped, counts.Renumbered) = (own.Messages, own.Octets, own.Skipped, own.Renumbered);
     }
 
     public ValueTask DisposeAsync() => _stream.DisposeAsync();

@@ -20,6 +20,8 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
     private Dictionary<(long Size, long Seconds), List<uint>> _present = [];
     private MailboxItem? _source;
     private OpenMailbox? _target;
+    private uint _wantedUidValidity;
+    private long _messagesBefore;
 
     /// <exception cref="StoreFaultException">The store has refused something. Everything before it is imported.</exception>
     public async Task RunAsync(IAsyncEnumerable<MailItem> items, CancellationToken stop)
@@ -55,6 +57,8 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
         {
             throw new StoreFaultException(StoreFaultKind.Limit, $"{source.User} has a mailbox whose name this store cannot use; rename it.");
         }
+
+        (_wantedUidValidity, _messagesBefore) = (source.UidValidity, counts.Messages);
 
         // Numbers near the end of their range would leave none for new messages and mailboxes. Such a mailbox gets new numbers.
         if (source.UidNext > MaxNumber || source.UidValidity > Math.Max(MaxNumber, _parts.Base.Time.GetUtcNow().ToUnixTimeSeconds()))
@@ -149,6 +153,7 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
         if (_target is not null)
         {
             await WriteAsync(_source!.UidNext, stop);
+            counts.Renumbered += _wantedUidValidity != 0 && _wantedUidValidity != _target.UidValidity && counts.Messages > _messagesBefore ? 1 : 0;
             await _target.DisposeAsync();
             _target = null;
         }

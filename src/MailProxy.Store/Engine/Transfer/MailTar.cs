@@ -114,7 +114,11 @@ public static class MailTar
         catch (Exception error)
             when (error is InvalidDataException or JsonException or FormatException or NotSupportedException or OverflowException or EndOfStreamException)
         {
-            throw new IOException(error is EndOfStreamException ? "The mail ends too early." : $"This is no backup, or a damaged one: {error.Message}", error);
+            throw new IOException(
+                error is EndOfStreamException
+                    ? "The mail ends too early: the backup is incomplete. Messages before that place may have been restored."
+                    : $"This is no backup, or a damaged or compressed one: {error.Message}",
+                error);
         }
     }
 }

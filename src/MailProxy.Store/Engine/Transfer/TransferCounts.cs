@@ -12,6 +12,9 @@ public sealed class TransferCounts
     /// <summary>Messages that were left out, because they were there already.</summary>
     public long Skipped { get; set; }
 
+    /// <summary>Mailboxes that got messages, but could not take over their UIDs.</summary>
+    public long Renumbered { get; set; }
+
     /// <summary>Messages that were read back and compared with their source.</summary>
     public long Checked { get; set; }
 
