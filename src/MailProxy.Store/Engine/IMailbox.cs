@@ -13,6 +13,8 @@ public interface IMailbox : IAsyncDisposable
     /// <summary>The current counters and messages. Reading this property is cheap: all sessions share one immutable object until something changes.</summary>
     MailboxSnapshot Snapshot { get; }
 
+    ListedKeywords ListedKeywords { get; }
+
     /// <summary>The lowest UID that no session has seen as \Recent yet (RFC 3501 2.3.2).</summary>
     uint FirstRecent { get; }
 

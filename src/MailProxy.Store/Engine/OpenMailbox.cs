@@ -29,6 +29,8 @@ internal sealed class OpenMailbox : IMailbox
 
     public MailboxState State => _state;
 
+    public ListedKeywords ListedKeywords => _state.ListedKeywords;
+
     public MailboxSnapshot Snapshot => _state.Snapshot;
 
     public uint FirstRecent => _state.Counters.FirstRecent;

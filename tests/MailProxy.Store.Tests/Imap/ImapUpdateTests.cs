@@ -8,6 +8,16 @@ public sealed class ImapUpdateTests
     private const string Mail = "Subject: x\r\n\r\nbody\r\n";
 
     [Fact]
+    public async Task A_keyword_stays_in_the_list_of_flags_when_its_last_message_is_gone()
+    {
+        await using var scene = await ImapScene.StartAsync(ImapScene.Plain(1));
+        await scene.One.OkAsync(@"STORE 1 +FLAGS (\Deleted $Label3)");
+        await scene.One.OkAsync("CLOSE");
+
+        Assert.Matches(@"\* FLAGS \([^)]* \$Label3\)", await scene.One.OkAsync("SELECT INBOX"));
+    }
+
+    [Fact]
     public async Task Idle_reports_new_mail_flags_and_expunges_at_once()
     {
         await using var server = await ImapTestServer.StartAsync();

@@ -48,6 +48,8 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
     /// <summary>Raised on a pool thread after a change was published.</summary>
     public event Action? Changed;
 
+    public ListedKeywords ListedKeywords => LazyInitializer.EnsureInitialized(ref field, static () => new());
+
     public bool IsLoaded => Volatile.Read(ref _messages) is not null;
 
     public int LoadedCount

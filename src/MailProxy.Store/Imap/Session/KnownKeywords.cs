@@ -3,11 +3,8 @@ namespace MailProxy.Store.Imap.Session;
 /// <summary>
 /// The keywords that the client knows. The FLAGS response must list a keyword before the client gets a message with this keyword (RFC 3501 7.2.6).
 /// </summary>
-internal sealed class KnownKeywords
+internal sealed class KnownKeywords(ListedKeywords ofMailbox)
 {
-    // The maximum number of keywords that FLAGS lists. Clients may use other keywords as well, because PERMANENTFLAGS has \*.
-    private const int Limit = 200;
-
     private readonly HashSet<string> _known = new(StringComparer.OrdinalIgnoreCase);
     private readonly List<string> _words = [];
 
@@ -18,11 +15,20 @@ internal sealed class KnownKeywords
     {
         foreach (var keyword in message.Keywords)
         {
-            if (_words.Count < Limit && _known.Add(keyword))
+            if (TryAdd(keyword))
             {
-                _words.Add(keyword);
-                HasNew = true;
+                ofMailbox.Add(keyword);
             }
+        }
+    }
+
+    /// <summary>Adds keywords that no message has any more. A client that resynchronizes still has messages with them when it reads FLAGS.</summary>
+    public void AddEarlier()
+    {
+        // Half of the list stays free for keywords that come into use.
+        foreach (var keyword in ofMailbox.Words.TakeWhile(_ => _words.Count < ListedKeywords.Limit / 2))
+        {
+            TryAdd(keyword);
         }
     }
 
@@ -34,5 +40,17 @@ internal sealed class KnownKeywords
         return $"* FLAGS ({flags})\r\n"
             + (isReadOnly
                 ? "* OK [PERMANENTFLAGS ()] Flags cannot be changed.\r\n" : $"* OK [PERMANENTFLAGS ({flags} \\*)] Flags and new keywords are permanent.\r\n");
+    }
+
+    private bool TryAdd(string keyword)
+    {
+        if (_words.Count == ListedKeywords.Limit || !_known.Add(keyword))
+        {
+            return false;
+        }
+
+        _words.Add(keyword);
+        HasNew = true;
+        return true;
     }
 }

@@ -7,7 +7,7 @@ namespace MailProxy.Store.Imap.Session;
 internal sealed class SelectedMailbox : IAsyncDisposable
 {
     private readonly RecentMessages _recent = new();
-    private readonly KnownKeywords _keywords = new();
+    private readonly KnownKeywords _keywords;
 
     // The messages whose flags the current command has sent, by index. They are newer than those in Messages.
     private Dictionary<int, StoredMessage>? _refreshed;
@@ -18,6 +18,7 @@ internal sealed class SelectedMailbox : IAsyncDisposable
     {
         (Mailbox, IsReadOnly, _seen) = (mailbox, isReadOnly, mailbox.Snapshot);
         (Messages, ToldModSeq) = (_seen.Messages, _seen.HighestModSeq);
+        _keywords = new(mailbox.ListedKeywords);
         TakeRecent(_seen);
         foreach (var chunk in Messages.Chunks)
         {
@@ -29,6 +30,8 @@ internal sealed class SelectedMailbox : IAsyncDisposable
                 }
             }
         }
+
+        _keywords.AddEarlier();
     }
 
     public IMailbox Mailbox { get; }

@@ -1,0 +1,15 @@
+namespace MailProxy.Store.Engine;
+
+/// <summary>The keywords that sessions have listed for a mailbox. They are kept only while the mailbox is in memory. Thread-safe.</summary>
+public sealed class ListedKeywords
+{
+    /// <summary>The maximum number of keywords that FLAGS lists. Clients may use other keywords as well, because PERMANENTFLAGS has \*.</summary>
+    public const int Limit = 200;
+
+    private ImmutableList<string> _words = [];
+
+    public IReadOnlyList<string> Words => _words;
+
+    public void Add(string keyword) => ImmutableInterlocked.Update(
+        ref _words, words => words.Count == Limit || words.Contains(keyword, StringComparer.OrdinalIgnoreCase) ? words : words.Add(keyword));
+}
