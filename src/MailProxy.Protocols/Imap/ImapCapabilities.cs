@@ -10,7 +10,14 @@ public sealed class ImapCapabilities
     {
         _text = string.Join(' ', names);
         _set = new(names, StringComparer.OrdinalIgnoreCase);
+        (IsLoginDisabled, HasLiteralPlus) = (Has("LOGINDISABLED"), Has("LITERAL+"));
     }
+
+    /// <summary>True if the server refuses the command LOGIN (RFC 9051 6.2.3).</summary>
+    public bool IsLoginDisabled { get; }
+
+    /// <summary>True if the server takes literals without asking for them first (RFC 7888).</summary>
+    public bool HasLiteralPlus { get; }
 
     /// <summary>
     /// Reads a server's list of capabilities, with or without the word CAPABILITY at its start. The list is sent to clients, so names that are not valid atoms
@@ -30,6 +37,9 @@ public sealed class ImapCapabilities
 
     /// <summary>Returns true if the server has the capability, for example <c>IDLE</c> or <c>AUTH=PLAIN</c>.</summary>
     public bool Has(string name) => _set.Contains(name);
+
+    /// <summary>Returns true if the server offers a SASL mechanism, for example <c>PLAIN</c>.</summary>
+    public bool HasMechanism(string mechanism) => Has("AUTH=" + mechanism);
 
     /// <summary>The names in the server's order, separated by single spaces, without the word CAPABILITY.</summary>
     public override string ToString() => _text;

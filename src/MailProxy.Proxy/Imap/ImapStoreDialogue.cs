@@ -139,14 +139,14 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
         ProtocolConnection store, StoreLeg leg, ImapCapabilities capabilities, out StoreSaslExchange? exchange, out string problem)
     {
         (exchange, problem) = (null, "");
-        var isDisabled = leg.Method == StoreLoginMethod.Password && capabilities.Has("LOGINDISABLED");
-        if (leg.Method == StoreLoginMethod.Password && !isDisabled && TryWriteLogin(store, leg, capabilities.Has("LITERAL+")))
+        var isDisabled = leg.Method == StoreLoginMethod.Password && capabilities.IsLoginDisabled;
+        if (leg.Method == StoreLoginMethod.Password && !isDisabled && TryWriteLogin(store, leg, capabilities.HasLiteralPlus))
         {
             return true;
         }
 
-        var mechanism = StoreSaslExchange.MechanismOf(leg.Method, name => capabilities.Has("AUTH=" + name));
-        if (mechanism is null || !capabilities.Has("AUTH=" + mechanism))
+        var mechanism = StoreSaslExchange.MechanismOf(leg.Method, capabilities.HasMechanism);
+        if (mechanism is null || !capabilities.HasMechanism(mechanism))
         {
             problem = mechanism is null ? StoreSaslExchange.Lacks
                 : isDisabled

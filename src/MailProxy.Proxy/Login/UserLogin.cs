@@ -164,7 +164,7 @@ internal sealed class UserLogin(
             _addresses = addresses.Value!;
             if (home.Server is not null)
             {
-                _addresses.ServerIsSlow = () => services.Routing.ServerFailed(home);
+                _addresses.ServerIsSlow = FailureReporter(home);
             }
         }
 
@@ -266,6 +266,9 @@ internal sealed class UserLogin(
         SessionLog.Capped(services.Logger, session.Listener.Name, session.Id, session.Client?.ToString() ?? "-", full.Detail);
         return new FailureReport(ProxyFailure.TooManySessions, full.Detail, null) { IsLogged = true };
     }
+
+    // A method with a lambda allocates memory at each call, and most stores have one server.
+    private Action FailureReporter(StoreNode home) => () => services.Routing.ServerFailed(home);
 
     private StoreLeg LegTo(StoreConnection store) => new(
         _addresses!.Node, NameAtStore, _credential!.Method, services.Settings.Master, _credential.Secret, store.UpgradeWith, session.Number, session.Client,

@@ -20,10 +20,13 @@ public sealed class LoginTranscripts
     }
 
     /// <summary>Returns null if nobody watches this client.</summary>
-    internal LoginTranscript? Begin(SessionContext session, TimeProvider time)
+    internal LoginTranscript? Begin(SessionContext session, TimeProvider time) => _watches.IsEmpty ? null : BeginIfWanted(session, time);
+
+    // A method with a lambda allocates memory at each call, and most logins are not watched.
+    private LoginTranscript? BeginIfWanted(SessionContext session, TimeProvider time)
     {
         var watches = _watches;
-        return watches.IsEmpty || watches.All(watch => !watch.MayWant(session.Client)) ? null
+        return watches.All(watch => !watch.MayWant(session.Client)) ? null
             : new LoginTranscript(session, [.. watches.Where(watch => watch.MayWant(session.Client))], time);
     }
 }

@@ -16,13 +16,7 @@ public static class CandidateOrder
     public static IReadOnlyList<StoreCandidate> Of(StoreNode store, StoreService service, string key)
     {
         var all = store.Candidates;
-        if (all.Count == 1)
-        {
-            return all[0].MayDial(service) ? all : [];
-        }
-
-        return [.. all.Where(candidate => candidate.MayDial(service)).OrderByDescending(candidate => Score(candidate, key))
-            .ThenBy(candidate => candidate.Address, StringComparer.Ordinal)];
+        return all.Count != 1 ? ByScore(all, service, key) : all[0].MayDial(service) ? all : [];
     }
 
     /// <summary>
@@ -35,7 +29,13 @@ public static class CandidateOrder
         return order.Count < store.Candidates.Count ? WithTrial(store, service, key, order) : order;
     }
 
-    // The lambda allocates memory, so this code is a separate method. Most logins do not call it.
+    // Lambdas allocate memory, so the next two methods are separate. Most logins do not call them.
+    private static IReadOnlyList<StoreCandidate> ByScore(IReadOnlyList<StoreCandidate> all, StoreService service, string key) =>
+    [
+        .. all.Where(candidate => candidate.MayDial(service)).OrderByDescending(candidate => Score(candidate, key))
+            .ThenBy(candidate => candidate.Address, StringComparer.Ordinal),
+    ];
+
     private static IReadOnlyList<StoreCandidate> WithTrial(StoreNode store, StoreService service, string key, IReadOnlyList<StoreCandidate> order) =>
         store.Candidates.FirstOrDefault(candidate => candidate.TakeTrial(service, key, order.Count == 0)) is { } trial
             ? [trial, .. order.Where(candidate => candidate != trial)] : order;

@@ -114,11 +114,14 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
     /// <summary>Records that the store answered a login, even by refusing it.</summary>
     public void Succeeded(EndpointHealth endpoint)
     {
-        if (!endpoint.Succeed())
+        if (endpoint.Succeed())
         {
-            return;
+            NoteReturn(endpoint);
         }
+    }
 
+    private void NoteReturn(EndpointHealth endpoint)
+    {
         DownEndpoint? down;
         TimeSpan outage;
         lock (_gate)
