@@ -7,7 +7,6 @@ internal sealed class RocksDatabase : StoreDatabase
 {
     // Write buffers are small, because a process may have several stores, and each column family of a store may fill two buffers.
     private const ulong WriteBufferOctets = 8UL << 20;
-    private const ulong UnsyncedBufferOctets = 32UL << 20;
     private const ulong AllWriteBuffersOctets = 64UL << 20;
     private const ulong BlockCacheOctets = 32UL << 20;
     private const ulong WalOctets = 128UL << 20; // limits the log that is replayed after a crash
@@ -119,9 +118,8 @@ internal sealed class RocksDatabase : StoreDatabase
         var families = new ColumnFamilies(FamilyOptions(blocks));
         foreach (var name in Names.Concat(present ?? []).Distinct(StringComparer.Ordinal).Where(name => name != ColumnFamilies.DefaultName))
         {
-            // The rows of unsynced live for a second. In a large buffer, most of them are deleted before they are written to a file.
-            families.Add(name, name == Names[(int)StoreTable.Unsynced]
-                ? FamilyOptions(blocks).SetWriteBufferSize(UnsyncedBufferOctets).SetCompression(Compression.No) : FamilyOptions(blocks));
+            // The rows of unsynced live for a second, so they are not worth compressing.
+            families.Add(name, name == Names[(int)StoreTable.Unsynced] ? FamilyOptions(blocks).SetCompression(Compression.No) : FamilyOptions(blocks));
         }
 
         return isReadOnly ? RocksDb.OpenReadOnly(options, folder, families, false) : RocksDb.Open(options, folder, families);
