@@ -8,7 +8,8 @@ namespace MailProxy.Moves.Stores;
 /// <param name="authorities">The certificate authorities to trust for the stores' certificates, or null to trust the system's list.</param>
 internal sealed class StoreApiClients(X509Certificate2? certificate, X509Certificate2Collection? authorities) : IDisposable
 {
-    private static readonly TimeSpan Connect = TimeSpan.FromSeconds(5);
+    // This time includes the TLS handshake. Users are often moved because their store is overloaded.
+    private static readonly TimeSpan Connect = TimeSpan.FromSeconds(15);
 
     // The answer to a hold request takes the longest, because the store waits until the user's last session has ended.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
