@@ -45,7 +45,8 @@ internal static class EngineChoice
             Directory.CreateDirectory(folders.Heap);
         }
 
-        // The engine database is recorded when its tables exist, so that a later start can tell lost tables from new ones.
+        // With PostgreSQL, StoreBase writes the file "engine" after it has made the tables.
+        // If a later start finds the file but no tables, the settings name the wrong schema.
         if (present is null && engine != EngineKind.Database)
         {
             Record(folders, engine);

@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Engine;
 
-/// <summary>The keywords that sessions have listed for a mailbox. They are kept only while the mailbox is in memory. Thread-safe.</summary>
+/// <summary>Remembers which keywords a mailbox's FLAGS responses have contained. The list is not saved to disk. Thread-safe.</summary>
 public sealed class ListedKeywords
 {
     /// <summary>The maximum number of keywords that FLAGS lists. Clients may use other keywords as well, because PERMANENTFLAGS has \*.</summary>

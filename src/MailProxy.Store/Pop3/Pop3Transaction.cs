@@ -99,7 +99,7 @@ internal sealed class Pop3Transaction(Pop3Session session, Maildrop maildrop)
                 continue;
             }
 
-            // A long list must not hold up the other sessions of the thread.
+            // Other sessions share this thread, so the rest of a long list is written on the thread pool.
             await session.Peer.LeaveHomeAsync();
             if (!await session.Peer.FlushAsync())
             {

@@ -65,7 +65,7 @@ internal static class StoreDataCommand
             return running;
         }
 
-        // Mail that only one node of a pair has would be lost when that node catches up with the other.
+        // A stopped node of a pair copies the other node's mail at its next start. That would delete any mail that is added here.
         if (addsMail && config.Pair.Role != PairRole.None)
         {
             throw new StoreUnusableException("This node of a pair does not serve now. Run the command on the node that serves.");

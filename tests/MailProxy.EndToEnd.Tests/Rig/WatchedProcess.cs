@@ -39,10 +39,10 @@ internal class WatchedProcess : IAsyncDisposable
     /// <summary>Its number.</summary>
     public int Id => _process.Id;
 
-    /// <summary>Everything it wrote so far. Lines of standard output and of standard error are mixed in any order.</summary>
+    /// <summary>All lines that the process has written so far. Standard output and standard error are mixed in any order.</summary>
     public string Output => string.Join('\n', _lines);
 
-    /// <summary>Its standard output, parsed as one JSON value.</summary>
+    /// <summary>The process's standard output, parsed as JSON. Standard error is left out.</summary>
     public JsonNode Json => JsonNode.Parse(string.Join('\n', _standardOutput))!;
 
     /// <summary>CPU time that it has used, user and system.</summary>

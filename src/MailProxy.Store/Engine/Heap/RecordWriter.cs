@@ -45,11 +45,12 @@ internal sealed class RecordWriter(DiskFiles files, SafeFileHandle file, long le
         return offset;
     }
 
-    /// <summary>Adds the batch that ends a group, and writes all records.</summary>
+    /// <summary>Adds a commit group's database rows as its last record, and writes all buffered records to the file.</summary>
     /// <exception cref="IOException">The records stay in memory.</exception>
     public void Commit(ReadOnlySpan<byte> rows)
     {
-        // A blob that no message uses lets the group end with a block. It comes first, because a replay takes a batch for synced if something follows it.
+        // Direct writes need whole blocks, so a blob of zeros pads the group. The padding must come before the rows:
+        // after a crash, the store assumes that rows were synced if any record follows them.
         if (direct is not null && _buffered >= DirectOctets)
         {
             Add(HeapRecordKind.Blob, 0, Zeros.AsSpan(0, ToBlockEnd(End + (2 * HeapRecord.HeadOctets) + rows.Length)));

@@ -22,10 +22,10 @@ internal sealed class KnownKeywords(ListedKeywords ofMailbox)
         }
     }
 
-    /// <summary>Adds keywords that no message has any more. A client that resynchronizes still has messages with them when it reads FLAGS.</summary>
+    /// <summary>Adds keywords that no message has any more. A client may still have them in its cache, so FLAGS must list them.</summary>
     public void AddEarlier()
     {
-        // Half of the list stays free for keywords that come into use.
+        // Unused keywords may fill only half of the FLAGS list, so that there is room for new ones.
         foreach (var keyword in ofMailbox.Words.TakeWhile(_ => _words.Count < ListedKeywords.Limit / 2))
         {
             TryAdd(keyword);

@@ -120,7 +120,7 @@ public sealed class LdapServersTests
         Assert.All(results, result => Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, result.Outcome));
         Assert.All(results, result => Assert.Contains(relay.Url, result.Detail, StringComparison.Ordinal));
 
-        // The logins have waited together, and not one after the other.
+        // If each login had waited for the one before it, all of them would have taken four times as long as this limit.
         Assert.True(clock.Elapsed < options.Budget * results.Length / 4, $"{clock.Elapsed}");
         Assert.NotNull(directory.Unreadiness);
 
