@@ -37,6 +37,20 @@ class Crowd:
                 self._connect(self._waiting.pop())
             self.step(0.05)
 
+    def change_to(self, users):
+        """Those who are not among these users log out, and the new ones log in. Everybody must be online before."""
+        wanted = set(users)
+        for client in self.clients:
+            if client.user not in wanted:
+                self._poll.unregister(client.socket)
+                client.socket.close()
+                self.online -= 1
+        self.clients = [client for client in self.clients if client.user in wanted]
+        online = {client.user for client in self.clients}
+        self._waiting = [Client(user, number % len(self.ports)) for number, user in enumerate(users) if user not in online]
+        self.clients += self._waiting
+        self.start()
+
     def step(self, timeout):
         now = time.monotonic()
         due, self._later = [client for when, client in self._later if when <= now], [entry for entry in self._later if entry[0] > now]
