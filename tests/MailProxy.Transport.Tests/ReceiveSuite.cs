@@ -38,7 +38,7 @@ public abstract class ReceiveSuite(Func<TimeProvider, IMailTransport> create) : 
             await server.Connection.ReturnHomeAsync();
             if (random.Next(2) == 0)
             {
-                var buffer = new byte[random.Next(1, 20_000)];
+                var buffer = new byte[random.Next(3) == 0 ? 0 : random.Next(1, 20_000)];
                 var receiving = server.Connection.Features.Get<IReceiveFeature>()!.ReceiveAsync(buffer, CancellationToken.None);
                 received.Write(buffer, 0, await receiving.AsTask().WaitAsync(Patience));
                 continue;
@@ -53,6 +53,30 @@ public abstract class ReceiveSuite(Func<TimeProvider, IMailTransport> create) : 
 
         await sending;
         Assert.Equal(sent, received.ToArray());
+    }
+
+    [Fact]
+    public async Task An_empty_target_waits_for_data_and_takes_none()
+    {
+        var (client, server) = await PairAsync();
+        await server.Connection.ReturnHomeAsync();
+        var waiting = ReceiveAsync(server, 0);
+        Assert.False(waiting.IsCompleted);
+        await client.SendAsync("abc");
+        Assert.Equal("", await waiting);
+        Assert.Equal("abc", await ReceiveAsync(server, 100));
+    }
+
+    [Fact]
+    public async Task A_read_of_the_stream_continues_on_the_connections_thread()
+    {
+        var (client, server) = await PairAsync();
+        await server.Connection.LeaveHomeAsync();
+        var home = server.Connection.Features.Get<IHomeThreadFeature>()!;
+        var isAtHome = server.Connection.AsStream().ReadAsync(new byte[10]).AsTask()
+            .ContinueWith(_ => home.IsCurrent, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        await client.SendAsync("abc");
+        Assert.True(await isAtHome.WaitAsync(Patience));
     }
 
     [Fact]

@@ -1,10 +1,10 @@
 namespace MailProxy.Transport.Connections;
 
 /// <summary>A connection as a stream, for libraries that know only streams.</summary>
-internal sealed class ConnectionStream(ConnectionContext connection, IReceiveFeature input) : AsyncStream
+internal sealed class ConnectionStream(ConnectionContext connection, IReceiveFeature input, IHomeThreadFeature home) : AsyncStream
 {
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        buffer.IsEmpty ? WaitForDataAsync(cancellationToken) : input.ReceiveAsync(buffer, cancellationToken);
+        home.IsCurrent ? input.ReceiveAsync(buffer, cancellationToken) : ReadAtHomeAsync(buffer, cancellationToken);
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -30,12 +30,10 @@ internal sealed class ConnectionStream(ConnectionContext connection, IReceiveFea
         base.Dispose(disposing);
     }
 
-    // A caller that reads zero octets only wants to know when data has come. The data stays for its next read.
-    private async ValueTask<int> WaitForDataAsync(CancellationToken cancellationToken)
+    // Libraries move to the thread pool after some waits. Without a return, each later read and write would need two changes of threads.
+    private async ValueTask<int> ReadAtHomeAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
-        var pipe = connection.Transport.Input;
-        var result = await pipe.ReadAsync(cancellationToken);
-        pipe.AdvanceTo(result.Buffer.Start);
-        return 0;
+        await home.ReturnAsync().ConfigureAwait(false);
+        return await input.ReceiveAsync(buffer, cancellationToken).ConfigureAwait(false);
     }
 }

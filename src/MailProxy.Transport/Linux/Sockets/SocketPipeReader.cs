@@ -89,6 +89,12 @@ internal sealed class SocketPipeReader(LinuxConnection connection) : PipeReader,
     public ValueTask<int> ReceiveAsync(Memory<byte> target, CancellationToken cancellationToken)
     {
         var (reactor, socket) = (connection.Reactor, connection.Socket);
+        if (target.IsEmpty)
+        {
+            // During a large transfer the data stays in the socket, so that the next call can receive much of it at once.
+            return reactor.IsCurrent && socket.IsReadable ? ValueTask.FromResult(0) : WaitForDataAsync(cancellationToken);
+        }
+
         var isFree = _received.IsEmpty && !_isPending && !_isCompleted && !_hasEnded && !Volatile.Read(ref _cancelNext);
         if (!isFree || cancellationToken.IsCancellationRequested || !reactor.IsCurrent || socket.IsClosed || !socket.MayReceiveNow || !MayReceive(reactor.Turn))
         {
@@ -104,6 +110,14 @@ internal sealed class SocketPipeReader(LinuxConnection connection) : PipeReader,
             : ValueTask.FromException<int>(socket.ErrorOf(received));
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<int> WaitForDataAsync(CancellationToken cancellationToken)
+    {
+        AdvanceTo((await ReadAsync(cancellationToken)).Buffer.Start);
+        return 0;
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<int> ReceiveSlowlyAsync(Memory<byte> target, CancellationToken cancellationToken)
     {
         _most = Math.Min(target.Length, MaxReceive);
