@@ -19,7 +19,7 @@ public sealed class ApplicationTests : HttpTierFixture
         Listen = "127.0.0.1:0",
         Admin = "127.0.0.1:0",
         Paths = ["/dav/", "/v1/"],
-        Hosts = ["dav.example.org", "127.0.0.1"],
+        Hosts = ["dav.example.org", "127.0.0.1", "bücher.example", "xn--mller-kva.example"],
         UserHeader = "X-Remote-User",
         Origins = ["https://app.example.org"],
     };
@@ -43,6 +43,17 @@ public sealed class ApplicationTests : HttpTierFixture
     }
 
     [Theory]
+    [InlineData("xn--bcher-kva.example")]
+    [InlineData("xn--mller-kva.example:8443")]
+    public async Task A_host_name_with_other_letters_passes_in_its_encoded_form(string host)
+    {
+        var lines = await RawAsync("GET /dav/ HTTP/1.1", $"Host: {host}", "Connection: close");
+        Assert.Contains($"\"Host\":\"{host}\"", lines, StringComparison.Ordinal);
+        Assert.Contains($"\"X-Forwarded-Host\":\"{host}\"", lines, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("GET /dav/ HTTP/1.1", "xn--0.example", 404)]
     [InlineData("GET /elsewhere HTTP/1.1", "dav.example.org", 404)]
     [InlineData("GET /dav/ HTTP/1.1", "www.example.org", 404)]
     [InlineData("GET /davenport HTTP/1.1", "dav.example.org", 404)]

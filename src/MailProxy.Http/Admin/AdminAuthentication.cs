@@ -65,11 +65,12 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
 
     // A browser adds the client's certificate, or this machine's address, to the requests of every page. Origin names the page's server.
     private static bool IsFromForeignPage(HttpContext context) =>
-        context.Request.Headers.Origin.ToString() is { Length: > 0 } origin && !origin.EndsWith($"://{context.Request.Host}", StringComparison.OrdinalIgnoreCase);
+        context.Request.Headers.Origin.ToString() is { Length: > 0 } origin
+        && !origin.EndsWith($"://{context.Request.SentHost().Value}", StringComparison.OrdinalIgnoreCase);
 
     // The name in Host is not this machine's if a foreign page has given its own name this machine's address.
     private static bool IsFromThisMachine(HttpContext context) =>
-        context.Connection.RemoteIpAddress is { } client && IPAddress.IsLoopback(client) && context.Request.Host.Host is var host
+        context.Connection.RemoteIpAddress is { } client && IPAddress.IsLoopback(client) && context.Request.SentHost().Host is var host
         && (host == "localhost" || (IPAddress.TryParse(host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address)));
 
     // Returns null if the client may do nothing.

@@ -106,7 +106,7 @@ internal sealed class AutoconfigMiddleware(RequestDelegate next, SettingsDocumen
             return address[(address.LastIndexOf('@') + 1)..].ToLowerInvariant();
         }
 
-        var host = context.Request.Host.Host.ToLowerInvariant();
+        var host = context.Request.SentHost().Host.ToLowerInvariant();
         return host.StartsWith(Prefix, StringComparison.Ordinal) ? host[Prefix.Length..] : host;
     }
 }

@@ -20,9 +20,5 @@ internal static class ReactorHttp
         await next(connection);
     });
 
-    /// <summary>Returns to the thread of the request's connection, if it has one.</summary>
-    public static ValueTask ReturnHomeAsync(this HttpContext context) =>
-        context.Features.Get<IHomeThreadFeature>() is { IsCurrent: false } home ? home.ReturnAsync() : ValueTask.CompletedTask;
-
     private sealed record Pipes(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }

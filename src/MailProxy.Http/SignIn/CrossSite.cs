@@ -25,7 +25,7 @@ internal static class CrossSite
         return request.Headers["Sec-Fetch-Site"].ToString() switch
         {
             "same-origin" or "none" => false,
-            "" => origin is not null && !IsFromHere(origin, request.Host) && !isAllowed(origin),
+            "" => origin is not null && !IsFromHere(origin, request.SentHost()) && !isAllowed(origin),
             _ => origin is null || !isAllowed(origin),
         };
     }

@@ -12,15 +12,18 @@ namespace MailProxy.Http.Users;
 /// <param name="Password">The password, which the caller disposes.</param>
 internal sealed record BasicCredentials(string User, Secret Password)
 {
+    private const string Scheme = "Basic";
+    private const string Blanks = " \t";
+
     // SASL also limits base64 credentials to this length (RFC 4954 4).
     private const int MaxTokenLength = 12_288;
 
     /// <summary>Returns null if the header has no well-formed Basic credentials.</summary>
     public static BasicCredentials? TryParse(string? header)
     {
-        if (!AuthenticationHeaderValue.TryParse(header, out var value)
-            || !value.Scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase)
-            || value.Parameter is not { Length: > 0 and <= MaxTokenLength } token)
+        var value = header.AsSpan().Trim(Blanks);
+        if (!value.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) || value[Scheme.Length..] is not [' ' or '\t', .. var rest]
+            || rest.TrimStart(Blanks) is not { Length: <= MaxTokenLength } token)
         {
             return null;
         }
@@ -28,7 +31,7 @@ internal sealed record BasicCredentials(string User, Secret Password)
         var octets = new byte[Base64.GetMaxDecodedFromUtf8Length(token.Length)];
         try
         {
-            return Convert.TryFromBase64String(token, octets, out var length) ? Split(octets.AsSpan(0, length)) : null;
+            return Convert.TryFromBase64Chars(token, octets, out var length) ? Split(octets.AsSpan(0, length)) : null;
         }
         finally
         {

@@ -1,5 +1,5 @@
-using MailProxy.Http.Hosting;
 using MailProxy.Routing.Rules;
+using MailProxy.Transport.Connections;
 using Microsoft.AspNetCore.Http.Features;
 using Yarp.ReverseProxy.Forwarder;
 
@@ -7,7 +7,7 @@ namespace MailProxy.Http.Users;
 
 /// <summary>Authenticates the user and forwards the request to the user's store. If the store fails, the client gets 503.</summary>
 internal sealed class HomeStoreMiddleware(
-    ServedRequests served, CrossOrigin origins, UserAuthentication authentication, IRouter router, StoreHttpClientSettings stores, StoreForwarding forwarding,
+    HttpOptions options, CrossOrigin origins, UserAuthentication authentication, IRouter router, StoreHttpClientSettings stores, StoreForwarding forwarding,
     RunningRequests running, RequestMetrics metrics, TimeProvider time, ILogger logger)
 {
     // If the user's store changes more often than this during one request, something is wrong with the routing data.
@@ -18,6 +18,8 @@ internal sealed class HomeStoreMiddleware(
 
     // Most stores restart within 10 seconds.
     private static readonly TimeSpan RetryAfterStore = TimeSpan.FromSeconds(10);
+
+    private readonly ServedRequests _served = new(options);
 
     public Task InvokeAsync(HttpContext context) => metrics.IsOn ? MeasureAsync(context) : AnswerAsync(context);
 
@@ -36,14 +38,15 @@ internal sealed class HomeStoreMiddleware(
 
     private async Task AnswerAsync(HttpContext context)
     {
-        if (!served.Contains(context.Request))
+        var target = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
+        if (!_served.Contains(context.Request))
         {
-            logger.LogDebug("HTTP: 404 for {Path} at {Host}: not in Http:Paths, or not in Http:Hosts", PathOf(context), context.Request.Host.Value);
+            logger.LogDebug("HTTP: 404 for {Path} at {Host}: not in Http:Paths, or not in Http:Hosts", PathOf(target), context.Request.SentHost().Value);
             context.Response.StatusCode = StatusCodes.Status404NotFound;
             return;
         }
 
-        if (ServedRequests.HasDots(context))
+        if (ServedRequests.HasDots(target))
         {
             context.Response.StatusCode = StatusCodes.Status400BadRequest;
             return;
@@ -73,7 +76,7 @@ internal sealed class HomeStoreMiddleware(
             {
                 if (!RouteDrift.HasMoved(router.Route(user.Name, user.Home), decision))
                 {
-                    await ServeAsync(context, user, decision);
+                    await ServeAsync(context, target, user, decision);
                     return;
                 }
             }
@@ -86,7 +89,7 @@ internal sealed class HomeStoreMiddleware(
         await Refusals.UnavailableAsync(context, RetryAfterHold);
     }
 
-    private async Task ServeAsync(HttpContext context, DirectoryUser user, RouteDecision decision)
+    private async Task ServeAsync(HttpContext context, string target, DirectoryUser user, RouteDecision decision)
     {
         var started = time.GetTimestamp();
         var login = stores.Tokens?.Invoke(decision.Store!, user.Name) ?? StoreTokenAnswer.NotNeeded;
@@ -108,21 +111,21 @@ internal sealed class HomeStoreMiddleware(
         }
 
         // The directory or a waiting move may have continued on another thread.
-        await context.ReturnHomeAsync();
-        context.Features.Set(user);
-        context.Features.Set(login);
+        var home = (IHomeThreadFeature?)context.Features[typeof(IHomeThreadFeature)];
+        await (home?.ReturnAsync() ?? ValueTask.CompletedTask);
+        var transformer = new StoreTransformer(options, user.Name, login, target);
         ForwarderError? error;
         var request = running.Add(context, user, decision);
         try
         {
-            error = await forwarding.ForwardAsync(context, decision.Store!, user.Name);
+            error = await forwarding.ForwardAsync(context, decision.Store!, user.Name, transformer, home);
         }
         finally
         {
             running.Remove(request);
         }
 
-        var problem = await AnswerFailureAsync(context, user, decision, error);
+        var problem = await AnswerFailureAsync(context, user, decision, error, transformer.Refusal);
         if (!logger.IsEnabled(LogLevel.Information))
         {
             return;
@@ -131,15 +134,15 @@ internal sealed class HomeStoreMiddleware(
         logger.LogInformation(
             "HTTP {User} -> {Store} ({Reason}: {Detail}) {Method} {Status} in {Milliseconds:0} ms: {Path} from {Client}{Problem}",
             user.Name, decision.StoreId, decision.Reason, decision.Detail, context.Request.Method, context.Response.StatusCode,
-            time.GetElapsedTime(started).TotalMilliseconds, PathOf(context), context.Connection.RemoteIpAddress, problem);
+            time.GetElapsedTime(started).TotalMilliseconds, PathOf(target), context.Connection.RemoteIpAddress, problem);
     }
 
     // Returns the problem for the log line, or an empty text.
-    private async Task<string> AnswerFailureAsync(HttpContext context, DirectoryUser user, RouteDecision decision, ForwarderError? error)
+    private async ValueTask<string> AnswerFailureAsync(HttpContext context, DirectoryUser user, RouteDecision decision, ForwarderError? error, string? refusal)
     {
-        if (context.Features.Get<StoreRefusal>() is { } refusal)
+        if (refusal is not null)
         {
-            logger.LogError("HTTP {User}: {Store} refused our login: {Why}", user.Name, decision.StoreId, refusal.Challenge);
+            logger.LogError("HTTP {User}: {Store} refused our login: {Why}", user.Name, decision.StoreId, refusal);
             context.Response.Clear();
             await Refusals.UnavailableAsync(context, RetryAfterStore);
             return "";
@@ -169,9 +172,9 @@ internal sealed class HomeStoreMiddleware(
     }
 
     // Returns the path for the log, without the query, which may contain secrets. The client has encoded all characters that are not ASCII.
-    private static string PathOf(HttpContext context)
+    private static string PathOf(string target)
     {
-        var path = context.Features.Get<IHttpRequestFeature>()!.RawTarget.Split('?')[0];
+        var path = target.Split('?')[0];
         return path.Length > 200 ? path[..200] + "..." : path;
     }
 }

@@ -1,5 +1,3 @@
-using Microsoft.AspNetCore.Http.Features;
-
 namespace MailProxy.Http.Users;
 
 /// <summary>Decides by path and host name which requests the proxy passes on to users' stores.</summary>
@@ -11,23 +9,27 @@ internal sealed class ServedRequests(HttpOptions options)
 
     private readonly PathString[] _paths =
         [.. PathsOf(options).Concat(options.Paths.Count == 0 ? [] : WellKnown).Select(path => new PathString(path.TrimEnd('/')))];
-    private readonly HashSet<string> _hosts = new(options.Hosts, StringComparer.OrdinalIgnoreCase);
+    private readonly HashSet<string> _hosts = new(options.Hosts.Select(AsSent), StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The configured paths, or the default.</summary>
     public static IReadOnlyList<string> PathsOf(HttpOptions options) => options.Paths.Count == 0 ? ["/v1/"] : options.Paths;
 
     public bool Contains(HttpRequest request) =>
-        (_hosts.Count == 0 || _hosts.Contains(request.Host.Host))
+        (_hosts.Count == 0 || _hosts.Contains(request.SentHost().Host))
         && Array.Exists(_paths, path => request.Path.StartsWithSegments(path, StringComparison.Ordinal));
 
     /// <summary>
     /// True if the path has a part <c>.</c> or <c>..</c>, also in an encoded form. The store gets the path as the client wrote it, so such a part could lead to
     /// a path that the proxy must not serve.
     /// </summary>
-    public static bool HasDots(HttpContext context)
+    /// <param name="target">The path and the query as the client wrote them.</param>
+    public static bool HasDots(string target)
     {
-        var path = context.Features.Get<IHttpRequestFeature>()!.RawTarget.Split('?')[0];
-        return path.Contains('.', StringComparison.Ordinal) || path.Contains("%2e", StringComparison.OrdinalIgnoreCase)
-            ? Uri.UnescapeDataString(path).Split('/', '\\').Any(part => part is "." or "..") : false;
+        var path = target.IndexOf('?', StringComparison.Ordinal) is >= 0 and var query ? target.AsSpan(0, query) : target;
+        return (path.Contains('.') || path.Contains("%2e", StringComparison.OrdinalIgnoreCase))
+            && Uri.UnescapeDataString(path).Split('/', '\\').Any(part => part is "." or "..");
     }
+
+    // Clients send bücher.example as xn--bcher-kva.example (RFC 5890 2.3.2.1).
+    private static string AsSent(string host) => !Ascii.IsValid(host) && Uri.TryCreate($"http://{host}/", UriKind.Absolute, out var url) ? url.IdnHost : host;
 }

@@ -39,8 +39,9 @@ internal sealed class StoreConnections : IDisposable
             ConnectAsync(address, _options.GetValue(settings.Tls(address.Host), static t => ClientTls.Options(t.Authorities, t.ClientCertificate)), stop));
     }
 
-    public HttpMessageInvoker For(StoreNode store, HttpContext context) => store.Tls != StoreTlsMode.None ? _encrypted
-        : _transport is null || context.Features.Get<IHomeThreadFeature>() is not { } home ? _clear
+    /// <param name="home">The thread of the client's connection, if it has one.</param>
+    public HttpMessageInvoker For(StoreNode store, IHomeThreadFeature? home) => store.Tls != StoreTlsMode.None ? _encrypted
+        : _transport is null || home is null ? _clear
         : _byThread.GetOrAdd(
             home.Context, static (thread, transport) => Create((address, stop) => ConnectOnAsync(thread, transport, address, stop)), _transport);
 

@@ -1,5 +1,6 @@
 using MailProxy.Routing.Catalog;
 using MailProxy.Routing.Health;
+using MailProxy.Transport.Connections;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace MailProxy.Http.Users;
@@ -9,18 +10,22 @@ internal sealed class StoreForwarding(
     IHttpForwarder forwarder, StoreConnections connections, HttpOptions options, StoreHealthMonitor? health, ILogger logger)
 {
     private readonly ForwarderRequestConfig _request = new() { ActivityTimeout = options.IdleTimeout, Version = HttpVersion.Version11 };
-    private readonly StoreTransformer _transformer = new(options);
 
     /// <summary>Returns null if no address of the store can be used. The client then has no response yet, so the caller must send one.</summary>
-    public async Task<ForwarderError?> ForwardAsync(HttpContext context, StoreNode store, string user)
+    public async Task<ForwarderError?> ForwardAsync(HttpContext context, StoreNode store, string user, StoreTransformer transformer, IHomeThreadFeature? home)
     {
         var candidates = CandidateOrder.Of(store, StoreService.Http, user);
         for (var i = 0; i < candidates.Count; i++)
         {
             var endpoint = candidates[i].For(StoreService.Http)!;
             var destination = PrefixOf(candidates[i]);
-            context.Features.Set<IForwarderErrorFeature>(null);
-            var error = await forwarder.SendAsync(context, destination, connections.For(store, context), _request, _transformer, context.RequestAborted);
+            var error = await forwarder.SendAsync(context, destination, connections.For(store, home), _request, transformer, CancellationToken.None);
+            if (error == ForwarderError.None)
+            {
+                health?.Succeeded(endpoint);
+                return error;
+            }
+
             if (!Failed(context, store, endpoint) || i == candidates.Count - 1 || context.Response.HasStarted || context.RequestAborted.IsCancellationRequested)
             {
                 return error;
@@ -30,6 +35,7 @@ internal sealed class StoreForwarding(
             logger.LogWarning(
                 "HTTP: {Store} cannot be reached at {Address}: {Problem}; trying the next address", store.Id, endpoint,
                 context.GetForwarderErrorFeature()!.Exception!.Message);
+            context.Features.Set<IForwarderErrorFeature>(null);
             context.Response.Clear();
         }
 
@@ -46,20 +52,15 @@ internal sealed class StoreForwarding(
     // Returns true only if the connection failed before the store received anything.
     private bool Failed(HttpContext context, StoreNode store, EndpointHealth endpoint)
     {
-        var failure = context.GetForwarderErrorFeature();
-        if (failure is null)
-        {
-            health?.Succeeded(endpoint);
-            return false;
-        }
+        var failure = context.GetForwarderErrorFeature()?.Exception;
 
         // If the connection succeeded, a later failure does not prove that the address is down. The request or its client may be the cause.
-        if (!IsWithoutConnection(failure.Exception))
+        if (!IsWithoutConnection(failure))
         {
             return false;
         }
 
-        health?.Failed(store, StoreService.Http, endpoint, failure.Exception!.Message);
+        health?.Failed(store, StoreService.Http, endpoint, failure!.Message);
         return true;
     }
 

@@ -1,5 +1,4 @@
 using MailProxy.Http.SignIn;
-using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
 using Yarp.ReverseProxy.Forwarder;
 
@@ -9,7 +8,9 @@ namespace MailProxy.Http.Users;
 /// Passes a request on as the client wrote it, except for the headers that say who the user and the client are. The proxy removes these headers and adds its
 /// own. A store trusts them only if the proxy has a verified client certificate, or sends a token that it has signed for this user.
 /// </summary>
-internal sealed class StoreTransformer(HttpOptions options) : HttpTransformer
+/// <param name="user">The user's name in the directory.</param>
+/// <param name="target">The path and the query as the client wrote them.</param>
+internal sealed class StoreTransformer(HttpOptions options, string user, StoreTokenAnswer login, string target) : HttpTransformer
 {
     /// <summary>The header with the user's name in the directory, in UTF-8.</summary>
     public const string UserHeader = "X-MailProxy-User";
@@ -20,6 +21,9 @@ internal sealed class StoreTransformer(HttpOptions options) : HttpTransformer
     private static readonly string[] Names = ["forwarded", "remote-user", "x-remote-user", "x-real-ip"];
     private static readonly string[] Prefixes = ["x-mailproxy-", "x-forwarded-", "x-original-"];
 
+    /// <summary>The store's WWW-Authenticate if it answered 401 to the proxy's own credentials; otherwise null.</summary>
+    public string? Refusal { get; private set; }
+
     public override async ValueTask TransformRequestAsync(
         HttpContext httpContext, HttpRequestMessage proxyRequest, string destinationPrefix, CancellationToken cancellationToken)
     {
@@ -27,21 +31,21 @@ internal sealed class StoreTransformer(HttpOptions options) : HttpTransformer
         var (request, headers) = (httpContext.Request, proxyRequest.Headers);
         RemoveOurs(headers);
 
-        proxyRequest.RequestUri = TargetOf(httpContext, destinationPrefix);
-        headers.Host = request.Host.HasValue ? request.Host.Value : null;
+        proxyRequest.RequestUri = TargetOf(request, destinationPrefix);
+        var host = request.SentHost();
+        headers.Host = host.HasValue ? host.Value : null;
         var client = httpContext.Connection.RemoteIpAddress;
         headers.TryAddWithoutValidation("X-Forwarded-For", (client?.IsIPv4MappedToIPv6 == true ? client.MapToIPv4() : client)?.ToString());
         headers.TryAddWithoutValidation("X-Forwarded-Proto", request.Scheme);
-        headers.TryAddWithoutValidation("X-Forwarded-Host", request.Host.Value);
-        headers.TryAddWithoutValidation(
-            "X-Forwarded-Port", (request.Host.Port ?? (request.IsHttps ? 443 : 80)).ToString(CultureInfo.InvariantCulture));
+        headers.TryAddWithoutValidation("X-Forwarded-Host", host.Value);
+        headers.TryAddWithoutValidation("X-Forwarded-Port", (host.Port ?? (request.IsHttps ? 443 : 80)).ToString(CultureInfo.InvariantCulture));
 
         // Headers are written as Latin-1, which makes one octet of each character. So each character here must be one octet of the UTF-8 text.
-        var user = Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(httpContext.Features.Get<DirectoryUser>()!.Name));
-        headers.TryAddWithoutValidation(UserHeader, user);
+        var name = Ascii.IsValid(user) ? user : Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(user));
+        headers.TryAddWithoutValidation(UserHeader, name);
         if (options.UserHeader.Length > 0)
         {
-            headers.TryAddWithoutValidation(options.UserHeader, user);
+            headers.TryAddWithoutValidation(options.UserHeader, name);
         }
 
         if (options.SignIn.IsOn && headers.TryGetValues(HeaderNames.Cookie, out var cookies))
@@ -51,9 +55,12 @@ internal sealed class StoreTransformer(HttpOptions options) : HttpTransformer
 
         // A store may refuse a large body without reading it all. HttpClient sees such a refusal only if it has sent "Expect: 100-continue" and waited (RFC
         // 9110 10.1.1). Small bodies are sent without this header, because some stores ignore it, and the proxy would wait for nothing.
-        headers.ExpectContinue = proxyRequest.Content is not null && !(request.ContentLength < LargeBody) ? true : null;
+        var isLarge = proxyRequest.Content is not null && !(request.ContentLength < LargeBody);
+        if (isLarge || request.Headers.Expect.Count > 0)
+        {
+            headers.ExpectContinue = isLarge ? true : null;
+        }
 
-        var login = httpContext.Features.Get<StoreTokenAnswer>()!;
         if (!login.IsClients)
         {
             headers.Remove(HeaderNames.Authorization);
@@ -68,10 +75,10 @@ internal sealed class StoreTransformer(HttpOptions options) : HttpTransformer
     public override async ValueTask<bool> TransformResponseAsync(
         HttpContext httpContext, HttpResponseMessage? proxyResponse, CancellationToken cancellationToken)
     {
-        if (proxyResponse is { StatusCode: HttpStatusCode.Unauthorized } refused && !httpContext.Features.Get<StoreTokenAnswer>()!.IsClients)
+        if (proxyResponse is { StatusCode: HttpStatusCode.Unauthorized } refused && !login.IsClients)
         {
             // The store refused the proxy's credentials, not the user's. The client must not get the store's 401, which would look like a wrong password.
-            httpContext.Features.Set(new StoreRefusal(refused.Headers.WwwAuthenticate.ToString()));
+            Refusal = refused.Headers.WwwAuthenticate.ToString();
             return false;
         }
 
@@ -95,7 +102,7 @@ internal sealed class StoreTransformer(HttpOptions options) : HttpTransformer
             return;
         }
 
-        var clear = $"http://{context.Request.Host.Value}";
+        var clear = $"http://{context.Request.SentHost().Value}";
         if (target.StartsWith(clear, StringComparison.OrdinalIgnoreCase)
             && (target.Length == clear.Length || target[clear.Length] is '/' or '?' or '#'))
         {
@@ -141,10 +148,7 @@ internal sealed class StoreTransformer(HttpOptions options) : HttpTransformer
     }
 
     // Uses the path exactly as the client wrote it. The property Request.Path is decoded. If it were encoded again, the store would get %252F instead of %2F.
-    private static Uri TargetOf(HttpContext context, string destination) => context.Features.Get<IHttpRequestFeature>()!.RawTarget is ['/', .. var rest]
-        ? new Uri(destination + rest, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true })
-        : RequestUtilities.MakeDestinationAddress(destination, context.Request.Path, context.Request.QueryString);
+    private Uri TargetOf(HttpRequest request, string destination) => target.StartsWith('/')
+        ? new Uri(string.Concat(destination, target.AsSpan(1)), new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true })
+        : RequestUtilities.MakeDestinationAddress(destination, request.Path, request.QueryString);
 }
-
-/// <summary>A store answered 401 to the proxy's own credentials.</summary>
-internal sealed record StoreRefusal(string Challenge);

@@ -16,7 +16,7 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
         new(user, "", password, "PLAIN", "http", ClientOf(context), context.Request.IsHttps);
 
     /// <summary>Returns null if authentication failed. The client has then already got the error response.</summary>
-    public async Task<DirectoryUser?> AuthenticateAsync(HttpContext context)
+    public async ValueTask<DirectoryUser?> AuthenticateAsync(HttpContext context)
     {
         if (!await IsSafeAsync(context))
         {
@@ -59,7 +59,7 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
     }
 
     /// <summary>Asks the directory, and logs failures.</summary>
-    public async Task<AuthenticationResult> AskAsync(AuthenticationRequest request, CancellationToken cancellationToken)
+    public async ValueTask<AuthenticationResult> AskAsync(AuthenticationRequest request, CancellationToken cancellationToken)
     {
         var result = await directory.AuthenticateAsync(request, cancellationToken);
         if (result is not { Outcome: AuthenticationOutcome.Authenticated, User: { } user })

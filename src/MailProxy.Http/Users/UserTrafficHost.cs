@@ -81,7 +81,7 @@ internal static class UserTrafficHost
 
                 var forwarding = new StoreForwarding(application.Services.GetRequiredService<IHttpForwarder>(), connections, options, health, logger);
                 application.Run(new HomeStoreMiddleware(
-                    new ServedRequests(options), origins, authentication, router, stores, forwarding, running, metrics, time, logger).InvokeAsync);
+                    options, origins, authentication, router, stores, forwarding, running, metrics, time, logger).InvokeAsync);
             },
             kestrel =>
             {
