@@ -19,7 +19,7 @@ internal static class DevBanner
           submission {settings.Port(587)}   submissions {settings.Port(465)}   MX {settings.Port(25)}   LMTP {settings.Port(24)}   ManageSieve {settings.Port(4190)}
           HTTP {settings.Port(7080)}   admin {settings.Port(7081)}   agent-check {settings.Port(7082)}   admin API {settings.Port(7083)}   Consul API {settings.Port(7500)}
 
-          console   http://127.0.0.1:{settings.Port(7083)}/console
+          console   {DevConsole.UrlOf(settings)}
           stores    {(stores.Count == 0 ? "in this process" : string.Join(", ", stores.Select(store => $"{store.Name}: process {store.Id}")))}
           users     alice@example.org, bob@example.org, carol@example.org; password: secret ({files.Users})
           CA        {files.Authority}

@@ -84,6 +84,7 @@ internal sealed class DevCluster : INode
 
         _parts.Push(await ProxyHost.StartAsync(configs.Proxy(), loggers, ownsLoggers: false, TimeProvider.System, cancellationToken));
         DevNodeFile.Write(files.ProxyConfiguration, configs.Proxy());
+        await DevConsole.WarmUpAsync(settings, loggers.CreateLogger<ProxyNode>(), cancellationToken);
         (loggers as LeveledLoggerFactory)?.Flush();
         Console.WriteLine(DevBanner.Text(settings, files, processes));
     }

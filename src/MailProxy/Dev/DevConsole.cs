@@ -1,0 +1,22 @@
+namespace MailProxy.Dev;
+
+internal static class DevConsole
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    public static string UrlOf(DevSettings settings) => $"http://127.0.0.1:{settings.Port(7083)}/console";
+
+    /// <summary>Asks for the web console's first page, so that people do not wait a second while .NET compiles it.</summary>
+    public static async Task WarmUpAsync(DevSettings settings, ILogger logger, CancellationToken cancellationToken)
+    {
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = Patience };
+        try
+        {
+            await client.GetByteArrayAsync(new Uri(UrlOf(settings)), cancellationToken);
+        }
+        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            logger.LogWarning("The web console does not answer: {Reason}", exception.Message);
+        }
+    }
+}
