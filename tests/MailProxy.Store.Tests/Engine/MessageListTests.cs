@@ -39,4 +39,30 @@ public sealed class MessageListTests
                 earlier.ChangesTo(list).Select(change => (change.Message.Entry.Uid, change.Before, change.After)));
         }
     }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Single_deliveries_keep_their_order_in_few_chunks(int seed)
+    {
+        var random = new Random(seed);
+        var (list, uids) = (MessageList.Empty, new List<uint>());
+        for (var uid = 1u; uid <= 2_000; uid++)
+        {
+            var earlier = list;
+            list = list.With([new(uid, new StoredMessage(new(uid, uid, MessageFlags.None, [], default, 1), uid))]);
+            uids.Add(uid);
+            Assert.Equal([(-1, uids.Count - 1)], earlier.ChangesTo(list).Select(change => (change.Before, change.After)));
+            if (random.Next(50) == 0)
+            {
+                var gone = uids[random.Next(uids.Count)];
+                list = list.With([new(gone, null)]);
+                uids.Remove(gone);
+            }
+
+            Assert.Equal(uids, list.Select(message => message.Uid));
+        }
+
+        Assert.InRange(list.Chunks.Length, 1, 30);
+    }
 }

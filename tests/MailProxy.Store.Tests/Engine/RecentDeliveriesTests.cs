@@ -49,6 +49,18 @@ public abstract class RecentDeliveriesTests(EngineKind engine) : EngineTests(eng
     }
 
     [Fact]
+    public async Task After_a_restart_each_of_many_announced_repeats_is_known_while_the_entries_are_read()
+    {
+        await using var store = await TestStore.OpenAsync(time: _time);
+        string[] users = [.. Enumerable.Range(0, 200).Select(number => $"user{number:000}@example.org")];
+        await store.DeliverOnceAsync(First, "a.1", users);
+        string[] awaited = [.. users.Where((_, index) => index % 16 == 0).Reverse()];
+        await store.AwaitRepeatAsync("a.1", awaited);
+        await store.ReopenAsync();
+        Assert.Equal(awaited, await store.DeliverOnceAsync(First, "b.1", [.. users.Reverse()]));
+    }
+
+    [Fact]
     public async Task A_repeat_can_be_repeated_itself()
     {
         await using var store = await TestStore.OpenAsync(time: _time);

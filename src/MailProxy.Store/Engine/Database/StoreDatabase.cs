@@ -6,7 +6,7 @@ internal abstract class StoreDatabase : IDisposable
     /// <summary>Completes when this process has lost the right to write.</summary>
     public virtual Task Lost { get; } = new TaskCompletionSource().Task;
 
-    /// <summary>Returns the keys of the deliveries whose repeat is awaited. Returns null if reading a row for each delivery is cheap enough.</summary>
+    /// <summary>Returns the keys of the deliveries whose repeat is awaited. Returns null if the database has no index of them.</summary>
     public virtual List<byte[]>? ListAwaited() => null;
 
     /// <summary>Writes a batch. If <paramref name="durable"/> is true, the method returns when the batch is on the disk.</summary>

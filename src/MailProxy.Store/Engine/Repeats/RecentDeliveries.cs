@@ -20,8 +20,7 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
     // No entry with this time or an earlier one is left. Until the next second begins, there is nothing to search for.
     private long? _removedUntil;
 
-    // The keys of all entries whose repeat is awaited, and perhaps some more. Null if the database is asked for each delivery.
-    private readonly HashSet<byte[]>? _awaited = database.ListAwaited()?.ToHashSet(KeyComparer.Instance);
+    private readonly AwaitedRepeats _awaited = new(database);
 
     public bool IsOn => window > TimeSpan.Zero;
 
@@ -29,7 +28,7 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
 
     /// <summary>True if the user has this message, and its sender is expected to repeat it.</summary>
     public bool IsAwaited(string user, byte[] digest) =>
-        _awaited?.Contains(RecentDeliveryKeys.OfDelivery(user, digest)) != false && Find(user, digest) is { IsAwaited: true };
+        _awaited.MayContain(RecentDeliveryKeys.OfDelivery(user, digest)) && Find(user, digest) is { IsAwaited: true };
 
     /// <summary>
     /// Returns the entry of a message that the user got recently, or null if there is none. Deliveries that are not durable yet are included.
@@ -86,7 +85,7 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
             _pending[key] = copy;
             if (copy.IsAwaited)
             {
-                _awaited?.Add(key);
+                _awaited.Add(key);
             }
         }
     }
@@ -172,7 +171,7 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
                 batch.Delete(StoreTable.Taken, keys[i]);
                 if (!_pending.ContainsKey(keys[i]))
                 {
-                    _awaited?.Remove(keys[i]);
+                    _awaited.Remove(keys[i]);
                 }
             }
 

@@ -19,6 +19,9 @@ internal static class RecentDeliveryKeys
     /// <summary>The prefix of all T keys (time, user and digest).</summary>
     public static readonly byte[] Oldest = "T"u8.ToArray();
 
+    /// <summary>The prefix of all U keys (user and digest).</summary>
+    public static readonly byte[] First = "U"u8.ToArray();
+
     /// <summary>Returns the prefix of all U keys (user and digest) of this user.</summary>
     public static byte[] OfUser(string user) => Encoding.UTF8.GetBytes($"U{user}\0");
 
@@ -59,8 +62,9 @@ internal static class RecentDeliveryKeys
     }
 
     public static RecentDelivery ReadValue(ReadOnlySpan<byte> digest, ReadOnlySpan<byte> value) => new(
-        digest.ToArray(), ReadTime(value), value.Length > sizeof(long) && value[sizeof(long)] == 1,
-        value.Length > AttemptStart ? Encoding.ASCII.GetString(value[AttemptStart..]) : "");
+        digest.ToArray(), ReadTime(value), IsAwaited(value), value.Length > AttemptStart ? Encoding.ASCII.GetString(value[AttemptStart..]) : "");
+
+    public static bool IsAwaited(ReadOnlySpan<byte> value) => value.Length > sizeof(long) && value[sizeof(long)] == 1;
 
     public static long ReadTime(ReadOnlySpan<byte> value) => BinaryPrimitives.ReadInt64LittleEndian(value);
 

@@ -88,6 +88,12 @@ public sealed class MessageList : IReadOnlyList<MessageEntry>
     /// <param name="changes">The changes, in ascending order of their UIDs.</param>
     internal MessageList With(IEnumerable<KeyValuePair<uint, StoredMessage?>> changes)
     {
+        if (changes.TryGetNonEnumeratedCount(out var count) && count == 1
+            && changes.First() is { Value: { } added } && ChunkOf(added.Entry.Uid) == _chunks.Length)
+        {
+            return Append(added);
+        }
+
         List<StoredMessage[]> chunks = new(_chunks.Length + 1);
         var taken = 0;
         using var change = changes.GetEnumerator();
@@ -116,6 +122,28 @@ public sealed class MessageList : IReadOnlyList<MessageEntry>
 
         chunks.AddRange(_chunks.AsSpan(taken));
         return new([.. chunks]);
+    }
+
+    /// <summary>
+    /// Adds a message whose UID is higher than all others. The message gets a chunk of its own, which is joined with the last chunks while they are not longer.
+    /// On average, a delivery then copies 4 messages instead of 128.
+    /// </summary>
+    private MessageList Append(in StoredMessage message)
+    {
+        var (kept, length) = (_chunks.Length, 1);
+        for (; kept > 0 && _chunks[kept - 1].Length <= length && _chunks[kept - 1].Length + length <= ChunkLength; kept--)
+        {
+            length += _chunks[kept - 1].Length;
+        }
+
+        var joined = new StoredMessage[length];
+        for (var chunk = kept; chunk < _chunks.Length; chunk++)
+        {
+            _chunks[chunk].CopyTo(joined, _starts[chunk] - _starts[kept]);
+        }
+
+        joined[^1] = message;
+        return new([.. _chunks.AsSpan(0, kept), joined]);
     }
 
     /// <summary>Returns the messages that are new, gone or changed in a later list, in ascending order.</summary>
