@@ -1,44 +1,47 @@
 namespace MailProxy.Proxy.Sessions;
 
 /// <summary>
-/// Gives memory back to the system after many logins in a short time. Garbage collections during these logins leave half-empty memory pages behind, which take
-/// about as much memory as the sessions themselves. One compacting collection frees the half-empty pages.
+/// Keeps the memory of a quiet node small. Garbage collections during many logins leave half-empty memory pages behind, which take about as much memory as the
+/// sessions themselves. One compacting collection frees these pages.
 /// </summary>
 public sealed class MemoryTrim : IDisposable
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
 
+    // Allocated memory is counted in steps of this size. A node is quiet while it stays within one step.
+    private const long StepBytes = 2 * 1024 * 1024;
+
     // A compacting collection stops all threads for about a millisecond per megabyte of live objects. Compacting collections must therefore be rare, and run
     // only when sessions do not notice them.
     private const int ChecksBetweenTrims = 20;
     private const int QuietChecks = 2;
-    private const int BurstCollections = 8;
+    private const int BurstSteps = 8;
     private const long MaxLiveBytes = 48 * 1024 * 1024;
 
     private readonly ITimer _timer;
-    private readonly Func<int> _count;
+    private readonly Func<long> _allocatedBytes;
     private readonly Func<long> _liveBytes;
-    private readonly Action _collect;
-    private int _seen;
-    private int _trimmedAt;
+    private readonly Action _compact;
+    private readonly Action _collectYoung;
+    private long _seen;
+    private long _trimmedAt;
     private int _quietChecks;
     private int _checksToWait;
 
     public MemoryTrim(TimeProvider time)
         : this(
             time,
-            static () => GC.CollectionCount(0),
+            static () => GC.GetTotalAllocatedBytes(),
             static () => GC.GetTotalMemory(forceFullCollection: false),
-            static () => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true))
+            static () => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true),
+            static () => GC.Collect(0))
     {
     }
 
-    /// <param name="count">Returns the number of garbage collections so far.</param>
-    /// <param name="collect">Runs a compacting collection. The number that <paramref name="count"/> returns includes this collection.</param>
-    internal MemoryTrim(TimeProvider time, Func<int> count, Func<long> live, Action collect)
+    internal MemoryTrim(TimeProvider time, Func<long> allocated, Func<long> live, Action compact, Action collectYoung)
     {
-        (_count, _liveBytes, _collect) = (count, live, collect);
-        _seen = _trimmedAt = count();
+        (_allocatedBytes, _liveBytes, _compact, _collectYoung) = (allocated, live, compact, collectYoung);
+        _seen = _trimmedAt = allocated() / StepBytes;
         _timer = time.CreateTimer(static self => ((MemoryTrim)self!).Check(), this, CheckInterval, CheckInterval);
     }
 
@@ -47,16 +50,22 @@ public sealed class MemoryTrim : IDisposable
     private void Check()
     {
         _checksToWait = Math.Max(0, _checksToWait - 1);
-        var collections = _count();
-        _quietChecks = collections == _seen ? _quietChecks + 1 : 0;
-        _seen = collections;
-        if (_checksToWait > 0 || _quietChecks < QuietChecks || collections - _trimmedAt < BurstCollections || _liveBytes() > MaxLiveBytes)
+        var steps = _allocatedBytes() / StepBytes;
+        _quietChecks = steps == _seen ? _quietChecks + 1 : 0;
+        _seen = steps;
+        if (_quietChecks == QuietChecks)
+        {
+            // The garbage collector would wait until new objects fill 16 MiB, which only pays on a busy node.
+            _collectYoung();
+        }
+
+        if (_checksToWait > 0 || _quietChecks < QuietChecks || steps - _trimmedAt < BurstSteps || _liveBytes() > MaxLiveBytes)
         {
             return;
         }
 
-        _collect();
-        _seen = _trimmedAt = _count();
+        _compact();
+        _trimmedAt = steps;
         _checksToWait = ChecksBetweenTrims;
     }
 }

@@ -5,15 +5,18 @@ namespace MailProxy.Proxy.Tests.Sessions;
 
 public sealed class MemoryTrimTests : IDisposable
 {
+    private const long Step = 2 * 1024 * 1024;
+
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(250);
 
     private readonly FakeTimeProvider _time = new();
     private readonly Proxy.Sessions.MemoryTrim _trim;
-    private int _collections = 100;
+    private long _allocated = 100 * Step;
     private long _live = 1_000_000;
     private int _trims;
+    private int _youngCollections;
 
-    public MemoryTrimTests() => _trim = new(_time, () => _collections, () => _live, Collect);
+    public MemoryTrimTests() => _trim = new(_time, () => _allocated, () => _live, () => _trims++, () => _youngCollections++);
 
     public void Dispose() => _trim.Dispose();
 
@@ -75,9 +78,21 @@ public sealed class MemoryTrimTests : IDisposable
         Assert.Equal(0, _trims);
     }
 
-    private void Burst(int collections)
+    [Fact]
+    public void A_quiet_node_collects_its_young_objects_once_for_each_step()
     {
-        _collections += collections;
+        Pass(10);
+        _youngCollections = 0;
+        Burst(1);
+        Burst(1);
+        Assert.Equal(0, _youngCollections);
+        Pass(1_000);
+        Assert.Equal(1, _youngCollections);
+    }
+
+    private void Burst(int steps)
+    {
+        _allocated += steps * Step;
         Pass(1);
     }
 
@@ -87,11 +102,5 @@ public sealed class MemoryTrimTests : IDisposable
         {
             _time.Advance(Look);
         }
-    }
-
-    private void Collect()
-    {
-        _trims++;
-        _collections++;
     }
 }
