@@ -83,7 +83,7 @@ internal static class ServersCommand
             }),
         }));
 
-    private static string Text(ServerListing listing, IReadOnlyList<NodeAnswer<AdminNode>> answers)
+    internal static string Text(ServerListing listing, IReadOnlyList<NodeAnswer<AdminNode>> answers)
     {
         var table = new TextTable("SERVER", "ADDRESS", "WEIGHT", "PLACES", "SESSIONS", "STATE", "SINCE", "WHY");
         foreach (var server in listing.Servers)
@@ -94,8 +94,16 @@ internal static class ServersCommand
                 server.Since?.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture), server.Why);
         }
 
-        return string.Join('\n', new[] { $"{listing.Store}: {Promise(listing)}", table.ToString() });
+        return string.Join('\n', [$"{listing.Store}: {Promise(listing)}", table.ToString(), .. Unreachable(listing, answers)]);
     }
+
+    // A dead server keeps its users and its state if too many servers are dead, or if only some proxies cannot reach it.
+    private static IEnumerable<string> Unreachable(ServerListing listing, IReadOnlyList<NodeAnswer<AdminNode>> answers) =>
+        from answer in answers
+        from down in answer.Value?.Down ?? []
+        where down.Store == listing.Store
+        group (answer.Value!.Name, down.Reason) by down.Address into failed
+        select $"{string.Join(", ", failed.Select(one => one.Name).Distinct())} cannot connect to {failed.Key}: {failed.First().Reason}";
 
     private static string Promise(ServerListing listing) => listing switch
     {
