@@ -1,34 +1,40 @@
 namespace MailProxy.Store.Engine.Repeats;
 
 /// <summary>
-/// The keys of the deliveries whose repeat is awaited, and perhaps some more. Few repeats are awaited, so this set saves nearly every delivery a read of the
-/// database. Only the committer's thread may use this class.
+/// The keys of the deliveries whose repeat is awaited. The set may also have keys that are not awaited any more. A delivery whose key is not in the set needs
+/// no read of the database. Only the committer's thread may use this class.
 /// </summary>
 internal sealed class AwaitedRepeats
 {
     // Reading all entries could delay the start by seconds. So each delivery reads this many, until all are read.
     private const int PageRows = 64;
 
-    private static readonly byte[] End = StoreKeys.Behind(RecentDeliveryKeys.First)!;
+    private static readonly byte[] End = StoreKeys.Behind(RecentDeliveryKeys.DeliveryPrefix)!;
 
     private readonly StoreDatabase _database;
     private readonly HashSet<byte[]> _keys;
 
     // The first key that was not read yet; null if all are read.
     private byte[]? _unread;
+    private bool _isUnreadable;
 
     public AwaitedRepeats(StoreDatabase database)
     {
         var listed = database.ListAwaited();
-        (_database, _keys, _unread) = (database, new(listed ?? [], KeyComparer.Instance), listed is null ? RecentDeliveryKeys.First : null);
+        (_database, _keys, _unread) = (database, new(listed ?? [], KeyComparer.Instance), listed is null ? RecentDeliveryKeys.DeliveryPrefix : null);
     }
 
     /// <summary>Returns false if the repeat is certainly not awaited.</summary>
     public bool MayContain(byte[] key)
     {
-        if (_unread is not null)
+        try
         {
-            _unread = ReadPage(_unread);
+            _unread = _unread is null || _isUnreadable ? _unread : ReadPage(_unread);
+        }
+        catch (RocksDbException)
+        {
+            // A damaged entry of another user must not stop this delivery. From now on, each delivery reads its own entry.
+            _isUnreadable = true;
         }
 
         return _unread is not null || _keys.Contains(key);

@@ -20,7 +20,7 @@ internal static class RecentDeliveryKeys
     public static readonly byte[] Oldest = "T"u8.ToArray();
 
     /// <summary>The prefix of all U keys (user and digest).</summary>
-    public static readonly byte[] First = "U"u8.ToArray();
+    public static readonly byte[] DeliveryPrefix = "U"u8.ToArray();
 
     /// <summary>Returns the prefix of all U keys (user and digest) of this user.</summary>
     public static byte[] OfUser(string user) => Encoding.UTF8.GetBytes($"U{user}\0");

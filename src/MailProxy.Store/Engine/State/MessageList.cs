@@ -125,7 +125,7 @@ public sealed class MessageList : IReadOnlyList<MessageEntry>
     }
 
     /// <summary>
-    /// Adds a message whose UID is higher than all others. The message gets a chunk of its own, which is joined with the last chunks while they are not longer.
+    /// Adds a message whose UID is higher than all others. The message begins a new chunk, which takes in the chunks before it that are no longer than itself.
     /// On average, a delivery then copies 4 messages instead of 128.
     /// </summary>
     private MessageList Append(in StoredMessage message)
