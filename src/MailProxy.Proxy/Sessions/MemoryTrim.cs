@@ -15,7 +15,8 @@ public sealed class MemoryTrim : IDisposable
     // only when sessions do not notice them.
     private const int ChecksBetweenTrims = 20;
     private const int QuietChecks = 2;
-    private const int BurstSteps = 8;
+    private const int BurstSteps = 2;
+    private const int StepsBetweenTrims = 8;
     private const long MaxLiveBytes = 48 * 1024 * 1024;
 
     private readonly ITimer _timer;
@@ -24,7 +25,9 @@ public sealed class MemoryTrim : IDisposable
     private readonly Action _compact;
     private readonly Action _collectYoung;
     private long _seen;
+    private long _quietAt;
     private long _trimmedAt;
+    private bool _isDue;
     private int _quietChecks;
     private int _checksToWait;
 
@@ -41,7 +44,7 @@ public sealed class MemoryTrim : IDisposable
     internal MemoryTrim(TimeProvider time, Func<long> allocated, Func<long> live, Action compact, Action collectYoung)
     {
         (_allocatedBytes, _liveBytes, _compact, _collectYoung) = (allocated, live, compact, collectYoung);
-        _seen = _trimmedAt = allocated() / StepBytes;
+        _seen = _quietAt = _trimmedAt = allocated() / StepBytes;
         _timer = time.CreateTimer(static self => ((MemoryTrim)self!).Check(), this, CheckInterval, CheckInterval);
     }
 
@@ -55,17 +58,18 @@ public sealed class MemoryTrim : IDisposable
         _seen = steps;
         if (_quietChecks == QuietChecks)
         {
-            // The garbage collector would wait until new objects fill 16 MiB, which only pays on a busy node.
+            // By itself, the garbage collector waits until new objects fill 8 MiB. A quiet node need not keep so much.
             _collectYoung();
+            _isDue |= steps - _quietAt >= BurstSteps || steps - _trimmedAt >= StepsBetweenTrims;
+            _quietAt = steps;
         }
 
-        if (_checksToWait > 0 || _quietChecks < QuietChecks || steps - _trimmedAt < BurstSteps || _liveBytes() > MaxLiveBytes)
+        if (_checksToWait > 0 || _quietChecks < QuietChecks || !_isDue || _liveBytes() > MaxLiveBytes)
         {
             return;
         }
 
         _compact();
-        _trimmedAt = steps;
-        _checksToWait = ChecksBetweenTrims;
+        (_isDue, _trimmedAt, _checksToWait) = (false, steps, ChecksBetweenTrims);
     }
 }

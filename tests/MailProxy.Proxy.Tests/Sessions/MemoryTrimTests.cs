@@ -20,10 +20,12 @@ public sealed class MemoryTrimTests : IDisposable
 
     public void Dispose() => _trim.Dispose();
 
-    [Fact]
-    public void One_collection_follows_a_burst()
+    [Theory]
+    [InlineData(2)]
+    [InlineData(20)]
+    public void One_collection_follows_a_burst(int steps)
     {
-        Burst(20);
+        Burst(steps);
         Assert.Equal(0, _trims);
         Pass(2);
         Assert.Equal(1, _trims);
