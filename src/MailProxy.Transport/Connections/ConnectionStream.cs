@@ -30,7 +30,7 @@ internal sealed class ConnectionStream(ConnectionContext connection, IReceiveFea
         base.Dispose(disposing);
     }
 
-    // Libraries move to the thread pool after some waits. Without a return, each later read and write would need two changes of threads.
+    // Kestrel continues on the thread pool after it has waited for a slow client. From there, each read and write would change threads twice.
     private async ValueTask<int> ReadAtHomeAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
         await home.ReturnAsync().ConfigureAwait(false);

@@ -55,7 +55,7 @@ internal static class Words
             : Text("failed") is { } failed && Text("reason") is { } reason ? $"{failed} was not moved: {reason}"
             : Text("left") is { } left ? $"{Text("moved")} users moved, {left} left; {Text("usersPerMinute")} a minute"
             : Text("places") is { } places ? $"{places} places and {Text("sessions")} sessions left"
-            : Text("messages") is { } messages ? $"{messages} messages copied"
+            : Text("messages") is { } messages ? $"{messages} {(messages == "1" ? "message" : "messages")} copied"
             : Text("text") is { } text ? $"{Text("step")}: {text}"
             : Text("state") is { } state ? $"{Text("server") ?? Text("id") ?? Text("store")}: {state}"
             : line.ToString());

@@ -97,7 +97,7 @@ internal static class ServersCommand
         return string.Join('\n', [$"{listing.Store}: {Promise(listing)}", table.ToString(), .. Unreachable(listing, answers)]);
     }
 
-    // A dead server keeps its users and its state if too many servers are dead, or if only some proxies cannot reach it.
+    // A dead server is still listed as up if too many servers are dead, or if only some proxies cannot reach it.
     private static IEnumerable<string> Unreachable(ServerListing listing, IReadOnlyList<NodeAnswer<AdminNode>> answers) =>
         from answer in answers
         from down in answer.Value?.Down ?? []

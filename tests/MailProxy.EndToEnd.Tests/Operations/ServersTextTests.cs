@@ -9,7 +9,7 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 public sealed class ServersTextTests
 {
     [Fact]
-    public void A_dead_server_that_keeps_its_users_is_named_once_with_the_proxies_that_cannot_reach_it()
+    public void A_dead_address_is_named_with_the_proxies_that_cannot_reach_it()
     {
         var listing = new ServerListing("shared", IsSpreadFree: false, Epoch: 7, [new("mail-1", "192.0.2.1", 1, "up", null, "", 4096)], [], []);
         var lines = ServersCommand.Text(listing, [Answer("proxy-1", "shared"), Answer("proxy-2", "shared"), Answer("proxy-3", "other")]).Split('\n');

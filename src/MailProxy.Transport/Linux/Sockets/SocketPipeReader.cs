@@ -91,7 +91,7 @@ internal sealed class SocketPipeReader(LinuxConnection connection) : PipeReader,
         var (reactor, socket) = (connection.Reactor, connection.Socket);
         if (target.IsEmpty)
         {
-            // During a large transfer the data stays in the socket, so that the next call can receive much of it at once.
+            // If the last receive filled its memory, the socket probably has more. That data stays there, so that the next call can take much of it at once.
             return reactor.IsCurrent && socket.IsReadable ? ValueTask.FromResult(0) : WaitForDataAsync(cancellationToken);
         }
 
