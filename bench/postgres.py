@@ -8,11 +8,15 @@ import subprocess
 import loopback
 
 PROGRAMS = max(pathlib.Path("/usr/lib/postgresql").glob("*/bin/initdb"), default=None)
+LOG_FILES = 64  # of 16 MB
 
 
 @contextlib.contextmanager
-def server(folder: pathlib.Path):
-    """Gives the connection string, or None if PostgreSQL is not installed."""
+def server(folder: pathlib.Path, has_log_files: bool = False):
+    """Gives the connection string, or None if PostgreSQL is not installed.
+
+    With has_log_files, the server is like one that has run for a while: it uses the files of its write-ahead log again. A new server fills each file with zeros first.
+    """
     if PROGRAMS is None:
         print("postgresql is not installed: the engine database is left out")
         yield None
@@ -27,8 +31,11 @@ def server(folder: pathlib.Path):
         folder.chmod(0o755)
         shutil.chown(data, "postgres")
     run("initdb", "-U", "store", "--auth=trust", "--no-sync", "-E", "UTF8", "--locale=C")
-    run("pg_ctl", "start", "-w", "-l", data / "log", "-o", f"-p {port} -c listen_addresses=127.0.0.1 -c unix_socket_directories=")
+    run("pg_ctl", "start", "-w", "-l", data / "log", "-o", f"-p {port} -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c min_wal_size=1GB")
     try:
+        if has_log_files:
+            script = "SELECT txid_current(), pg_switch_wal();\n" * LOG_FILES + "CHECKPOINT;\n"
+            subprocess.run([PROGRAMS.parent / "psql", "-h", "127.0.0.1", "-p", str(port), "-U", "store", "postgres"], input=script, text=True, check=True, stdout=subprocess.DEVNULL)
         yield f"Host=127.0.0.1;Port={port};Username=store;Database=postgres;SSL Mode=Disable"
     finally:
         run("pg_ctl", "stop", "-m", "immediate")
