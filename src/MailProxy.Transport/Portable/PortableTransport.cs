@@ -57,6 +57,12 @@ public sealed class PortableTransport(TimeProvider? time = null) : IMailTranspor
             await socket.ConnectAsync(endpoint, cancellationToken);
             return socket.Handle < DescriptorCeiling.Outgoing ? Adopt(socket) : throw new SocketException((int)SocketError.TooManyOpenSockets);
         }
+        catch (SocketException exception) when (exception.SocketErrorCode == SocketError.NotConnected)
+        {
+            // The peer accepted the connection, and reset it before its address was read.
+            socket.Dispose();
+            throw new SocketException((int)SocketError.ConnectionReset);
+        }
         catch
         {
             socket.Dispose();
