@@ -22,7 +22,7 @@ internal sealed class ServedRequests(HttpOptions options)
     /// True if the path has a part <c>.</c> or <c>..</c>, also in an encoded form. The store gets the path as the client wrote it, so such a part could lead to
     /// a path that the proxy must not serve.
     /// </summary>
-    /// <param name="target">The path and the query as the client wrote them.</param>
+    /// <param name="target">The request's path and query, not decoded.</param>
     public static bool HasDots(string target)
     {
         var path = target.IndexOf('?', StringComparison.Ordinal) is >= 0 and var query ? target.AsSpan(0, query) : target;

@@ -9,7 +9,7 @@ namespace MailProxy.Http.Users;
 /// own. A store trusts them only if the proxy has a verified client certificate, or sends a token that it has signed for this user.
 /// </summary>
 /// <param name="user">The user's name in the directory.</param>
-/// <param name="target">The path and the query as the client wrote them.</param>
+/// <param name="target">The request's path and query, not decoded.</param>
 internal sealed class StoreTransformer(HttpOptions options, string user, StoreTokenAnswer login, string target) : HttpTransformer
 {
     /// <summary>The header with the user's name in the directory, in UTF-8.</summary>

@@ -6,7 +6,7 @@ internal static class DevConsole
 
     public static string UrlOf(DevSettings settings) => $"http://127.0.0.1:{settings.Port(7083)}/console";
 
-    /// <summary>Asks for the web console's first page, so that people do not wait a second while .NET compiles it.</summary>
+    /// <summary>Loads the web console's first page once. The first load takes a second, because .NET must compile the page's code.</summary>
     public static async Task WarmUpAsync(DevSettings settings, ILogger logger, CancellationToken cancellationToken)
     {
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = Patience };

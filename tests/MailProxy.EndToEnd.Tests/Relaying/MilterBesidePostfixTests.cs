@@ -79,7 +79,7 @@ public sealed class MilterBesidePostfixTests : IDisposable
         return (Compared(ours), Compared((await node.InboxAsync("carol@example.org"))[^1]), told, OfLastSession(notes()));
     }
 
-    // Only swaks, Postfix and the milter take part here. On a busy machine their dialogue can stand still, so it is tried again.
+    // On a busy machine, Postfix sometimes does not answer swaks. The proxy has no part in this step, so swaks may try three times.
     private static async Task SendToAsync(PostfixServer postfix, string file)
     {
         string[] arguments =

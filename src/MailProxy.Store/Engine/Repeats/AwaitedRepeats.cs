@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Engine.Repeats;
 
 /// <summary>
-/// The keys of the deliveries whose repeat is awaited. The set may also have keys that are not awaited any more. A delivery whose key is not in the set needs
-/// no read of the database. Only the committer's thread may use this class.
+/// Remembers the deliveries that a sender will repeat because it got no reply. For all other deliveries, the store can skip the database's check for a repeat.
+/// Only the committer's thread may use this class.
 /// </summary>
 internal sealed class AwaitedRepeats
 {
@@ -24,7 +24,7 @@ internal sealed class AwaitedRepeats
         (_database, _keys, _unread) = (database, new(listed ?? [], KeyComparer.Instance), listed is null ? RecentDeliveryKeys.DeliveryPrefix : null);
     }
 
-    /// <summary>Returns false if the repeat is certainly not awaited.</summary>
+    /// <summary>Returns false if no sender will repeat this delivery. After true, the caller must ask the database.</summary>
     public bool MayContain(byte[] key)
     {
         try
