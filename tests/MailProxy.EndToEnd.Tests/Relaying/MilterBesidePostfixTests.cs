@@ -68,8 +68,12 @@ public sealed class MilterBesidePostfixTests : IDisposable
         {
             var file = _folder.File("message");
             await File.WriteAllTextAsync(file, Message[..^2], Encoding.Latin1);
-            await SendToAsync(postfix, file);
+            (await ForeignProgram.RunAsync(
+                "swaks",
+                ["--server", "127.0.0.1", "--port", postfix.Port.ToString(CultureInfo.InvariantCulture), "--from", "alice@example.org", "--to",
+                    "carol@example.org", "--data", "@" + file, "--timeout", "120"])).Expect(0);
             await postfix.SeeInLogAsync("to=<carol@example.org>", "status=sent");
+            Assert.DoesNotContain("overriding earlier entry", postfix.Log, StringComparison.Ordinal);
         }
         finally
         {
@@ -77,20 +81,6 @@ public sealed class MilterBesidePostfixTests : IDisposable
         }
 
         return (Compared(ours), Compared((await node.InboxAsync("carol@example.org"))[^1]), told, OfLastSession(notes()));
-    }
-
-    // On a busy machine, Postfix sometimes does not answer swaks. The proxy has no part in this step, so swaks may try three times.
-    private static async Task SendToAsync(PostfixServer postfix, string file)
-    {
-        string[] arguments =
-        [
-            "--server", "127.0.0.1", "--port", postfix.Port.ToString(CultureInfo.InvariantCulture), "--from", "alice@example.org", "--to", "carol@example.org",
-            "--data", "@" + file, "--timeout", "40",
-        ];
-        for (var attempt = 1; await ForeignProgram.RunAsync("swaks", arguments) is { ExitCode: not 0 } failed; attempt++)
-        {
-            Assert.True(attempt < 3, $"Postfix did not take the message:\n{failed.Output}\n{postfix.Log}");
-        }
     }
 
     // Whoever waits for a server to listen connects to it.

@@ -51,7 +51,7 @@ internal sealed class PostfixServer : WatchedProcess
             Path.Combine(home, "conf", "tls.pem"), $"{certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()}\n{certificate.ExportCertificatePem()}\n");
         (await ForeignProgram.RunAsync("install", ["-d", "-o", "postfix", Path.Combine(home, "data")])).Expect(0);
         var port = HeldPort.Take();
-        await File.WriteAllTextAsync(Path.Combine(home, "conf", "main.cf"), MainFile(home, name) + string.Concat(settings.Select(setting => setting + "\n")));
+        await File.WriteAllLinesAsync(Path.Combine(home, "conf", "main.cf"), EachOnce([.. settings, .. MainFile(home, name).Split('\n')]));
         await File.WriteAllTextAsync(Path.Combine(home, "conf", "master.cf"), Services(port));
         var server = new PostfixServer(new ProcessStartInfo(ForeignProgram.Find("postfix")!, ["-c", Path.Combine(home, "conf"), "start-fg"]), home, port);
         try
@@ -113,6 +113,9 @@ internal sealed class PostfixServer : WatchedProcess
             File.SetUnixFileMode(folder, (UnixFileMode)0b111_101_101);
         }
     }
+
+    // Each daemon warns about a setting that is there twice, the log daemon too. Its socket holds only 10 lines, so it can wait for itself for ever.
+    private static IEnumerable<string> EachOnce(IEnumerable<string> settings) => settings.DistinctBy(setting => setting.Split('=')[0].Trim());
 
     private async Task ListenAsync()
     {
