@@ -82,7 +82,7 @@ public sealed record SessionRecord(string Id, string Listener)
         var phases = new List<(SessionPhase, TimeSpan)>();
         foreach (var phase in SessionPhases.All)
         {
-            if (session.TimeIn(phase) is { TotalMilliseconds: >= 1 } time)
+            if (session.TimeIn(phase) is { Ticks: >= TimeSpan.TicksPerMillisecond } time)
             {
                 phases.Add((phase, time));
             }

@@ -119,6 +119,29 @@ public sealed class AccessLogTests : IDisposable
     }
 
     [Fact]
+    public async Task A_large_file_does_not_stay_in_the_page_cache()
+    {
+        const int Megabyte = 1024 * 1024;
+        ForeignProgram.Require("fincore");
+        Assert.SkipWhen(new DriveInfo(_folder.Path).DriveType == DriveType.Ram, "the temporary folder is in memory");
+        var path = _folder.File("access.log");
+        var target = new FileTarget(path);
+        var line = new string('x', Megabyte);
+        for (var count = 0; count < 16; count++)
+        {
+            Assert.Null(target.Write(BatchOf(line)));
+
+            // Linux frees only pages that are on the disk.
+            using var file = File.OpenHandle(path, access: FileAccess.Write);
+            RandomAccess.FlushToDisk(file);
+        }
+
+        var cached = await ForeignProgram.RunAsync("fincore", ["--bytes", "--noheadings", "--output", "RES", path]);
+        Assert.InRange(long.Parse(cached.Output, CultureInfo.InvariantCulture), 0, 6 * Megabyte);
+        Assert.Equal(16, File.ReadLines(path).Count(read => read == line));
+    }
+
+    [Fact]
     public void Lines_stay_until_the_target_works()
     {
         var lines = BatchOf("one", "two");

@@ -22,6 +22,7 @@ internal sealed class FileTarget(string path) : IAccessTarget
                 throw;
             }
 
+            PageCache.Release(file.SafeFileHandle, end, end + batch.Waiting.Length);
             batch.Remove(batch.Count);
             return null;
         }

@@ -1,0 +1,32 @@
+using Microsoft.Win32.SafeHandles;
+
+namespace MailProxy.Logging.Access;
+
+/// <summary>
+/// Keeps a growing file out of Linux's page cache, so that the same few pages are used again. In a virtual machine, a new page can cost more CPU time than
+/// all the lines in it.
+/// </summary>
+internal static class PageCache
+{
+    private const long StepOctets = 1024 * 1024;
+
+    // The first call for a page only starts to write it to the disk. A later call frees it.
+    private const long ReachOctets = 4 * StepOctets;
+
+    // POSIX_FADV_DONTNEED
+    private const int NotNeeded = 4;
+
+    /// <summary>Call this after the file has grown from <paramref name="start"/> to <paramref name="end"/> octets.</summary>
+    public static void Release(SafeFileHandle file, long start, long end)
+    {
+        if (OperatingSystem.IsLinux() && Environment.Is64BitProcess && start / StepOctets != end / StepOctets)
+        {
+            var from = Math.Max(0, start - ReachOctets);
+            _ = Advise(file, from, end - from, NotNeeded);
+        }
+    }
+
+    [DllImport("libc", EntryPoint = "posix_fadvise")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    private static extern int Advise(SafeFileHandle file, long offset, long length, int advice);
+}
