@@ -14,6 +14,7 @@ class Client:
         self.user, self.port, self.usual_port = user, port, port    # an index into the crowd's
         self.socket, self.phase, self.received = None, "", b""
         self.served_at, self.cut_at = 0.0, 0.0
+        self.pause = 0.0    # seconds that it waits after its next cut
 
 
 class Crowd:
@@ -141,10 +142,12 @@ class Crowd:
         if client.phase == "idle":
             self.online -= 1
             self.cuts.append(now)
-            self._connect(client)
+        pause, client.pause = client.pause if client.phase == "idle" else PAUSE, 0.0
+        if pause:
+            client.socket, client.phase = None, ""
+            self._later.append((now + pause, client))
         else:
-            client.socket = None
-            self._later.append((now + PAUSE, client))
+            self._connect(client)
 
     # This proxy is down: the next one.
     def _elsewhere(self, client):
