@@ -17,7 +17,7 @@ namespace MailProxy.Http;
 /// </summary>
 public sealed class HttpTier : IAsyncDisposable
 {
-    private readonly StoreConnections _connections;
+    private readonly StoreConnections? _connections;
     private readonly RunningRequests _running;
     private readonly RequestMetrics _requests;
     private readonly KestrelHost? _users;
@@ -50,11 +50,11 @@ public sealed class HttpTier : IAsyncDisposable
         RedisSignOuts? signOuts = null,
         IMailTransport? transport = null)
     {
-        _connections = new StoreConnections(stores, transport);
         _running = new RunningRequests(router, time);
         _requests = new RequestMetrics(_running);
         if (EndPointOf(options.Listen) is { } listen)
         {
+            _connections = new StoreConnections(stores, transport);
             _users = UserTrafficHost.Create(
                 options, listen, tlsFor, directory, router, _connections, stores, _running, _requests, loggers, time, health, mail ?? [], signOuts,
                 transport);
@@ -63,21 +63,13 @@ public sealed class HttpTier : IAsyncDisposable
         if (EndPointOf(options.Admin) is { } admin)
         {
             // Created only with the listener, because counting costs CPU time.
-            var metrics = _metrics = new MetricsCollector();
-            _admin = new KestrelHost("admin", admin, null, null,
-                application =>
-                {
-                    application.MapHealth(checks);
-                    application.MapMetrics(metrics);
-                    application.MapForget(directory);
-                },
-                null, loggers);
+            _metrics = new MetricsCollector();
+            _admin = CreateAdmin(admin, checks, _metrics, directory, loggers);
         }
 
         if (EndPointOf(options.AgentCheck) is { } agent)
         {
-            var handler = new AgentCheckHandler(agentReport);
-            _agent = new KestrelHost("agent-check", agent, listener => listener.Run(handler.OnConnectedAsync), null, _ => { }, null, loggers);
+            _agent = CreateAgentCheck(agent, new AgentCheckHandler(agentReport), loggers);
         }
     }
 
@@ -142,8 +134,23 @@ public sealed class HttpTier : IAsyncDisposable
         _metrics?.Dispose();
         _requests.Dispose();
         _running.Dispose();
-        _connections.Dispose();
+        _connections?.Dispose();
     }
+
+    // These two are not a part of the constructor, so that a node without HTTP does not load Kestrel.
+    private static KestrelHost CreateAdmin(
+        IPEndPoint endPoint, IReadOnlyList<IReadinessCheck> checks, MetricsCollector metrics, IUserDirectory directory, ILoggerFactory loggers) =>
+        new("admin", endPoint, null, null,
+            application =>
+            {
+                application.MapHealth(checks);
+                application.MapMetrics(metrics);
+                application.MapForget(directory);
+            },
+            null, loggers);
+
+    private static KestrelHost CreateAgentCheck(IPEndPoint endPoint, AgentCheckHandler handler, ILoggerFactory loggers) =>
+        new("agent-check", endPoint, listener => listener.Run(handler.OnConnectedAsync), null, _ => { }, null, loggers);
 
     private static IPEndPoint? EndPointOf(string? text) => string.IsNullOrEmpty(text)
         ? null

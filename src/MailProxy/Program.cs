@@ -1,1 +1,1 @@
-return await MailProxyCommand.RunAsync(args);
+return await (args is ["proxy", ..] ? MailProxyCommand.RunProxyAsync(args) : MailProxyCommand.RunAsync(args));

@@ -19,11 +19,15 @@ public sealed class MemoryTrim : IDisposable
     private const int StepsBetweenTrims = 8;
     private const long MaxLiveBytes = 48 * 1024 * 1024;
 
+    // The JIT compiler frees its spare memory in two steps, which must be two seconds apart.
+    private const int ChecksBetweenReleases = 9;
+
     private readonly ITimer _timer;
     private readonly Func<long> _allocatedBytes;
     private readonly Func<long> _liveBytes;
     private readonly Action _compact;
     private readonly Action _collectYoung;
+    private readonly Action _releaseNative;
     private long _seen;
     private long _quietAt;
     private long _trimmedAt;
@@ -36,14 +40,13 @@ public sealed class MemoryTrim : IDisposable
             time,
             static () => GC.GetTotalAllocatedBytes(),
             static () => GC.GetTotalMemory(forceFullCollection: false),
-            static () => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true),
-            static () => GC.Collect(0))
-    {
-    }
+            UnusedMemory.Compact,
+            static () => GC.Collect(0),
+            UnusedMemory.ReleaseNative) => UnusedMemory.LimitNative();
 
-    internal MemoryTrim(TimeProvider time, Func<long> allocated, Func<long> live, Action compact, Action collectYoung)
+    internal MemoryTrim(TimeProvider time, Func<long> allocated, Func<long> live, Action compact, Action collectYoung, Action releaseNative)
     {
-        (_allocatedBytes, _liveBytes, _compact, _collectYoung) = (allocated, live, compact, collectYoung);
+        (_allocatedBytes, _liveBytes, _compact, _collectYoung, _releaseNative) = (allocated, live, compact, collectYoung, releaseNative);
         _seen = _quietAt = _trimmedAt = allocated() / StepBytes;
         _timer = time.CreateTimer(static self => ((MemoryTrim)self!).Check(), this, CheckInterval, CheckInterval);
     }
@@ -64,12 +67,18 @@ public sealed class MemoryTrim : IDisposable
             _quietAt = steps;
         }
 
+        if (_quietChecks >= QuietChecks && ChecksBetweenTrims - _checksToWait is ChecksBetweenReleases or 2 * ChecksBetweenReleases)
+        {
+            _releaseNative();
+        }
+
         if (_checksToWait > 0 || _quietChecks < QuietChecks || !_isDue || _liveBytes() > MaxLiveBytes)
         {
             return;
         }
 
         _compact();
+        _releaseNative();
         (_isDue, _trimmedAt, _checksToWait) = (false, steps, ChecksBetweenTrims);
     }
 }

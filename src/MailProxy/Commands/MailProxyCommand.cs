@@ -3,6 +3,8 @@ namespace MailProxy.Commands;
 /// <summary>The program's command line. The exit code is 0 for success, 1 for failure and 2 for wrong usage.</summary>
 internal static class MailProxyCommand
 {
+    private const string Description = "MailProxy: the proxy tier in front of mail store clusters.";
+
     /// <param name="hangUp">Cancelled when the client has gone for which a node runs this command.</param>
     public static async Task<int> RunAsync(string[] args, CancellationToken hangUp = default)
     {
@@ -13,11 +15,12 @@ internal static class MailProxyCommand
             return await remote.RunAsync(parsed, url, args, hangUp);
         }
 
-        // Nodes handle signals themselves, because they may need more time to stop than the command line library would allow.
-        var configuration = new InvocationConfiguration { ProcessTerminationTimeout = null, Output = Terminal.Out, Error = Terminal.Error };
-        var exit = await parsed.InvokeAsync(configuration, hangUp);
-        return parsed.Errors.Count > 0 ? 2 : exit;
+        return await InvokeAsync(parsed, Terminal.Out, Terminal.Error, hangUp);
     }
+
+    /// <summary>Runs <c>mailproxy proxy</c>. The other commands are left out, because they would load megabytes of code that a proxy may never run.</summary>
+    public static Task<int> RunProxyAsync(string[] args) =>
+        InvokeAsync(new RootCommand(Description) { CreateProxy() }.Parse(args), Console.Out, Console.Error, CancellationToken.None);
 
     /// <summary>
     /// Parses the command line of a client of the admin API. At a terminal, an argument <c>@FILE</c> stands for the words in that file. A client must not read
@@ -28,11 +31,11 @@ internal static class MailProxyCommand
 
     public static RootCommand Create(RemoteOptions remote)
     {
-        var root = new RootCommand("MailProxy: the proxy tier in front of mail store clusters.")
+        var root = new RootCommand(Description)
         {
             InitCommand.Create(),
             DevCommand.Create(),
-            NodeCommand.Create<ProxyConfig>("proxy", "Run one proxy node.", ProxyHost.StartAsync),
+            CreateProxy(),
             NodeCommand.Create<StoreConfig>(
                 "store", "Run one reference store node, or work on its mail.", PairedStoreHost.StartAsync,
                 StoreBackupCommand.CreateBackup(), StoreBackupCommand.CreateRestore(), StoreArchiveCommand.Create(),
@@ -63,4 +66,13 @@ internal static class MailProxyCommand
         remote.AddTo(root);
         return root;
     }
+
+    private static async Task<int> InvokeAsync(ParseResult parsed, TextWriter output, TextWriter error, CancellationToken hangUp)
+    {
+        // Nodes handle signals themselves, because they may need more time to stop than the command line library would allow.
+        var exit = await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null, Output = output, Error = error }, hangUp);
+        return parsed.Errors.Count > 0 ? 2 : exit;
+    }
+
+    private static Command CreateProxy() => NodeCommand.Create<ProxyConfig>("proxy", "Run one proxy node.", ProxyHost.StartAsync);
 }

@@ -301,7 +301,7 @@ internal sealed class ProxyHost : INode
 
         // At sockets from systemd, clients are waiting already.
         var rehearsal = _given.EndPoints.Any() ? TimeSpan.Zero : _config.Rehearsal;
-        var warmup = ProxyWarmup.RunAsync(_config, rehearsal, _tls.Server?.Tls, _logger, _time, cancellationToken);
+        var warmup = ProxyWarmup.RunAsync(_config, rehearsal, hasTls: _tls.Server is not null, _logger, _time, cancellationToken);
         await (_shared?.StartAsync() ?? Task.CompletedTask);
         await _directory.StartAsync(cancellationToken);
         TakePart();

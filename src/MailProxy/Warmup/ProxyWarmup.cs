@@ -7,29 +7,25 @@ namespace MailProxy.Warmup;
 /// <summary>Warms up every protocol of a proxy, with its own listeners on free ports, its own directory and a fake store.</summary>
 internal sealed class ProxyWarmup : WarmupRunner
 {
-    private readonly WarmupStore _store = new();
+    private const string Host = "localhost";
+
+    private readonly WarmupStore _store;
     private readonly IMailTransport _transport;
     private readonly StaticUserDirectory _directory = new(new StaticDirectoryOptions { Password = $"{{PLAIN}}{WarmupScript.Password}" });
     private readonly StaticRouting _routing;
     private readonly ProxyNode _node;
 
-    /// <param name="tls">The proxy's certificates; null to warm up without TLS.</param>
-    public ProxyWarmup(TransportKind transport, ServerTls? tls, TimeProvider time)
+    private ProxyWarmup(IMailTransport transport, WarmupStore store, StaticStoreOptions address, bool hasTls, TimeProvider time)
     {
-        _transport = TransportFactory.Create(transport, time, NullLogger.Instance);
-        var store = new StaticStoreOptions { Id = "rehearsal", Address = IPAddress.Loopback.ToString(), Tls = StoreTlsMode.None };
-        foreach (var service in WarmupStore.Services)
-        {
-            store.Ports[service] = _store.Port(service);
-        }
-
-        _routing = new StaticRouting(new RoutingOptions { Mode = RoutingMode.Static, Stores = [store] });
+        (_transport, _store) = (transport, store);
+        _routing = new StaticRouting(new RoutingOptions { Mode = RoutingMode.Static, Stores = [address] });
+        var (server, client) = hasTls ? CreateTls(time.GetUtcNow()) : default;
         var settings = new ProxySettings(
-            "localhost", tls, ClearTextPolicy.Always, new LimitOptions(), new StoreLegOptions { Login = StoreLoginMethod.Password },
+            Host, server, ClearTextPolicy.Always, new LimitOptions(), new StoreLegOptions { Login = StoreLoginMethod.Password },
             new StoreTlsIdentity(null, null),
             Master: null, new RelayOptions());
         _node = new ProxyNode(settings, _transport, _directory, _routing, NullLogger<ProxyNode>.Instance, time, Random.Shared);
-        foreach (var script in WarmupScript.ForProxy.Where(script => tls is not null || !script.IsEncrypted))
+        foreach (var script in WarmupScript.ForProxy.Where(script => hasTls || !script.IsEncrypted))
         {
             var listener = new ListenerOptions
             {
@@ -38,30 +34,52 @@ internal sealed class ProxyWarmup : WarmupRunner
                 Port = 0,
                 Tls = script.IsEncrypted ? ListenerTlsMode.Implicit : ListenerTlsMode.None,
             };
-            Add(new ConnectionServer(
-                _transport, listener.EndPoint, (served, stop) => _node.ServeAsync(served, listener, stop), new ConnectionServerOptions(), NullLogger.Instance,
-                time), script);
+            Add(_transport, (served, stop) => _node.ServeAsync(served, listener, stop), script, client, time);
         }
     }
 
     /// <param name="limit">Maximum duration; zero for no warm-up.</param>
-    public static Task RunAsync(ProxyConfig config, TimeSpan limit, ServerTls? tls, ILogger logger, TimeProvider time, CancellationToken cancellationToken)
+    public static Task RunAsync(ProxyConfig config, TimeSpan limit, bool hasTls, ILogger logger, TimeProvider time, CancellationToken cancellationToken)
     {
         if (limit > TimeSpan.Zero)
         {
             logger.LogInformation("Warming up for at most {Seconds:0.##} s, then listening", limit.TotalSeconds);
         }
 
-        return RunAsync(() => Task.FromResult<WarmupRunner>(new ProxyWarmup(config.Transport, tls, time)), limit, logger, time, cancellationToken);
+        return RunAsync(() => OpenAsync(config.Transport, hasTls, time), limit, logger, time, cancellationToken);
     }
 
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
+        await _store.DisposeAsync();
         (_transport as IDisposable)?.Dispose();
         _node.Dispose();
         await _routing.DisposeAsync();
         await _directory.DisposeAsync();
-        _store.Dispose();
+    }
+
+    private static async Task<WarmupRunner> OpenAsync(TransportKind kind, bool hasTls, TimeProvider time)
+    {
+        var transport = TransportFactory.Create(kind, time, NullLogger.Instance);
+        var store = new WarmupStore(transport, time);
+        try
+        {
+            return new ProxyWarmup(transport, store, await store.StartAsync(), hasTls, time);
+        }
+        catch
+        {
+            await store.DisposeAsync();
+            (transport as IDisposable)?.Dispose();
+            throw;
+        }
+    }
+
+    // The test client checks the certificate, and may not trust the proxy's real one. So the test sessions have a CA of their own, in memory.
+    private static (ServerTls Server, TlsClientSettings Client) CreateTls(DateTimeOffset now)
+    {
+        var (from, to) = (now.AddDays(-1), now.AddDays(1));
+        var issuer = CertificateIssuer.Create("rehearsal", from, to);
+        return (new ServerTls(new TlsServerSettings([issuer.IssueServer(Host, [Host], [], from, to)], [])), new TlsClientSettings(Host, [issuer.Root], null));
     }
 }

@@ -28,7 +28,7 @@ internal sealed class StoreWarmup : WarmupRunner
                 _ => new LmtpServer(engine, access, new LmtpServerOptions { HostName = "localhost" }, NullLogger.Instance, time).ServeAsync,
             };
             var on = script.Protocol == MailProtocol.Lmtp ? _transport : new PortableTransport(time);
-            Add(new ConnectionServer(on, new IPEndPoint(IPAddress.Loopback, 0), serve, new ConnectionServerOptions(), NullLogger.Instance, time), script);
+            Add(on, (served, stop) => serve(served.Connection, stop), script, tls: null, time);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Runtime;
+using MailProxy.Proxy.Sessions;
 
 namespace MailProxy.Warmup;
 
@@ -17,7 +18,7 @@ internal abstract class WarmupRunner : IAsyncDisposable
     // Every round of sessions compiles a few more methods. If two rounds in a row compile at most 12 methods each, the code is warm.
     private const int Settled = 12;
 
-    private readonly List<(ConnectionServer Server, WarmupScript Script)> _servers = [];
+    private readonly List<(ConnectionServer Server, Func<CancellationToken, Task> Session)> _servers = [];
 
     /// <summary>
     /// Runs sessions until the JIT compiler has nothing more to do, or the time limit is reached. Never throws: errors are logged, because without a warm-up
@@ -68,10 +69,20 @@ internal abstract class WarmupRunner : IAsyncDisposable
         }
     }
 
-    /// <summary>Adds a server and the script for its test sessions. The server must not listen yet.</summary>
-    protected void Add(ConnectionServer server, WarmupScript script) => _servers.Add((server, script));
+    /// <summary>Adds a server on a free port, and the script for its test sessions.</summary>
+    /// <param name="transport">For the server and for its clients. Another kind of client would be compiled too, and stay in memory.</param>
+    protected void Add(
+        IMailTransport transport, Func<ServedConnection, CancellationToken, Task> serve, WarmupScript script, TlsClientSettings? tls, TimeProvider time)
+    {
+        var server = new ConnectionServer(transport, new IPEndPoint(IPAddress.Loopback, 0), serve, new ConnectionServerOptions(), NullLogger.Instance, time);
+        _servers.Add((server, stop => script.RunAsync(transport, server.BoundEndPoint, tls, stop)));
+    }
 
-    private static void FreeMemory() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+    private static void FreeMemory()
+    {
+        UnusedMemory.Compact();
+        UnusedMemory.ReleaseNative();
+    }
 
     private async Task<int> RunSessionsAsync(TimeProvider time, CancellationToken cancellationToken)
     {
@@ -85,9 +96,9 @@ internal abstract class WarmupRunner : IAsyncDisposable
         while (calm < 2)
         {
             var compiled = JitInfo.GetCompiledMethodCount();
-            foreach (var (server, script) in _servers)
+            foreach (var (_, session) in _servers)
             {
-                await Task.WhenAll(Enumerable.Range(0, SessionsAtOnce).Select(_ => RunSessionsAsync(server, script, cancellationToken)));
+                await Task.WhenAll(Enumerable.Range(0, SessionsAtOnce).Select(_ => RunSessionsAsync(session, cancellationToken)));
                 sessions += SessionsAtOnce * SessionsEach;
             }
 
@@ -98,11 +109,11 @@ internal abstract class WarmupRunner : IAsyncDisposable
         return sessions;
     }
 
-    private static async Task RunSessionsAsync(ConnectionServer server, WarmupScript script, CancellationToken cancellationToken)
+    private static async Task RunSessionsAsync(Func<CancellationToken, Task> session, CancellationToken cancellationToken)
     {
         for (var i = 0; i < SessionsEach; i++)
         {
-            await script.RunAsync(server.BoundEndPoint, cancellationToken);
+            await session(cancellationToken);
         }
     }
 }

@@ -1,5 +1,3 @@
-using System.Net.Security;
-
 namespace MailProxy.Warmup;
 
 /// <summary>The commands of a client in a test session, and the beginning of each expected answer.</summary>
@@ -63,31 +61,21 @@ internal sealed record WarmupScript(MailProtocol Protocol, bool IsEncrypted, str
 
     /// <exception cref="InvalidDataException">The connection was closed too early.</exception>
     /// <exception cref="IOException">The connection broke.</exception>
-    public async Task RunAsync(EndPoint node, CancellationToken cancellationToken)
+    /// <param name="tls">Needed only if the script <see cref="IsEncrypted"/>.</param>
+    public async Task RunAsync(IMailTransport transport, EndPoint node, TlsClientSettings? tls, CancellationToken cancellationToken)
     {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        await socket.ConnectAsync(node, cancellationToken);
-        await using Stream plain = new NetworkStream(socket);
-        await using var stream = IsEncrypted ? await EncryptAsync(plain, cancellationToken) : plain;
-        var answers = new LastLine(stream);
-        await answers.WaitAsync(Greeting, cancellationToken);
+        await using var connection = await transport.ConnectAsync(node, cancellationToken);
+        if (IsEncrypted && await connection.Tls()!.BecomeClientAsync(tls!, cancellationToken) is not TlsOutcome.Done and var outcome)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw new IOException($"the TLS handshake failed: {outcome}");
+        }
+
+        await LastLine.WaitAsync(connection.Transport.Input, Greeting, cancellationToken);
         foreach (var (send, expect) in Steps)
         {
-            await stream.WriteAsync(Encoding.ASCII.GetBytes(send), cancellationToken);
-            await answers.WaitAsync(expect, cancellationToken);
+            await connection.Transport.Output.WriteAsync(Encoding.ASCII.GetBytes(send), cancellationToken);
+            await LastLine.WaitAsync(connection.Transport.Input, expect, cancellationToken);
         }
-    }
-
-    private static async Task<Stream> EncryptAsync(Stream plain, CancellationToken cancellationToken)
-    {
-        // The node connects to itself, so its certificate need not be verified.
-        var encrypted = new SslStream(plain);
-        await encrypted.AuthenticateAsClientAsync(
-            new SslClientAuthenticationOptions
-            {
-                TargetHost = "localhost",
-                RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null
-            }, cancellationToken);
-        return encrypted;
     }
 }

@@ -1,101 +1,75 @@
+using System.Buffers;
+
 namespace MailProxy.Warmup;
 
 /// <summary>A fake store on free loopback ports, for test sessions of a proxy. The store accepts every login and message, and keeps nothing.</summary>
-internal sealed class WarmupStore : IDisposable
+internal sealed class WarmupStore(IMailTransport transport, TimeProvider time) : IAsyncDisposable
 {
     // The message has 96 KiB, which is enough to warm up the code for large transfers.
-    private static readonly byte[] Literal = Encoding.ASCII.GetBytes($"* 1 FETCH (BODY[] {{98304}}\r\n{new string('x', 98_304)})\r\n");
+    private static readonly byte[] Literal =
+        Encoding.ASCII.GetBytes($"* 1 FETCH (BODY[] {{98304}}\r\n{string.Concat(Enumerable.Repeat(new string('x', 1022) + "\r\n", 96))})\r\n");
 
-    private readonly Dictionary<StoreService, TcpListener> _listeners = [];
+    private static readonly StoreService[] Services = [StoreService.Imap, StoreService.Pop3, StoreService.Submission, StoreService.Lmtp];
 
-    public WarmupStore()
+    private readonly List<ConnectionServer> _servers = [];
+
+    /// <summary>Starts to listen, and returns the store's address and ports.</summary>
+    public async Task<StaticStoreOptions> StartAsync()
     {
+        var store = new StaticStoreOptions { Id = "rehearsal", Address = IPAddress.Loopback.ToString(), Tls = StoreTlsMode.None };
         foreach (var service in Services)
         {
-            var listener = new TcpListener(IPAddress.Loopback, 0);
-            listener.Start();
-            _listeners[service] = listener;
-            _ = AcceptAsync(service, listener);
+            var server = new ConnectionServer(
+                transport, new IPEndPoint(IPAddress.Loopback, 0), (ConnectionContext proxy, CancellationToken _) => ServeAsync(service, proxy),
+                new ConnectionServerOptions(), NullLogger.Instance, time);
+            _servers.Add(server);
+            await server.BindAsync(CancellationToken.None);
+            store.Ports[service] = ((IPEndPoint)server.BoundEndPoint).Port;
+        }
+
+        return store;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var server in _servers)
+        {
+            await server.StopAsync(TimeSpan.Zero);
+            await server.DisposeAsync();
         }
     }
 
-    public static IReadOnlyList<StoreService> Services { get; } = [StoreService.Imap, StoreService.Pop3, StoreService.Submission, StoreService.Lmtp];
-
-    public int Port(StoreService service) => ((IPEndPoint)_listeners[service].LocalEndpoint).Port;
-
-    public void Dispose()
+    private static async Task ServeAsync(StoreService service, ConnectionContext proxy)
     {
-        foreach (var listener in _listeners.Values)
+        var (input, output) = (proxy.Transport.Input, proxy.Transport.Output);
+        await output.WriteAsync(Encoding.ASCII.GetBytes(service switch
         {
-            listener.Dispose();
-        }
-    }
-
-    private static async Task AcceptAsync(StoreService service, TcpListener listener)
-    {
-        try
-        {
-            while (true)
-            {
-                _ = ServeAsync(service, await listener.AcceptSocketAsync());
-            }
-        }
-        catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
-        {
-            // The listener was closed at the end of the warm-up.
-        }
-    }
-
-    private static async Task ServeAsync(StoreService service, Socket socket)
-    {
-        using (socket)
-        {
-            try
-            {
-                socket.NoDelay = true;
-                await socket.SendAsync(Encoding.ASCII.GetBytes(service switch
-                {
-                    StoreService.Imap => "* OK [CAPABILITY IMAP4rev1 SASL-IR LITERAL+ AUTH=PLAIN] ready\r\n",
-                    StoreService.Pop3 => "+OK ready\r\n",
-                    _ => "220 localhost ready\r\n",
-                }));
-                await AnswerAsync(service, socket);
-            }
-            catch (SocketException)
-            {
-                // The proxy closed the connection at the end of the warm-up.
-            }
-        }
-    }
-
-    private static async Task AnswerAsync(StoreService service, Socket socket)
-    {
-        var octets = new byte[16 * 1024];
-        var length = 0;
+            StoreService.Imap => "* OK [CAPABILITY IMAP4rev1 SASL-IR LITERAL+ AUTH=PLAIN] ready\r\n",
+            StoreService.Pop3 => "+OK ready\r\n",
+            _ => "220 localhost ready\r\n",
+        }));
+        var rest = "";
         var isData = false;
-        while (await socket.ReceiveAsync(octets.AsMemory(length)) is > 0 and var read)
+        while (await input.ReadAsync() is { IsCompleted: false } read)
         {
-            length += read;
-            int end;
-            while ((end = octets.AsSpan(0, length).IndexOf("\r\n"u8)) >= 0)
+            var lines = (rest + Encoding.ASCII.GetString(read.Buffer.ToArray())).Split("\r\n");
+            input.AdvanceTo(read.Buffer.End);
+            rest = lines[^1];
+            foreach (var line in lines[..^1])
             {
-                var line = Encoding.ASCII.GetString(octets, 0, end);
-                octets.AsSpan(end + 2, length - end - 2).CopyTo(octets);
-                length -= end + 2;
                 if (isData && line != ".")
                 {
                     continue;
                 }
 
-                var reply = service switch
+                await output.WriteAsync(service switch
                 {
                     StoreService.Imap => ToImap(line),
                     StoreService.Pop3 when line == "CAPA" => "+OK\r\nPIPELINING\r\n.\r\n"u8.ToArray(),
                     StoreService.Pop3 => "+OK done\r\n"u8.ToArray(),
                     _ => Encoding.ASCII.GetBytes(isData ? "250 2.0.0 kept\r\n" : ToSmtp(line)),
-                };
+                });
                 isData = !isData && line == "DATA";
-                await socket.SendAsync(reply);
                 if (line.EndsWith("LOGOUT", StringComparison.Ordinal) || line.StartsWith("QUIT", StringComparison.Ordinal))
                 {
                     return;

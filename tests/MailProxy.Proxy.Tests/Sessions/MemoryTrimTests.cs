@@ -15,8 +15,9 @@ public sealed class MemoryTrimTests : IDisposable
     private long _live = 1_000_000;
     private int _trims;
     private int _youngCollections;
+    private int _releases;
 
-    public MemoryTrimTests() => _trim = new(_time, () => _allocated, () => _live, () => _trims++, () => _youngCollections++);
+    public MemoryTrimTests() => _trim = new(_time, () => _allocated, () => _live, () => _trims++, () => _youngCollections++, () => _releases++);
 
     public void Dispose() => _trim.Dispose();
 
@@ -90,6 +91,31 @@ public sealed class MemoryTrimTests : IDisposable
         Assert.Equal(0, _youngCollections);
         Pass(1_000);
         Assert.Equal(1, _youngCollections);
+    }
+
+    [Fact]
+    public void Native_memory_is_released_with_a_collection_and_twice_after_it()
+    {
+        Burst(10);
+        Pass(2);
+        Assert.Equal(1, _releases);
+        Pass(8);
+        Assert.Equal(1, _releases);
+        Pass(1_000);
+        Assert.Equal(3, _releases);
+    }
+
+    [Fact]
+    public void Native_memory_is_not_released_during_a_burst()
+    {
+        Burst(10);
+        Pass(2);
+        for (var i = 0; i < 100; i++)
+        {
+            Burst(1);
+        }
+
+        Assert.Equal(1, _releases);
     }
 
     private void Burst(int steps)

@@ -1,0 +1,45 @@
+using System.Runtime.InteropServices;
+
+namespace MailProxy.Proxy.Sessions;
+
+/// <summary>Gives memory back to the system.</summary>
+public static class UnusedMemory
+{
+    // M_TRIM_THRESHOLD of mallopt(3), and its value.
+    private const int TrimThreshold = -1;
+    private const int MostFreeBytes = 512 * 1024;
+
+    private static readonly bool HasGlibc =
+        OperatingSystem.IsLinux() && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "gnu_get_libc_version", out _);
+
+    /// <summary>Limits the free memory that glibc keeps at the end of each thread's heap. By default, this grows to megabytes.</summary>
+    public static void LimitNative()
+    {
+        if (HasGlibc)
+        {
+            _ = SetOption(TrimThreshold, MostFreeBytes);
+        }
+    }
+
+    /// <summary>Compacts the heap of .NET. This stops all threads for about a millisecond per megabyte of live objects.</summary>
+    public static void Compact() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+
+    /// <summary>Gives back what the JIT compiler and OpenSSL have freed.</summary>
+    public static void ReleaseNative()
+    {
+        // The finalizers' thread also frees the compiler's spare memory, but only if it was not used for two seconds.
+        GC.WaitForPendingFinalizers();
+        if (HasGlibc)
+        {
+            _ = Trim(0);
+        }
+    }
+
+    [DllImport("libc", EntryPoint = "malloc_trim")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    private static extern int Trim(nuint keep);
+
+    [DllImport("libc", EntryPoint = "mallopt")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    private static extern int SetOption(int option, int value);
+}
