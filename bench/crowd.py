@@ -14,7 +14,6 @@ class Client:
         self.user, self.port, self.usual_port = user, port, port    # an index into the crowd's
         self.socket, self.phase, self.received = None, "", b""
         self.served_at, self.cut_at = 0.0, 0.0
-        self.pause = 0.0    # seconds that it waits after its next cut
 
 
 class Crowd:
@@ -142,12 +141,10 @@ class Crowd:
         if client.phase == "idle":
             self.online -= 1
             self.cuts.append(now)
-        pause, client.pause = client.pause if client.phase == "idle" else PAUSE, 0.0
-        if pause:
-            client.socket, client.phase = None, ""
-            self._later.append((now + pause, client))
-        else:
             self._connect(client)
+        else:
+            client.socket = None
+            self._later.append((now + PAUSE, client))
 
     # This proxy is down: the next one.
     def _elsewhere(self, client):

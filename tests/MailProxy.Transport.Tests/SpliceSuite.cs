@@ -242,6 +242,31 @@ public abstract class SpliceSuite(Func<TimeProvider, IMailTransport> create) : T
     }
 
     [Fact]
+    public async Task A_tls_client_that_says_goodbye_and_leaves_during_a_download_ends_the_splice()
+    {
+        var (client, inside) = await PairAsync();
+        var (outside, store) = await PairAsync();
+        await EncryptAsync(client, Authority.ClientSettings(), inside, Authority.ServerSettings());
+        var splice = SpliceAsync(inside, outside, CancellationToken.None);
+        await client.EndAsync();
+        await store.ExpectEndAsync();
+        client.Connection.Abort();
+        await Assert.ThrowsAsync<ConnectionResetException>(() => SendForEverAsync(store));
+        Assert.Equal(SpliceEnd.ClientClosed, (await splice.WaitAsync(Patience)).End);
+    }
+
+    [Fact]
+    public async Task Writing_fails_after_a_tls_peer_has_said_goodbye_and_left()
+    {
+        var (client, server) = await PairAsync();
+        await EncryptAsync(client, Authority.ClientSettings(), server, Authority.ServerSettings());
+        await client.EndAsync();
+        await server.ExpectEndAsync();
+        client.Connection.Abort();
+        await Assert.ThrowsAsync<ConnectionResetException>(() => SendForEverAsync(server));
+    }
+
+    [Fact]
     public async Task A_message_sent_in_pieces_arrives_complete()
     {
         var (client, store, splice) = await JoinAsync();
@@ -256,6 +281,14 @@ public abstract class SpliceSuite(Func<TimeProvider, IMailTransport> create) : T
         client.Connection.Abort();
         Assert.Equal(SpliceEnd.ClientReset, (await splice.WaitAsync(Patience)).End);
     }
+
+    private static Task SendForEverAsync(DialogueClient sender) => Task.Run(async () =>
+    {
+        while (true)
+        {
+            await sender.SendLineAsync("more");
+        }
+    }).WaitAsync(Patience);
 
     private static string RandomText(int length, int seed)
     {

@@ -84,14 +84,17 @@ internal sealed unsafe class OpenSslSession : IDisposable
         }
     }
 
-    /// <summary>Encrypts and sends octets. The result may be smaller than the number of octets given.</summary>
+    /// <summary>Encrypts and sends octets. The result may be smaller than the number of octets given, but at least one octet is sent.</summary>
     public int Write(ReadOnlySpan<byte> octets)
     {
         ERR_clear_error();
         fixed (byte* start = octets)
         {
             var written = SSL_write(_session, start, octets.Length);
-            return written > 0 ? written : Failure(written);
+            var result = written > 0 ? written : Failure(written);
+
+            // After the peer's close_notify, OpenSSL reports a failed write like the end of the data.
+            return result == 0 && !octets.IsEmpty ? -Errno.ConnectionReset : result;
         }
     }
 
