@@ -41,6 +41,18 @@ public sealed class TlsSettingsTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("auto")]
+    [InlineData("portable")]
+    public async Task The_warm_up_speaks_TLS_even_if_clients_need_a_certificate(string transport)
+    {
+        await _files.RunAsync("issue ca ec CA; issue mail ec mail.example.org ca");
+        await using var proxy = await StartAsync(
+            transport, "Tls:Certificate=mail.crt", "Tls:Key=mail.key", "Tls:ClientAuthorities=ca.crt", "Tls:RequireClientCertificate=true",
+            "Rehearsal=00:05:00");
+        Assert.Contains("Warmed up with ", proxy.Process.Output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Check_names_each_setting_that_openssl_does_not_know()
     {
