@@ -1,4 +1,7 @@
+using System.Text;
 using MailProxy.Store.Engine;
+using MailProxy.Store.Engine.Database;
+using MailProxy.Store.Engine.Postgres;
 using MailProxy.Testing;
 using Npgsql;
 using Xunit;
@@ -33,6 +36,30 @@ public sealed class PostgresTests() : EngineTests(EngineKind.Database)
         await using var inbox = await second.MailboxAsync(Alice);
         Assert.Equal([1u, 2u], Uids(inbox));
         Assert.Equal(("one", "two"), (await ContentAsync(inbox, 1), await ContentAsync(inbox, 2)));
+    }
+
+    [Fact]
+    public async Task A_row_with_a_growing_number_can_be_written_again()
+    {
+        var options = await SharedPostgres.NewAsync();
+        using (var first = PostgresDatabase.Open(options, new()))
+        {
+            Write(first, (5, "old"), (3, "three"));
+        }
+
+        using var database = PostgresDatabase.Open(options, new());
+        Write(database, (5, "five"), (6, "old"));
+        Write(database, (7, "old"), (7, "older"));
+        Write(database, (7, "seven"));
+        Write(database, (6, ""));
+        Assert.Equal(["three", "five", "", "seven"], database.ReadAll(StoreTable.Blobs, [], (_, value) => Encoding.ASCII.GetString(value)));
+
+        static void Write(PostgresDatabase target, params (ulong Key, string Value)[] rows)
+        {
+            using var batch = new StoreBatch();
+            Array.ForEach(rows, row => batch.Put(StoreTable.Blobs, StoreKeys.Number(row.Key), Encoding.ASCII.GetBytes(row.Value)));
+            target.Write(batch, durable: true);
+        }
     }
 
     [Theory]

@@ -5,42 +5,52 @@ namespace MailProxy.Store.Engine.Postgres;
 /// <summary>Turns a batch into a single SQL statement. Npgsql would send several statements from other threads, which takes longer.</summary>
 internal static class BatchStatement
 {
+    /// <summary>The statement refers to the batch's memory, so the batch must not change until the statement is sent.</summary>
     /// <param name="names">The tables' names, in the order of <see cref="StoreTable"/>.</param>
-    public static NpgsqlBatchCommand Of(StoreBatch batch, string[] names)
+    public static NpgsqlBatchCommand Of(StoreBatch batch, string[] names, GreatestKeys greatest)
     {
-        // One statement must not change a row twice, so only the last write of each key counts.
-        var tables = new Dictionary<byte[], byte[]?>?[names.Length];
-        foreach (var write in batch)
-        {
-            (tables[(int)write.Table] ??= new(KeyComparer.Instance))[write.Key.ToArray()] = write.IsDeletion ? null : write.Value.ToArray();
-        }
-
         var statement = new NpgsqlBatchCommand();
         List<string> changes = [];
-        foreach (var (table, rows) in tables.Index().Where(one => one.Item is not null))
+        foreach (var (index, rows) in LastWrites(batch, names.Length).Index().Where(one => one.Item is not null))
         {
-            var byDeletion = rows!.ToLookup(row => row.Value is null);
-            if (byDeletion[false].Any())
+            var table = (StoreTable)index;
+            byte[][] written = [.. rows!.Where(row => row.Value is not null).Select(row => row.Key)];
+            if (written.Length > 0)
             {
-                // A blob is written only once.
-                var replace = (StoreTable)table == StoreTable.Octets ? "" : " ON CONFLICT (k) DO UPDATE SET v = excluded.v";
-                var (keys, values) = (Add(byDeletion[false].Select(row => row.Key)), Add(byDeletion[false].Select(row => row.Value!)));
-                changes.Add($"INSERT INTO {names[table]} SELECT unnest(${keys}), unnest(${values}){replace}");
+                // A blob is written only once. Looking for a row to replace doubles the server's work.
+                var replace = table == StoreTable.Octets || greatest.Add(table, written) ? "" : " ON CONFLICT (k) DO UPDATE SET v = excluded.v";
+                var (keys, values) = (Add(written), Add(rows!.Values.Where(value => value is not null).Select(value => value!.Value).ToArray()));
+                changes.Add($"INSERT INTO {names[index]} SELECT unnest(${keys}), unnest(${values}){replace}");
             }
 
-            if (byDeletion[true].Any())
+            if (written.Length < rows!.Count)
             {
-                changes.Add($"DELETE FROM {names[table]} WHERE k = ANY(${Add(byDeletion[true].Select(row => row.Key))})");
+                changes.Add($"DELETE FROM {names[index]} WHERE k = ANY(${Add(rows.Where(row => row.Value is null).Select(row => row.Key).ToArray())})");
             }
         }
 
         statement.CommandText = changes.Count == 0 ? "SELECT" : $"WITH {string.Join(", ", changes.Select((sql, index) => $"c{index} AS ({sql})"))} SELECT";
         return statement;
 
-        int Add(IEnumerable<byte[]> values)
+        int Add<T>(T[] values)
         {
-            statement.Parameters.Add(new NpgsqlParameter<byte[][]> { TypedValue = [.. values] });
+            statement.Parameters.Add(new NpgsqlParameter<T[]> { TypedValue = values });
             return statement.Parameters.Count;
         }
+    }
+
+    // One statement must not change a row twice, so only the last write of each key counts. Null deletes the row.
+    private static Dictionary<byte[], ReadOnlyMemory<byte>?>?[] LastWrites(StoreBatch batch, int tableCount)
+    {
+        var tables = new Dictionary<byte[], ReadOnlyMemory<byte>?>?[tableCount];
+        foreach (var write in batch)
+        {
+            // An empty value has no position in the batch.
+            var start = batch.Octets.Span.Overlaps(write.Value, out var offset) ? offset : 0;
+            (tables[(int)write.Table] ??= new(KeyComparer.Instance))[write.Key.ToArray()] =
+                write.IsDeletion ? default(ReadOnlyMemory<byte>?) : batch.Octets.Slice(start, write.Value.Length);
+        }
+
+        return tables;
     }
 }

@@ -16,6 +16,7 @@ internal sealed class PostgresDatabase : StoreDatabase
     private readonly PostgresWriter _writer;
     private readonly DiskFiles _files;
     private readonly string[] _tables;
+    private readonly GreatestKeys _greatest = new();
     private bool _isInTransaction;
     private volatile Thread? _committer;
     private int _disposed;
@@ -41,6 +42,7 @@ internal sealed class PostgresDatabase : StoreDatabase
                 $"The schema {options.Schema} in PostgreSQL is in use by another store; stop that one or give this store another Store:Database:Schema.");
             database = new(source, writer, options.Schema, files);
             database.CreateTables(options.Schema);
+            database._greatest.Read(database.GreatestKeyOf);
             return database;
         }
         catch (Exception error)
@@ -135,11 +137,15 @@ internal sealed class PostgresDatabase : StoreDatabase
             """);
     }
 
+    private byte[] GreatestKeyOf(StoreTable table) =>
+        Query($"SELECT k, ''::bytea FROM {_tables[(int)table]} ORDER BY k DESC LIMIT 1") is [var row] ? row.Key : [];
+
     // Sends all statements at once. Without BEGIN, they are one transaction.
     private void Send(StoreBatch batch, string? before, string? after) => _writer.Run(connection =>
     {
         using var statements = new NpgsqlBatch(connection);
-        foreach (var statement in new[] { before is null ? null : new(before), BatchStatement.Of(batch, _tables), after is null ? null : new(after) })
+        var writes = BatchStatement.Of(batch, _tables, _greatest);
+        foreach (var statement in new[] { before is null ? null : new(before), writes, after is null ? null : new(after) })
         {
             if (statement is not null)
             {

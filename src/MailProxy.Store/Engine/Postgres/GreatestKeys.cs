@@ -1,0 +1,39 @@
+namespace MailProxy.Store.Engine.Postgres;
+
+/// <summary>
+/// Knows the greatest key of the tables whose rows have growing numbers. A row with a greater key must be new, because a store is the only writer of its tables.
+/// </summary>
+internal sealed class GreatestKeys
+{
+    private readonly Dictionary<StoreTable, byte[]> _keys = [];
+
+    /// <param name="read">Returns a table's greatest key, or an empty array if the table is empty.</param>
+    public void Read(Func<StoreTable, byte[]> read)
+    {
+        foreach (var table in new[] { StoreTable.Structures, StoreTable.Pieces, StoreTable.Blobs })
+        {
+            _keys[table] = read(table);
+        }
+    }
+
+    /// <summary>Notes keys that are about to be written. Returns true if all of them are known to be new.</summary>
+    public bool Add(StoreTable table, byte[][] keys)
+    {
+        if (!_keys.TryGetValue(table, out var before))
+        {
+            return false;
+        }
+
+        var areNew = true;
+        foreach (var key in keys)
+        {
+            areNew &= key.AsSpan().SequenceCompareTo(before) > 0;
+            if (key.AsSpan().SequenceCompareTo(_keys[table]) > 0)
+            {
+                _keys[table] = key;
+            }
+        }
+
+        return areNew;
+    }
+}
