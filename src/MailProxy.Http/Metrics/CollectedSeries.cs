@@ -48,41 +48,41 @@ internal sealed class CollectedSeries(KeyValuePair<string, object?>[] tags, doub
         return new CollectedValue(sum, bounds ?? [], buckets);
     }
 
+    // A reader may see a value in its bucket and not yet in the sum. The next reading has it in both, so a lock is not worth its cost.
     private sealed class Part(double[]? bounds)
     {
-        private readonly Lock _gate = new();
         private readonly long[] _buckets = new long[bounds?.Length + 1 ?? 0];
         private double _value;
 
         public void Record(double value, bool isTotal)
         {
-            lock (_gate)
+            if (bounds is not null)
             {
-                _value = isTotal ? value : _value + value;
-                if (bounds is not null)
+                var index = 0;
+                while (index < bounds.Length && value > bounds[index])
                 {
-                    var index = 0;
-                    while (index < bounds.Length && value > bounds[index])
-                    {
-                        index++;
-                    }
-
-                    _buckets[index]++;
+                    index++;
                 }
+
+                Interlocked.Increment(ref _buckets[index]);
             }
+
+            double before;
+            do
+            {
+                before = Volatile.Read(ref _value);
+            }
+            while (!Interlocked.CompareExchange(ref _value, isTotal ? value : before + value, before).Equals(before));
         }
 
         public double AddTo(long[] buckets)
         {
-            lock (_gate)
+            for (var index = 0; index < buckets.Length; index++)
             {
-                for (var index = 0; index < buckets.Length; index++)
-                {
-                    buckets[index] += _buckets[index];
-                }
-
-                return _value;
+                buckets[index] += Interlocked.Read(ref _buckets[index]);
             }
+
+            return Volatile.Read(ref _value);
         }
     }
 }

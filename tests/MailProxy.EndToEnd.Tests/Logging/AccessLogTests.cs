@@ -155,18 +155,19 @@ public sealed class AccessLogTests : IDisposable
     {
         using var target = new HeldTarget();
         var log = new AccessLog(target, new SessionJson("proxy-1", null), TimeProvider.System);
-        var session = Alice with { EndedBy = new string('x', 100_000) };
-        log.Add(session);
+        log.Add(Alice);
         target.Asked.Wait(TestContext.Current.CancellationToken);
-        for (var count = 0; count < 100; count++)
+        for (var count = 0; count < AccessLog.MostWaiting + 12; count++)
         {
-            log.Add(session);
+            log.Add(Alice);
         }
 
-        Assert.Matches("^access log: 1[0-9] lines were dropped: the target was too slow$", log.Notice);
+        Assert.Equal("access log: 12 lines were dropped: the target was too slow", log.Notice);
         target.Go.Set();
+        target.ToldGap.Wait(TestContext.Current.CancellationToken);
         log.Dispose();
-        Assert.Matches("1[0-9] lines are missing here: the target was too slow", target.Text);
+        Assert.EndsWith("12 lines are missing here: the target was too slow\"}\n", target.Text, StringComparison.Ordinal);
+        Assert.Equal(AccessLog.MostWaiting + 2, target.Text.AsSpan().Count('\n'));
         Assert.Null(log.Notice);
     }
 
@@ -223,6 +224,8 @@ public sealed class AccessLogTests : IDisposable
 
         public ManualResetEventSlim Go { get; } = new();
 
+        public ManualResetEventSlim ToldGap { get; } = new();
+
         public string Text { get; private set; } = "";
 
         public string? Write(AccessBatch batch)
@@ -231,6 +234,11 @@ public sealed class AccessLogTests : IDisposable
             Go.Wait();
             Text += Encoding.UTF8.GetString(batch.Waiting);
             batch.Remove(batch.Count);
+            if (Text.Contains("missing here", StringComparison.Ordinal))
+            {
+                ToldGap.Set();
+            }
+
             return null;
         }
 
@@ -238,6 +246,7 @@ public sealed class AccessLogTests : IDisposable
         {
             Asked.Dispose();
             Go.Dispose();
+            ToldGap.Dispose();
         }
     }
 }

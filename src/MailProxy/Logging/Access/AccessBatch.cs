@@ -12,9 +12,6 @@ internal sealed class AccessBatch
     private readonly List<AccessLine> _lines = [];
     private int _written;
 
-    /// <summary>The size of all lines.</summary>
-    public int Octets => _text.WrittenCount;
-
     /// <summary>Where the next line is written, as JSON in UTF-8 without a line feed. <see cref="Add"/> ends it.</summary>
     public IBufferWriter<byte> Text => _text;
 

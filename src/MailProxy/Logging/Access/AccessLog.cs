@@ -7,10 +7,10 @@ namespace MailProxy.Logging.Access;
 /// </summary>
 internal sealed class AccessLog : IDisposable
 {
-    // Some thousands of lines. The thread that writes may hold as many again.
-    private const int MostOctets = 8 * 1024 * 1024;
+    /// <summary>The most sessions that wait for the thread that writes. They take about 10 MB, and that thread may hold as many again.</summary>
+    internal const int MostWaiting = 20_000;
 
-    // Lines are written together, because opening the file costs more than a line.
+    // Lines are made and written together. That takes much less CPU time than one line at the end of each session.
     private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(100);
 
     // After an error, such as a full disk.
@@ -24,8 +24,9 @@ internal sealed class AccessLog : IDisposable
     private readonly SessionJson _json;
     private readonly TimeProvider _time;
     private readonly Thread _writer;
-    private AccessBatch _waiting = new();
-    private AccessBatch _taken = new();
+    private readonly AccessBatch _lines = new();
+    private List<(SessionRecord Session, DateTimeOffset At)> _waiting = [];
+    private List<(SessionRecord Session, DateTimeOffset At)> _taken = [];
     private long _dropped;
     private string? _problem;
     private bool _isEnding;
@@ -58,15 +59,16 @@ internal sealed class AccessLog : IDisposable
 
     public void Add(SessionRecord session)
     {
+        var now = _time.GetUtcNow();
         lock (_gate)
         {
-            if (_waiting.Octets >= MostOctets)
+            if (_waiting.Count >= MostWaiting)
             {
                 _dropped++;
                 return;
             }
 
-            _json.Write(_waiting, session, _time.GetUtcNow());
+            _waiting.Add((session, now));
             if (_waiting.Count == 1)
             {
                 Monitor.PulseAll(_gate);
@@ -110,9 +112,16 @@ internal sealed class AccessLog : IDisposable
 
     private void Run()
     {
-        while (TryTake())
+        while (TryTake(out var gap))
         {
-            while (_target.Write(_taken) is { } problem)
+            _taken.ForEach(one => _json.Write(_lines, one.Session, one.At));
+            _taken.Clear();
+            if (gap is not null)
+            {
+                _json.Write(_lines, gap, _time.GetUtcNow());
+            }
+
+            while (_target.Write(_lines) is { } problem)
             {
                 lock (_gate)
                 {
@@ -128,17 +137,13 @@ internal sealed class AccessLog : IDisposable
         }
     }
 
-    // Waits until there are lines. Returns false if the log was disposed and all lines are written.
-    private bool TryTake()
+    // Waits until there are sessions. Returns false if the log was disposed and all are written. If lines were dropped, gap is the text that says so.
+    private bool TryTake(out string? gap)
     {
         lock (_gate)
         {
-            if (_dropped > 0)
-            {
-                _json.Write(_waiting, string.Create(CultureInfo.InvariantCulture, $"{_dropped} lines are missing here: {Reason}"), _time.GetUtcNow());
-            }
-
-            (_dropped, _problem) = (0, null);
+            var reason = Reason;
+            (gap, _problem) = (null, null);
             while (_waiting.Count == 0)
             {
                 if (_isEnding)
@@ -149,12 +154,13 @@ internal sealed class AccessLog : IDisposable
                 Monitor.Wait(_gate);
             }
 
-            if (!_isEnding)
+            if (!_isEnding && _waiting.Count < MostWaiting)
             {
                 Monitor.Wait(_gate, Gathering);
             }
 
-            (_waiting, _taken) = (_taken, _waiting);
+            gap = _dropped == 0 ? null : string.Create(CultureInfo.InvariantCulture, $"{_dropped} lines are missing here: {reason}");
+            (_waiting, _taken, _dropped) = (_taken, _waiting, 0);
             return true;
         }
     }
