@@ -153,8 +153,8 @@ class Node:
         return self._process.pid
 
     def cpu(self) -> float:
-        """Seconds of CPU so far, user and system."""
-        return cpu_of(self.pid)
+        """Seconds of CPU so far, user and system. The clock's number is that of clock_getcpuclockid(3); it is finer than /proc."""
+        return time.clock_gettime((~self.pid << 3) | 2)
 
     def ended(self) -> str | None:
         """What the node said if it ended already, which it should not; otherwise None."""
