@@ -1,4 +1,5 @@
 using MailProxy.Directory.Providers.Static;
+using MailProxy.Logging.Access;
 using MailProxy.Proxy.Login.Authenticate;
 using MailProxy.Proxy.Sessions;
 
@@ -14,8 +15,9 @@ internal sealed class ProxyWarmup : WarmupRunner
     private readonly StaticUserDirectory _directory = new(new StaticDirectoryOptions { Password = $"{{PLAIN}}{WarmupScript.Password}" });
     private readonly StaticRouting _routing;
     private readonly ProxyNode _node;
+    private readonly AccessLog? _accessLog;
 
-    private ProxyWarmup(IMailTransport transport, WarmupStore store, StaticStoreOptions address, bool hasTls, TimeProvider time)
+    private ProxyWarmup(IMailTransport transport, WarmupStore store, StaticStoreOptions address, bool hasTls, bool hasAccessLog, TimeProvider time)
     {
         (_transport, _store) = (transport, store);
         _routing = new StaticRouting(new RoutingOptions { Mode = RoutingMode.Static, Stores = [address] });
@@ -25,6 +27,12 @@ internal sealed class ProxyWarmup : WarmupRunner
             new StoreTlsIdentity(null, null),
             Master: null, new RelayOptions());
         _node = new ProxyNode(settings, _transport, _directory, _routing, NullLogger<ProxyNode>.Instance, time, Random.Shared);
+        if (hasAccessLog)
+        {
+            _accessLog = new AccessLog(new NoTarget(), new SessionJson(Host, hash: null), time);
+            _node.RecordSessions(_accessLog.Add);
+        }
+
         foreach (var script in WarmupScript.ForProxy.Where(script => hasTls || !script.IsEncrypted))
         {
             var listener = new ListenerOptions
@@ -46,7 +54,7 @@ internal sealed class ProxyWarmup : WarmupRunner
             logger.LogInformation("Warming up for at most {Seconds:0.##} s, then listening", limit.TotalSeconds);
         }
 
-        return RunAsync(() => OpenAsync(config.Transport, hasTls, time), limit, logger, time, cancellationToken);
+        return RunAsync(() => OpenAsync(config, hasTls, time), limit, logger, time, cancellationToken);
     }
 
     public override async ValueTask DisposeAsync()
@@ -55,17 +63,18 @@ internal sealed class ProxyWarmup : WarmupRunner
         await _store.DisposeAsync();
         (_transport as IDisposable)?.Dispose();
         _node.Dispose();
+        _accessLog?.Dispose();
         await _routing.DisposeAsync();
         await _directory.DisposeAsync();
     }
 
-    private static async Task<WarmupRunner> OpenAsync(TransportKind kind, bool hasTls, TimeProvider time)
+    private static async Task<WarmupRunner> OpenAsync(ProxyConfig config, bool hasTls, TimeProvider time)
     {
-        var transport = TransportFactory.Create(kind, time, NullLogger.Instance);
+        var transport = TransportFactory.Create(config.Transport, time, NullLogger.Instance);
         var store = new WarmupStore(transport, time);
         try
         {
-            return new ProxyWarmup(transport, store, await store.StartAsync(), hasTls, time);
+            return new ProxyWarmup(transport, store, await store.StartAsync(), hasTls, hasAccessLog: config.AccessLog.Target.Length > 0, time);
         }
         catch
         {
@@ -81,5 +90,14 @@ internal sealed class ProxyWarmup : WarmupRunner
         var (from, to) = (now.AddDays(-1), now.AddDays(1));
         var issuer = CertificateIssuer.Create("rehearsal", from, to);
         return (new ServerTls(new TlsServerSettings([issuer.IssueServer(Host, [Host], [], from, to)], [])), new TlsClientSettings(Host, [issuer.Root], null));
+    }
+
+    private sealed class NoTarget : IAccessTarget
+    {
+        public string? Write(AccessBatch batch)
+        {
+            batch.Remove(batch.Count);
+            return null;
+        }
     }
 }

@@ -79,6 +79,17 @@ public sealed class AccessLogTests : IDisposable
     }
 
     [Fact]
+    public async Task The_sessions_of_the_warm_up_get_no_line()
+    {
+        var configuration = await SmallProxy.ConfigureAsync(_folder, "auto", storePort: 143);
+        await using var proxy = await SmallProxy.StartWithAsync(configuration, $"AccessLog:Target={_folder.File("access.log")}", "Rehearsal=00:00:02");
+        proxy.Process.Interrupt();
+        Assert.Equal(0, await proxy.Process.ExitAsync());
+        Assert.DoesNotContain("warm-up failed", proxy.Process.Output, StringComparison.Ordinal);
+        Assert.False(File.Exists(_folder.File("access.log")));
+    }
+
+    [Fact]
     public void With_a_key_no_part_of_the_line_has_the_users_name()
     {
         var (hidden, json) = BatchOf(new SessionJson("proxy-1", new UserNameHash([1, 2, 3]))).First;
