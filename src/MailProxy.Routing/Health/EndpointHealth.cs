@@ -62,12 +62,14 @@ public sealed class EndpointHealth(string address, int port)
 
     public override string ToString() => $"{address}:{port}";
 
-    /// <summary>Returns true if the address may be tested now, because its last test was long ago.</summary>
-    /// <param name="now">A timestamp.</param>
-    internal bool TakeTest(long now, long pause)
+    /// <summary>Plans a test of the address, and returns its time. Returns null if a test is planned already. All times are timestamps.</summary>
+    /// <param name="delay">The least time until the test.</param>
+    /// <param name="pause">The least time between two tests.</param>
+    internal long? PlanTest(long now, long delay, long pause)
     {
         var last = Volatile.Read(ref _testedAt);
-        return now - last >= pause && Interlocked.CompareExchange(ref _testedAt, now, last) == last;
+        var next = Math.Max(now + delay, last + pause);
+        return last <= now && Interlocked.CompareExchange(ref _testedAt, next, last) == last ? next : null;
     }
 
     /// <summary>Records that a connection failed before the store's greeting. Returns true if the address goes down because of this failure.</summary>

@@ -74,14 +74,18 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
 
     /// <summary>
     /// Tests an address that may be dead, because it has closed a session that was at rest. If it is, it goes down before logins fail there. The method does
-    /// not wait, and an address is tested at most once in two seconds.
+    /// not wait, and an address is tested at most once in two seconds. A test that would come too early is put off.
     /// </summary>
     public void Suspect(StoreNode store, EndpointHealth endpoint)
     {
-        if (_probe is not null && !endpoint.IsDown && endpoint.TakeTest(time.GetTimestamp(), (long)(TestEvery.TotalSeconds * time.TimestampFrequency)))
+        var now = time.GetTimestamp();
+        if (_probe is not null && !endpoint.IsDown && endpoint.PlanTest(now, TicksOf(TestAfter), TicksOf(TestEvery)) is { } at)
         {
-            _ = TestAsync(store, Services.First(service => store.Candidates.Any(candidate => candidate.For(service) == endpoint)), endpoint);
+            var service = Services.First(service => store.Candidates.Any(candidate => candidate.For(service) == endpoint));
+            _ = TestAsync(store, service, endpoint, time.GetElapsedTime(now, at));
         }
+
+        long TicksOf(TimeSpan span) => (long)(span.TotalSeconds * time.TimestampFrequency);
     }
 
     /// <summary>The same for all addresses of a store that has no session here, so that its death would not be noticed.</summary>
@@ -138,14 +142,15 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
         LogReturn(down, outage);
     }
 
-    private async Task TestAsync(StoreNode store, StoreService service, EndpointHealth endpoint)
+    private async Task TestAsync(StoreNode store, StoreService service, EndpointHealth endpoint, TimeSpan delay)
     {
         try
         {
             string? problem;
             do
             {
-                await Task.Delay(TestAfter, time, _stop.Token);
+                await Task.Delay(delay, time, _stop.Token);
+                delay = TestAfter;
                 problem = await LookAsync(store, service, endpoint, options.ProbeTimeout, _stop.Token);
                 if (problem is not null)
                 {

@@ -73,6 +73,21 @@ public sealed class StoreHealthMonitorTests : IDisposable
     }
 
     [Fact]
+    public async Task An_address_that_dies_right_after_a_test_is_tested_again()
+    {
+        _monitor.Suspect(_store);
+        (await NextProbeAsync()).SetResult(null);
+        _monitor.Suspect(_store, Imap);
+        _time.Advance(TimeSpan.FromSeconds(2));
+        for (var failure = 0; failure < _options.Failures; failure++)
+        {
+            (await NextProbeAsync()).SetResult("refused");
+        }
+
+        await UntilAsync(() => Imap.IsDown);
+    }
+
+    [Fact]
     public void A_success_resets_the_count()
     {
         Fail(_options.Failures - 1);
