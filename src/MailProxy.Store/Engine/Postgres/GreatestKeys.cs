@@ -1,7 +1,7 @@
 namespace MailProxy.Store.Engine.Postgres;
 
 /// <summary>
-/// Knows the greatest key of the tables whose rows have growing numbers. A row with a greater key must be new, because a store is the only writer of its tables.
+/// Knows the greatest key of the tables whose rows have growing numbers. A row with a greater key must be new, because only this store writes.
 /// </summary>
 internal sealed class GreatestKeys
 {

@@ -10,7 +10,7 @@ internal sealed class AccessLog : IDisposable
     /// <summary>The most sessions that wait for the thread that writes. They take about 10 MB, and that thread may hold as many again.</summary>
     internal const int MostWaiting = 20_000;
 
-    // Lines are made and written together. That takes much less CPU time than one line at the end of each session.
+    // Lines are written together, because opening the file costs more than a line.
     private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(100);
 
     // After an error, such as a full disk.
