@@ -48,7 +48,7 @@ internal sealed class CollectedSeries(KeyValuePair<string, object?>[] tags, doub
         return new CollectedValue(sum, bounds ?? [], buckets);
     }
 
-    // A reader may see a value in its bucket and not yet in the sum. The next reading has it in both, so a lock is not worth its cost.
+    // There is no lock, because it would slow down each login. So the sum in a scrape may lack a value that is already counted in a bucket.
     private sealed class Part(double[]? bounds)
     {
         private readonly long[] _buckets = new long[bounds?.Length + 1 ?? 0];

@@ -59,7 +59,7 @@ public sealed class PortableTransport(TimeProvider? time = null) : IMailTranspor
         }
         catch (SocketException exception) when (exception.SocketErrorCode == SocketError.NotConnected)
         {
-            // The peer accepted the connection, and reset it before its address was read.
+            // The connection was made, but the peer reset it before we could read the peer's address.
             socket.Dispose();
             throw new SocketException((int)SocketError.ConnectionReset);
         }

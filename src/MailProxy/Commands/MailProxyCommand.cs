@@ -18,7 +18,7 @@ internal static class MailProxyCommand
         return await InvokeAsync(parsed, Terminal.Out, Terminal.Error, hangUp);
     }
 
-    /// <summary>Runs <c>mailproxy proxy</c>. The other commands are left out, because they would load megabytes of code that a proxy may never run.</summary>
+    /// <summary>Runs <c>mailproxy proxy</c>. It does not set up the other commands, because their code would take megabytes of memory.</summary>
     public static Task<int> RunProxyAsync(string[] args) =>
         InvokeAsync(new RootCommand(Description) { CreateProxy() }.Parse(args), Console.Out, Console.Error, CancellationToken.None);
 
@@ -69,7 +69,7 @@ internal static class MailProxyCommand
 
     private static async Task<int> InvokeAsync(ParseResult parsed, TextWriter output, TextWriter error, CancellationToken hangUp)
     {
-        // Nodes handle signals themselves, because they may need more time to stop than the command line library would allow.
+        // The command line library must not end the process after a signal. A node handles signals itself, and may need minutes to stop.
         var exit = await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null, Output = output, Error = error }, hangUp);
         return parsed.Errors.Count > 0 ? 2 : exit;
     }

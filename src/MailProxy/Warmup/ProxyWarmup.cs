@@ -84,7 +84,7 @@ internal sealed class ProxyWarmup : WarmupRunner
         }
     }
 
-    // The test client checks the certificate, and may not trust the proxy's real one. So the test sessions have a CA of their own, in memory.
+    // Creates a CA and a certificate in memory, only for the warm-up. The test client might not trust the proxy's real certificate.
     private static (ServerTls Server, TlsClientSettings Client) CreateTls(DateTimeOffset now)
     {
         var (from, to) = (now.AddDays(-1), now.AddDays(1));

@@ -70,7 +70,7 @@ internal abstract class WarmupRunner : IAsyncDisposable
     }
 
     /// <summary>Adds a server on a free port, and the script for its test sessions.</summary>
-    /// <param name="transport">For the server and for its clients. Another kind of client would be compiled too, and stay in memory.</param>
+    /// <param name="transport">The server and its test clients both use this transport. Clients with other sockets would need more compiled code in memory.</param>
     protected void Add(
         IMailTransport transport, Func<ServedConnection, CancellationToken, Task> serve, WarmupScript script, TlsClientSettings? tls, TimeProvider time)
     {

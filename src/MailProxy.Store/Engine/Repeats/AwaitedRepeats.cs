@@ -24,7 +24,7 @@ internal sealed class AwaitedRepeats
         (_database, _keys, _unread) = (database, new(listed ?? [], KeyComparer.Instance), listed is null ? RecentDeliveryKeys.DeliveryPrefix : null);
     }
 
-    /// <summary>Returns false if no sender will repeat this delivery. After true, the caller must ask the database.</summary>
+    /// <summary>False means that no sender will repeat this delivery. True means that one might, so the caller must ask the database.</summary>
     public bool MayContain(byte[] key)
     {
         try

@@ -10,7 +10,7 @@ internal static class PageCache
 {
     private const long StepOctets = 1024 * 1024;
 
-    // The first call for a page only starts to write it to the disk. A later call frees it.
+    // Linux frees a page only when it is on the disk, which takes a moment. So each call also covers the last 4 MiB before the new data.
     private const long ReachOctets = 4 * StepOctets;
 
     // POSIX_FADV_DONTNEED
