@@ -64,7 +64,7 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
             _ => rig.Limits.StoreLogin / 8,
         };
 
-        // The clock moves only while the broken store hangs and nothing else happens, so no other limit ends.
+        // The clock moves only while the broken store hangs and the good one has nothing to do, so no other limit ends.
         async Task<string> HearAsync(Task<string> reply)
         {
             if (isStalling)
@@ -75,9 +75,11 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
             while (isStalling && !reply.IsCompleted)
             {
                 await Beat.WaitAsync(25);
-                rig.Time.Advance(reply.IsCompleted ? TimeSpan.Zero : slice);
+                var isGoodBusy = isSeveral && step == StoreStep.AfterDot && good.CopiesOf(Bob, First) == 0;
+                rig.Time.Advance(reply.IsCompleted || isGoodBusy ? TimeSpan.Zero : slice);
             }
 
+            isStalling &= !(await reply).StartsWith('4');
             return await reply;
         }
 

@@ -21,27 +21,17 @@ public abstract class RelayPaceSuite(RigTransport on)
 
         // The limit for the whole message is not tested here, and must not end on a busy machine.
         rig.Limits.RelayVerdict = TimeSpan.FromHours(20);
-        using var drops = new SemaphoreSlim(0);
-        await using var slow = new CountingStore(await rig.StoreAsync("store-1", 24)) { Brake = async (_, stop) => await drops.WaitAsync(stop) };
-        await using var quick = new CountingStore(await rig.StoreAsync("store-2", 24));
-        async Task<string> HearAsync(Task<string> reply)
+
+        // Only the slow store's reads move the clock, so no other limit can end on a busy machine.
+        async ValueTask ReadSlowlyAsync(long octets, CancellationToken stop)
         {
-            while (!reply.IsCompleted)
-            {
-                await Beat.WaitAsync(5);
-                if (quick.CopiesOf("bob@example.org", "drops") == 0 && !reply.IsCompleted)
-                {
-                    // Less than RelayStall at a time, until only the verdict is missing.
-                    rig.Time.Advance(rig.Limits.RelayStall / 20);
-                }
-
-                drops.Release();
-            }
-
-            return await reply;
+            await Beat.WaitAsync(5, stop);
+            rig.Time.Advance(rig.Limits.RelayStall / 20);
         }
 
-        var talk = new MailSender(await rig.ConnectAsync(MailProtocol.Lmtp), isLmtp: true, HearAsync);
+        await using var slow = new CountingStore(await rig.StoreAsync("store-1", 24)) { Brake = ReadSlowlyAsync };
+        await using var quick = new CountingStore(await rig.StoreAsync("store-2", 24));
+        var talk = new MailSender(await rig.ConnectAsync(MailProtocol.Lmtp), isLmtp: true, reply => reply);
         await talk.OpenAsync();
         var codes = await talk.SendAsync(isSeveral ? ["alice@example.org", "bob@example.org"] : ["alice@example.org"], "drops", Filling);
         Assert.Equal(isSeveral ? [verdict, 250] : [verdict], codes);
