@@ -17,7 +17,7 @@ import xml.etree.ElementTree
 ALLOWED = {"MIT", "Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "PostgreSQL", "Zlib", "bzip2-1.0.6", "blessing"}
 
 # Packages that have their licence in a file, or on a web page, instead of naming it.
-UNNAMED = {"BitFaster.Caching": "MIT"}
+UNNAMED = {"BitFaster.Caching": "MIT", "K4os.Compression.LZ4": "MIT"}
 
 # Libraries in C and C++ that are inside a package.
 INSIDE = {

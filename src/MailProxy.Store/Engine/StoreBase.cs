@@ -116,7 +116,13 @@ internal sealed class StoreBase : IDisposable
                 EngineChoice.Record(Folders, Engine);
             }
 
-            Heap = Engine == EngineKind.Heap ? HeapBlobs.Open(Folders, database, Options.Heap, Logger) : null;
+            if (Engine == EngineKind.Heap)
+            {
+                var index = new HeapIndex(database);
+                database = index;
+                Heap = HeapBlobs.Open(Folders, index, Options.Heap, Logger);
+            }
+
             return database;
         }
         catch (DatabaseException error)

@@ -55,7 +55,7 @@ public sealed class StoreEngine : IStoreEngine
     /// Completes when the store must be restarted: it accepts no more changes until then, and the disk has enough room for a start. Until the restart, the
     /// store can still be read.
     /// </summary>
-    public Task MustRestart => field ??= Task.WhenAny(_parts.Committer.MustRestart, _parts.Database.Lost);
+    public Task MustRestart => field ??= Task.WhenAny(_parts.Committer.MustRestart, ReportLossAsync());
 
     internal UserMoves Moves { get; }
 
@@ -109,6 +109,9 @@ public sealed class StoreEngine : IStoreEngine
         IMessageDraft draft, string sender, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken) =>
         users.Any(_mayHaveScript)
             ? new(RunScriptsAndDeliverAsync(draft, sender, users, id, cancellationToken)) : DeliverAsync(draft, users, id, cancellationToken);
+
+    private async Task ReportLossAsync() =>
+        _parts.Base.Logger.LogCritical("The store cannot use its database any more, and must start again: {Problem}", await _parts.Database.Lost);
 
     // Scripts wait for the disk, so they run on another thread.
     private async Task<IReadOnlyList<string>> RunScriptsAndDeliverAsync(

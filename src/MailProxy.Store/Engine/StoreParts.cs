@@ -12,7 +12,7 @@ internal sealed class StoreParts : IDisposable
     {
         _store = store;
         Gate = new(store.Database, store.Time);
-        Deliveries = new(store.Database, store.Options.RepeatWindow, store.Time);
+        Deliveries = new(store.Database, store.Options.RepeatWindow, store.Time, mayList: store.Engine != EngineKind.Hashed);
         Sessions = new(store.Time);
         Loaded = new(store.Database, store.Options.MaxIdleEntries);
         Users = new(store.Database, Loaded, store.Options.MaxIdleUsers);

@@ -1,5 +1,6 @@
 using System.Text;
 using MailProxy.Store.Engine;
+using MailProxy.Store.Engine.Blobs;
 using MailProxy.Store.Engine.Database;
 using MailProxy.Store.Engine.Postgres;
 using MailProxy.Testing;
@@ -16,6 +17,8 @@ public sealed class PostgresTests() : EngineTests(EngineKind.Database)
     {
         await using var first = await OpenAsync();
         first.Options.Database.ConnectionString += $";Application Name={first.Options.Database.Schema}";
+        var log = new RecordingLogger();
+        first.Logger = log;
         await first.ReopenAsync();
         await first.DeliverAsync("one", Alice);
         await Assert.ThrowsAsync<StoreBusyException>(() => OpenAsync(options => options.Database = first.Options.Database));
@@ -31,8 +34,9 @@ public sealed class PostgresTests() : EngineTests(EngineKind.Database)
 
         await using var second = await OpenAsync(options => options.Database = first.Options.Database);
         await second.DeliverAsync("two", Alice);
-        Assert.True((await Assert.ThrowsAsync<StoreFaultException>(() => first.DeliverAsync("refused", Alice))).IsTemporary);
         await first.Engine.MustRestart.WaitAsync(Stop);
+        Assert.Contains(log.Entries, entry => entry.Text.Contains("must start again: PostgreSQL: ", StringComparison.Ordinal));
+        Assert.True((await Assert.ThrowsAsync<StoreFaultException>(() => first.DeliverAsync("refused", Alice))).IsTemporary);
         await using var inbox = await second.MailboxAsync(Alice);
         Assert.Equal([1u, 2u], Uids(inbox));
         Assert.Equal(("one", "two"), (await ContentAsync(inbox, 1), await ContentAsync(inbox, 2)));
@@ -60,6 +64,38 @@ public sealed class PostgresTests() : EngineTests(EngineKind.Database)
             Array.ForEach(rows, row => batch.Put(StoreTable.Blobs, StoreKeys.Number(row.Key), Encoding.ASCII.GetBytes(row.Value)));
             target.Write(batch, durable: true);
         }
+    }
+
+    [Fact]
+    public async Task A_number_is_written_when_it_changes_also_back_to_an_earlier_value()
+    {
+        using var database = PostgresDatabase.Open(await SharedPostgres.NewAsync(), new());
+        foreach (var number in (ulong?[])[1, 1, 2, 1, null, 1])
+        {
+            using var batch = new StoreBatch();
+            batch.Set(StoreTable.Default, StoreKeys.NextMailbox, number is { } value ? BitConverter.GetBytes(value) : null);
+            database.Write(batch, durable: true);
+            Assert.Equal(number, database.GetNumber(StoreKeys.NextMailbox));
+        }
+    }
+
+    [Theory]
+    [InlineData(2_047, 'b', false)]
+    [InlineData(2_048, 'b', true)]
+    [InlineData(65_536, 'b', true)]
+    [InlineData(65_537, 'b', false)]
+    [InlineData(10_000, 'z', false)]
+    public async Task The_store_compresses_a_small_message_if_that_saves_space(int size, char lastLetter, bool isCompressed)
+    {
+        var random = new Random(size);
+        var content = string.Concat(Enumerable.Range(0, size).Select(_ => (char)random.Next('a', lastLetter + 1)));
+        await using var store = await OpenAsync();
+        await store.DeliverAsync(content, Alice);
+        var row = Assert.Single(store.Engine.Parts.Database.ReadAll(StoreTable.Blobs, [], (_, value) => BlobRow.Read(value)));
+        Assert.Equal((isCompressed, isCompressed), (row.Compression == BlobCompression.Lz4, row.Length < size));
+        await store.ReopenAsync();
+        await using var inbox = await store.MailboxAsync(Alice);
+        Assert.Equal(content, await ContentAsync(inbox, 1));
     }
 
     [Theory]

@@ -163,6 +163,26 @@ public abstract class RecentDeliveriesTests(EngineKind engine) : EngineTests(eng
     }
 
     [Fact]
+    public async Task Old_entries_of_one_group_are_removed_except_a_renewed_one()
+    {
+        await using var store = await TestStore.OpenAsync(time: _time);
+        await store.DeliverOnceAsync(First, "a.1", [Alice, .. Enumerable.Range(0, 44).Select(number => $"user{number}@example.org")]);
+
+        // Only layout 3 has a row by time for each delivery.
+        Assert.Equal(45 + (store.Engine.Kind == EngineKind.Hashed ? 45 : 3), store.Rows(StoreTable.Taken));
+        _time.Advance(TimeSpan.FromHours(23));
+        await store.AwaitRepeatAsync("a.1", Alice);
+        _time.Advance(TimeSpan.FromHours(2));
+        for (var i = 0; i < 3; i++)
+        {
+            await store.DeliverOnceAsync(Digest(i), "a.2", Bob);
+        }
+
+        Assert.Equal(2 * (1 + 3), store.Rows(StoreTable.Taken));
+        Assert.Equal([Alice], await store.DeliverOnceAsync(First, "b.1", Alice));
+    }
+
+    [Fact]
     public async Task A_renewed_entry_is_kept_longer()
     {
         await using var store = await TestStore.OpenAsync(time: _time);

@@ -114,7 +114,7 @@ internal sealed class BlobChanges(BlobContents contents, StoreDatabase database,
                 if (Find(piece.Digest) is not { } blob)
                 {
                     blob = contents.TakeBlob();
-                    added.Add((blob, new(0, piece.StoredLength, piece.IsCompressed, store.Add(blob, draft.OctetsOf(piece, buffer)), piece.Digest)));
+                    added.Add((blob, new(0, piece.StoredLength, piece.Compression, store.Add(blob, draft.OctetsOf(piece, buffer)), piece.Digest)));
                     _instances[piece.Digest] = blob;
                 }
 

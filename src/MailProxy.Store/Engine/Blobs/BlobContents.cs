@@ -11,7 +11,9 @@ internal sealed class BlobContents(StoreBase store, IBlobStore blobs) : IMessage
 
     private SingleInstance Setting => store.Options.SingleInstance;
 
-    public MessageDraft NewDraft() => new BlobDraft(store.Folders, store.Analyzer, store.Options.MaxMessageOctets);
+    // PostgreSQL would compress one blob after the other, while all sessions wait.
+    public MessageDraft NewDraft() => new BlobDraft(
+        store.Folders, store.Analyzer, store.Options.MaxMessageOctets, compresses: store.Engine == EngineKind.Database && Setting == SingleInstance.Delivery);
 
     public bool NeedsPreparing(MessageDraft draft, int links) =>
         Setting == SingleInstance.Parts || (Setting == SingleInstance.Content && draft.Size >= PieceSplitter.SharedFrom);

@@ -1,8 +1,16 @@
+using K4os.Compression.LZ4;
+
 namespace MailProxy.Store.Engine.Blobs;
 
 /// <summary>A draft that becomes blobs.</summary>
-internal sealed class BlobDraft(StoreFolders folders, IMessageAnalyzer analyzer, long maxOctets) : MessageDraft(folders, analyzer, maxOctets, Piece.MaxOctets)
+/// <param name="compresses">True if a small message is compressed as soon as it is complete. It cannot be split then.</param>
+internal sealed class BlobDraft(StoreFolders folders, IMessageAnalyzer analyzer, long maxOctets, bool compresses)
+    : MessageDraft(folders, analyzer, maxOctets, Piece.MaxOctets)
 {
+    // A larger message would keep the other sessions of its thread waiting for too long.
+    private const int CompressedFrom = 2 * 1024;
+    private const int CompressedUntil = 64 * 1024;
+
     private List<DraftPiece>? _split;
 
     // Decoded and compressed pieces of a large message follow the message in its file.
@@ -24,6 +32,22 @@ internal sealed class BlobDraft(StoreFolders folders, IMessageAnalyzer analyzer,
         catch (IOException error)
         {
             throw Fault = StoreFaultException.From(error, "splitting a message");
+        }
+    }
+
+    public override async ValueTask CompleteAsync(CancellationToken cancellationToken)
+    {
+        await base.CompleteAsync(cancellationToken);
+        if (!compresses || !IsInMemory || Size is < CompressedFrom or > CompressedUntil)
+        {
+            return;
+        }
+
+        // Compression must save a tenth, because each reader pays for it.
+        using var compressed = MemoryPool<byte>.Shared.Rent(Content.Length);
+        if (LZ4Codec.Encode(Content, compressed.Memory.Span[..(Content.Length / 10 * 9)]) is > 0 and var length)
+        {
+            _split = [Keep(new(Content.Length, 0, 0) { Compression = BlobCompression.Lz4 }, compressed.Memory.Span[..length])];
         }
     }
 
@@ -72,7 +96,7 @@ internal sealed record DraftPiece(int Length, long Offset, int StoredLength)
 {
     public byte LineLength { get; init; }
 
-    public bool IsCompressed { get; init; }
+    public BlobCompression Compression { get; init; }
 
     /// <summary>The SHA-256 digest of the uncompressed blob, or an empty array if the blob is not shared.</summary>
     public byte[] Digest { get; init; } = [];

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using K4os.Compression.LZ4;
 
 namespace MailProxy.Store.Engine.Blobs;
 
@@ -60,10 +61,10 @@ internal sealed class PieceContent(Piece[] pieces, StoreDatabase database, IBlob
     private static byte[] Restore(byte[] octets, BlobRow row, Piece piece)
     {
         var length = row.Length;
-        if (row.IsCompressed)
+        if (row.Compression != BlobCompression.None)
         {
             var plain = ArrayPool<byte>.Shared.Rent(piece.Length);
-            length = BrotliDecoder.TryDecompress(octets.AsSpan(0, length), plain, out var written) ? written : throw new IOException("A blob is damaged.");
+            length = Decompress(row.Compression, octets.AsSpan(0, length), plain);
             ArrayPool<byte>.Shared.Return(octets);
             octets = plain;
         }
@@ -79,6 +80,13 @@ internal sealed class PieceContent(Piece[] pieces, StoreDatabase database, IBlob
         // The rest of a pooled array has other people's mail.
         return length >= piece.Length ? octets : throw new IOException($"Blob {piece.Blob} is too short for its message.");
     }
+
+    private static int Decompress(BlobCompression compression, ReadOnlySpan<byte> octets, Span<byte> plain) => compression switch
+    {
+        BlobCompression.Brotli when BrotliDecoder.TryDecompress(octets, plain, out var length) => length,
+        BlobCompression.Lz4 when LZ4Codec.Decode(octets, plain) is >= 0 and var length => length,
+        _ => throw new IOException("A blob is damaged."),
+    };
 
     private void Unload()
     {

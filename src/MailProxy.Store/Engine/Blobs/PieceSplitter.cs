@@ -85,7 +85,7 @@ internal sealed class PieceSplitter(Stream content, SingleInstance setting, Piec
         using var compressed = MemoryPool<byte>.Shared.Rent(octets.Length);
         _pieces.Add(
             setting == SingleInstance.Parts && BrotliEncoder.TryCompress(octets, compressed.Memory.Span[..(octets.Length / 10 * 9)], out var written, 1, 18)
-                ? keep(piece with { IsCompressed = true }, compressed.Memory.Span[..written])
+                ? keep(piece with { Compression = BlobCompression.Brotli }, compressed.Memory.Span[..written])
                 : lineLength > 0 ? keep(piece, octets) : piece);
     }
 

@@ -9,6 +9,8 @@ internal sealed class Committer : IDisposable
     // The maximum number of changes in a group. The limit keeps a batch to a few megabytes.
     private const int MaxGroup = 512;
 
+    private static readonly TimeSpan MaxGatherTime = TimeSpan.FromMilliseconds(1);
+
     private readonly WorkQueue<IStoreChange> _queue = new();
     private readonly Func<CommitGroup> _newGroup;
     private readonly StoreCounters _counters;
@@ -91,7 +93,7 @@ internal sealed class Committer : IDisposable
     private void Run()
     {
         List<IStoreChange> changes = [];
-        for (; _queue.Take(changes, MaxGroup); changes.Clear())
+        for (var previousCount = 0; _queue.Take(changes, MaxGroup); changes.Clear())
         {
             try
             {
@@ -103,6 +105,14 @@ internal sealed class Committer : IDisposable
                 var fault = Break(error);
                 changes.ForEach(change => change.Fail(fault));
             }
+
+            // A small group costs the same sync as a large one. So a busy store waits for four fifths of the last two groups' average size.
+            if ((previousCount + changes.Count) * 2 / 5 is > 1 and var wanted)
+            {
+                _queue.Gather(wanted, MaxGatherTime);
+            }
+
+            previousCount = changes.Count;
         }
     }
 

@@ -76,7 +76,7 @@ internal class MessageDraft(StoreFolders folders, IMessageAnalyzer analyzer, lon
         _buffered += octets.Length;
     }
 
-    public async ValueTask CompleteAsync(CancellationToken cancellationToken)
+    public virtual async ValueTask CompleteAsync(CancellationToken cancellationToken)
     {
         EndContent();
         try

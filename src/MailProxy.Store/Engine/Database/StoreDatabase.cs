@@ -3,8 +3,8 @@ namespace MailProxy.Store.Engine.Database;
 /// <summary>Tables of rows that are sorted by key. Reads are thread-safe, and throw ObjectDisposedException after the database is disposed.</summary>
 internal abstract class StoreDatabase : IDisposable
 {
-    /// <summary>Completes when this process has lost the right to write.</summary>
-    public virtual Task Lost { get; } = new TaskCompletionSource().Task;
+    /// <summary>Completes with the reason when this process cannot write any more.</summary>
+    public virtual Task<string> Lost { get; } = new TaskCompletionSource<string>().Task;
 
     /// <summary>Returns the keys of the deliveries whose repeat is awaited. Returns null if the database has no index of them.</summary>
     public virtual List<byte[]>? ListAwaited() => null;

@@ -13,6 +13,9 @@ internal sealed class WorkQueue<T>
     private readonly Queue<T> _queue = [];
     private bool _isComplete;
 
+    // The number of items that wakes the thread in Gather.
+    private int _awaited;
+
     public bool IsEmpty
     {
         get
@@ -35,7 +38,11 @@ internal sealed class WorkQueue<T>
             }
 
             _queue.Enqueue(item);
-            Monitor.Pulse(_gate);
+            if (_queue.Count >= _awaited)
+            {
+                Monitor.Pulse(_gate);
+            }
+
             return true;
         }
     }
@@ -74,6 +81,20 @@ internal sealed class WorkQueue<T>
         }
 
         return true;
+    }
+
+    /// <summary>Waits until the queue has this many items, but at most for the given time. Only for a queue that a single thread takes from.</summary>
+    public void Gather(int count, TimeSpan limit)
+    {
+        lock (_gate)
+        {
+            if (_queue.Count < count && !_isComplete)
+            {
+                _awaited = count;
+                Monitor.Wait(_gate, limit);
+                _awaited = 0;
+            }
+        }
     }
 
     /// <summary>Accepts no more items. Waiting items can still be taken.</summary>

@@ -9,7 +9,7 @@ namespace MailProxy.Store.Engine.Heap;
 /// </summary>
 internal sealed class HeapBlobs : IBlobStore, IDisposable
 {
-    private readonly StoreDatabase _database;
+    private readonly HeapIndex _database;
     private readonly HeapOptions _options;
 
     // The octets of deleted blobs in each segment: what is durable, and the segments that the current group changes.
@@ -20,7 +20,7 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
     private long _committed;
     private bool _mustEndSegment;
 
-    private HeapBlobs(HeapFiles files, StoreDatabase database, HeapOptions options, HeapPlace end)
+    private HeapBlobs(HeapFiles files, HeapIndex database, HeapOptions options, HeapPlace end)
     {
         (Files, _database, _options, _last, _committed) = (files, database, options, end.Segment, end.Offset);
         _deleted = new(database.ReadAll(
@@ -37,7 +37,7 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
     public IReadOnlyDictionary<uint, long> Deleted => _deleted;
 
     /// <exception cref="StoreUnusableException">The heap is damaged.</exception>
-    public static HeapBlobs Open(StoreFolders folders, StoreDatabase database, HeapOptions options, ILogger logger)
+    public static HeapBlobs Open(StoreFolders folders, HeapIndex database, HeapOptions options, ILogger logger)
     {
         var files = new HeapFiles(folders);
         return new(files, database, options, new HeapReplay(files, database, logger).Run());
@@ -98,13 +98,14 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
         try
         {
             _writer.Sync();
-            new HeapPlace(_last, _committed).WriteAsEnd(batch);
-            _database.Write(batch, durable: false);
         }
-        catch (Exception error) when (error is IOException or DatabaseException)
+        catch (IOException error)
         {
-            throw new DatabaseException($"A batch is in the heap, but not in its index: {error.Message}", error, DatabaseFault.Unknown);
+            throw new DatabaseException($"A batch may be in the heap, but is not in its index: {error.Message}", error, DatabaseFault.Unknown);
         }
+
+        new HeapPlace(_last, _committed).WriteAsEnd(batch);
+        _database.WriteLater(batch);
 
         foreach ((var segment, var octets) in _pendingDeleted)
         {

@@ -7,13 +7,18 @@ internal static class BatchStatement
 {
     /// <summary>The statement refers to the batch's memory, so the batch must not change until the statement is sent.</summary>
     /// <param name="names">The tables' names, in the order of <see cref="StoreTable"/>.</param>
-    public static NpgsqlBatchCommand Of(StoreBatch batch, string[] names, GreatestKeys greatest)
+    public static NpgsqlBatchCommand Of(StoreBatch batch, string[] names, GreatestKeys greatest, DefaultRows defaults)
     {
         var statement = new NpgsqlBatchCommand();
         List<string> changes = [];
         foreach (var (index, rows) in LastWrites(batch, names.Length).Index().Where(one => one.Item is not null))
         {
             var table = (StoreTable)index;
+            if (table == StoreTable.Default)
+            {
+                defaults.Trim(rows!);
+            }
+
             byte[][] written = [.. rows!.Where(row => row.Value is not null).Select(row => row.Key)];
             if (written.Length > 0)
             {

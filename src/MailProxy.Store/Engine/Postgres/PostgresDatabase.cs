@@ -17,6 +17,7 @@ internal sealed class PostgresDatabase : StoreDatabase
     private readonly DiskFiles _files;
     private readonly string[] _tables;
     private readonly GreatestKeys _greatest = new();
+    private readonly DefaultRows _defaults = new();
     private bool _isInTransaction;
     private volatile Thread? _committer;
     private int _disposed;
@@ -27,7 +28,7 @@ internal sealed class PostgresDatabase : StoreDatabase
         _tables = [.. Enum.GetNames<StoreTable>().Select(name => $"\"{schema}\".\"{name.ToLowerInvariant()}\"")];
     }
 
-    public override Task Lost => _writer.Lost;
+    public override Task<string> Lost => _writer.Lost;
 
     /// <summary>Connects, and creates the tables that are missing.</summary>
     /// <exception cref="StoreBusyException">Another node uses the tables.</exception>
@@ -144,7 +145,7 @@ internal sealed class PostgresDatabase : StoreDatabase
     private void Send(StoreBatch batch, string? before, string? after) => _writer.Run(connection =>
     {
         using var statements = new NpgsqlBatch(connection);
-        var writes = BatchStatement.Of(batch, _tables, _greatest);
+        var writes = BatchStatement.Of(batch, _tables, _greatest, _defaults);
         foreach (var statement in new[] { before is null ? null : new(before), writes, after is null ? null : new(after) })
         {
             if (statement is not null)

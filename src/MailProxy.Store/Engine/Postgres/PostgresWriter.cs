@@ -17,7 +17,7 @@ internal sealed class PostgresWriter : IDisposable
 
     private readonly Lock _gate = new();
     private readonly NpgsqlConnection _connection;
-    private readonly TaskCompletionSource _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<string> _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ManualResetEventSlim _stop = new();
     private readonly Thread _heartbeat;
 
@@ -28,7 +28,7 @@ internal sealed class PostgresWriter : IDisposable
         _heartbeat.Start();
     }
 
-    public Task Lost => _lost.Task;
+    public Task<string> Lost => _lost.Task;
 
     /// <summary>Connects and takes the lock. Returns null if another node has it.</summary>
     /// <exception cref="NpgsqlException">There is no connection.</exception>
@@ -66,7 +66,7 @@ internal sealed class PostgresWriter : IDisposable
             }
             catch (Exception error) when (error is NpgsqlException or InvalidOperationException)
             {
-                _lost.TrySetResult();
+                _lost.TrySetResult($"PostgreSQL: {error.Message}");
                 throw new DatabaseException($"PostgreSQL: {error.Message}", error, DatabaseFault.Unknown);
             }
         }

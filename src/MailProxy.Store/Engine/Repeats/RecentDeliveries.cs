@@ -5,11 +5,15 @@ namespace MailProxy.Store.Engine.Repeats;
 /// its delivery, so a crash keeps both or neither. Each batch also removes some old entries, so that no single delivery has to remove many. Only the
 /// committer's thread may use this class, except for IsOn, Now, DigestOf and Read. DigestOf and Read see only durable entries.
 /// </summary>
-internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, TimeProvider time)
+/// <param name="mayList">True if deliveries may share a row by time. Store layout 3 has no such rows.</param>
+internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, TimeProvider time, bool mayList)
 {
     // A batch removes up to 16 old entries, and two more for each new entry, so that the table can shrink even when few messages arrive.
     private const int RemovedForEachAdded = 2;
     private const int RemovedAtLeast = 16;
+
+    // A row with this many entries stays below 2 kB. PostgreSQL would compress a longer one.
+    private const int ListedInRow = 20;
 
     private readonly Dictionary<byte[], RecentDelivery> _pending = new(KeyComparer.Instance);
 
@@ -134,7 +138,15 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
         foreach ((var key, var copy) in _pending)
         {
             batch.Put(StoreTable.Taken, key, RecentDeliveryKeys.Value(copy));
-            batch.Put(StoreTable.Taken, RecentDeliveryKeys.ByTime(key, copy.Seconds), []);
+        }
+
+        foreach (var second in _pending.GroupBy(pair => pair.Value.Seconds, pair => pair.Key))
+        {
+            foreach (var keys in second.Chunk(mayList ? ListedInRow : 1))
+            {
+                (var key, var value) = keys is [var only] ? (RecentDeliveryKeys.ByTime(only, second.Key), []) : RecentDeliveryKeys.ListByTime(keys, second.Key);
+                batch.Put(StoreTable.Taken, key, value);
+            }
         }
     }
 
@@ -152,31 +164,27 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
             return;
         }
 
-        List<byte[]> old = [];
-        database.Scan(StoreTable.Taken, _oldest, RecentDeliveryKeys.ByTime(RecentDeliveryKeys.Oldest, Math.Max(0, last + 1)), (key, _) =>
+        List<(byte[] Key, long Seconds)> old = [];
+        database.Scan(StoreTable.Taken, _oldest, RecentDeliveryKeys.ByTime(RecentDeliveryKeys.Oldest, Math.Max(0, last + 1)), (key, value) =>
         {
-            old.Add(key.ToArray());
+            RecentDeliveryKeys.TryReadTime(key, out var seconds);
+            old.AddRange(RecentDeliveryKeys.OfDeliveries(key, value).Select(one => (one, seconds)));
+            batch.Delete(StoreTable.Taken, key);
+            _oldest = key.ToArray();
             return old.Count < most;
         });
         _removedUntil = old.Count < most ? last : null;
-        var keys = old.ConvertAll(key => RecentDeliveryKeys.OfDelivery(key));
-        var values = database.Get(StoreTable.Taken, keys);
-        for (var i = 0; i < old.Count; i++)
+        foreach (((var key, var seconds), var value) in old.Zip(database.Get(StoreTable.Taken, old.ConvertAll(one => one.Key))))
         {
-            RecentDeliveryKeys.TryReadTime(old[i], out var seconds);
-
             // If the user got the same message again, the entry has a newer time and must stay.
-            if (values[i] is { } value && RecentDeliveryKeys.ReadTime(value) == seconds)
+            if (value is not null && RecentDeliveryKeys.ReadTime(value) == seconds)
             {
-                batch.Delete(StoreTable.Taken, keys[i]);
-                if (!_pending.ContainsKey(keys[i]))
+                batch.Delete(StoreTable.Taken, key);
+                if (!_pending.ContainsKey(key))
                 {
-                    _awaited.Remove(keys[i]);
+                    _awaited.Remove(key);
                 }
             }
-
-            batch.Delete(StoreTable.Taken, old[i]);
-            _oldest = old[i];
         }
     }
 }

@@ -1,10 +1,11 @@
 namespace MailProxy.Store.Engine.Repeats;
 
 /// <summary>
-/// Makes and reads the rows of recent deliveries in the database table <c>taken</c>. Each delivery has two rows, one with a U key and one with a T key:
+/// Makes and reads the rows of recent deliveries in the database table <c>taken</c>. Each delivery has a row with a U key, and is in a row with a T key:
 /// <code>
 /// "U" user NUL digest      = time [awaited name]
 /// "T" time user NUL digest = (no value)
+/// "T" time NUL random      = several U keys, each after its length
 /// </code>
 /// A U key finds a message, and T keys find the oldest deliveries. The time has 8 octets: big-endian in keys, and little-endian in values. The octet
 /// <c>awaited</c> is 1 if a repeat is expected. The proxy's name for the delivery comes last.
@@ -45,8 +46,32 @@ internal static class RecentDeliveryKeys
         return isByTime;
     }
 
-    /// <summary>Turns a T key (time, user and digest) into the U key (user and digest) of the same delivery.</summary>
-    public static byte[] OfDelivery(ReadOnlySpan<byte> byTime) => [(byte)'U', .. byTime[TimeOctets..]];
+    /// <summary>Makes one row with a T key for several deliveries of the same second.</summary>
+    public static (byte[] Key, byte[] Value) ListByTime(byte[][] ofDeliveries, long seconds)
+    {
+        var value = new byte[ofDeliveries.Sum(key => sizeof(ushort) + key.Length)];
+        var rest = value.AsSpan();
+        foreach (var key in ofDeliveries)
+        {
+            BinaryPrimitives.WriteUInt16LittleEndian(rest, checked((ushort)key.Length));
+            key.CopyTo(rest[sizeof(ushort)..]);
+            rest = rest[(sizeof(ushort) + key.Length)..];
+        }
+
+        return (ByTime([.. OfUser(""), .. BitConverter.GetBytes(Random.Shared.NextInt64())], seconds), value);
+    }
+
+    /// <summary>Returns the U keys (user and digest) of the deliveries in a row with a T key.</summary>
+    public static List<byte[]> OfDeliveries(ReadOnlySpan<byte> byTime, ReadOnlySpan<byte> value)
+    {
+        List<byte[]> keys = value.IsEmpty ? [[(byte)'U', .. byTime[TimeOctets..]]] : [];
+        for (; !value.IsEmpty; value = value[(sizeof(ushort) + keys[^1].Length)..])
+        {
+            keys.Add(value.Slice(sizeof(ushort), BinaryPrimitives.ReadUInt16LittleEndian(value)).ToArray());
+        }
+
+        return keys;
+    }
 
     public static byte[] Value(RecentDelivery copy)
     {

@@ -1,0 +1,147 @@
+namespace MailProxy.Store.Engine.Heap;
+
+/// <summary>
+/// The heap's database. A batch that is durable in the heap can be written here later, on another thread, so the committer need not wait for it. Every read
+/// first writes the waiting batches, and therefore sees all rows.
+/// </summary>
+internal sealed class HeapIndex : StoreDatabase
+{
+    // The thread writes when this many octets wait: the rows of about 30 deliveries.
+    private const int EnoughOctets = 16 * 1024;
+
+    // If the thread falls this far behind, the committer writes the batches itself.
+    private const int MaxOctets = 128 * 1024;
+
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromMilliseconds(100);
+
+    private readonly StoreDatabase _database;
+    private readonly TaskCompletionSource<string> _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Thread _thread;
+
+    // _writeGate keeps the batches in order. _gate guards _waiting, and is never held during a write.
+    private readonly Lock _writeGate = new();
+    private readonly object _gate = new();
+    private StoreBatch _waiting = new();
+    private StoreBatch _writing = new();
+    private volatile bool _isBehind;
+    private bool _isDisposed;
+    private volatile DatabaseException? _fault;
+
+    /// <param name="database">The index closes it.</param>
+    public HeapIndex(StoreDatabase database)
+    {
+        _database = database;
+        _thread = new Thread(Run) { IsBackground = true, Name = "store index" };
+        _thread.Start();
+    }
+
+    /// <summary>Completes when a waiting batch could not be written. The next start reads it from the heap.</summary>
+    public override Task<string> Lost => _lost.Task;
+
+    /// <summary>Accepts a batch that is durable in the heap.</summary>
+    /// <exception cref="DatabaseException">An earlier batch could not be written.</exception>
+    public void WriteLater(StoreBatch batch)
+    {
+        bool mustWrite;
+        lock (_gate)
+        {
+            var before = _waiting.Length;
+            _waiting.Append(batch.Octets.Span);
+            _isBehind = true;
+            mustWrite = _waiting.Length > MaxOctets || _fault is not null;
+            if (before == 0 || _waiting.Length >= EnoughOctets)
+            {
+                Monitor.Pulse(_gate);
+            }
+        }
+
+        if (mustWrite)
+        {
+            CatchUp();
+        }
+    }
+
+    public override void Write(StoreBatch batch, bool durable) => CatchUp().Write(batch, durable);
+
+    public override byte[]? Get(StoreTable table, byte[] key) => CatchUp().Get(table, key);
+
+    public override void Scan(StoreTable table, byte[] start, byte[]? end, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> each) =>
+        CatchUp().Scan(table, start, end, each);
+
+    public override bool TryReopen() => _database.TryReopen();
+
+    public override void Dispose()
+    {
+        lock (_gate)
+        {
+            _isDisposed = true;
+            Monitor.Pulse(_gate);
+        }
+
+        _thread.Join();
+        _database.Dispose();
+    }
+
+    // Returns the database, with all batches that have been accepted so far.
+    private StoreDatabase CatchUp() => !_isBehind || TryWriteWaiting() ? _database : throw _fault!;
+
+    private bool TryWriteWaiting()
+    {
+        lock (_writeGate)
+        {
+            if (_fault is not null || !_isBehind)
+            {
+                return _fault is null;
+            }
+
+            lock (_gate)
+            {
+                (_writing, _waiting) = (_waiting, _writing);
+            }
+
+            try
+            {
+                _database.Write(_writing, durable: false);
+                _writing.Clear();
+            }
+            catch (Exception error) when (error is DatabaseException or ObjectDisposedException)
+            {
+                _fault = new($"A batch is in the heap, but not in its index: {error.Message}", error, DatabaseFault.Unknown);
+                _lost.TrySetResult(_fault.Message);
+                return false;
+            }
+
+            lock (_gate)
+            {
+                _isBehind = _waiting.Length > 0;
+            }
+
+            return true;
+        }
+    }
+
+    private void Run()
+    {
+        // Nobody waits for this thread, so it should not take a processor from the committer or from a session.
+        ThreadNiceness.Raise();
+        for (var isLast = false; !isLast;)
+        {
+            lock (_gate)
+            {
+                while (_waiting.Length == 0 && !_isDisposed)
+                {
+                    Monitor.Wait(_gate);
+                }
+
+                if (_waiting.Length < EnoughOctets && !_isDisposed)
+                {
+                    Monitor.Wait(_gate, MaxDelay);
+                }
+
+                isLast = _isDisposed;
+            }
+
+            isLast |= !TryWriteWaiting();
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using System.Text;
+using MailProxy.Store.Engine.Database;
+using MailProxy.Store.Engine.Heap;
+using MailProxy.Testing;
+using Xunit;
+using static MailProxy.Store.Tests.Engine.TestStore;
+
+namespace MailProxy.Store.Tests.Engine;
+
+public sealed class HeapIndexTests
+{
+    private static readonly byte[] Key = [1];
+
+    [Fact]
+    public void Every_read_sees_the_last_batch()
+    {
+        using var folder = new TempDirectory();
+        using var index = new HeapIndex(RocksDatabase.Open(folder.Path));
+        for (var round = 0; round < 300; round++)
+        {
+            // Some rounds have enough octets to wake the index's thread, which then races with the read.
+            WriteLater(index, new string('x', round * 100));
+            WriteLater(index, $"{round}");
+            var value = round % 2 == 0 ? index.Get(StoreTable.Counters, Key) : index.ReadAll(StoreTable.Counters, [], (_, row) => row.ToArray())[0];
+            Assert.Equal($"{round}", Encoding.ASCII.GetString(value!));
+        }
+    }
+
+    [Fact]
+    public void A_write_comes_after_the_waiting_batches_and_closing_writes_the_rest()
+    {
+        using var folder = new TempDirectory();
+        using (var index = new HeapIndex(RocksDatabase.Open(folder.Path)))
+        {
+            WriteLater(index, "old");
+            using var batch = new StoreBatch();
+            batch.Delete(StoreTable.Counters, Key);
+            index.Write(batch, durable: true);
+            Assert.Null(index.Get(StoreTable.Counters, Key));
+            WriteLater(index, "last");
+        }
+
+        using var database = RocksDatabase.Open(folder.Path);
+        Assert.Equal("last"u8.ToArray(), database.Get(StoreTable.Counters, Key));
+    }
+
+    [Fact]
+    public async Task After_a_failed_write_nothing_is_read_or_accepted()
+    {
+        using var index = new HeapIndex(new FullDatabase());
+        WriteLater(index, "one");
+        Assert.Equal("A batch is in the heap, but not in its index: No space left on device", await index.Lost.WaitAsync(Stop));
+        Assert.Equal(DatabaseFault.Unknown, Assert.Throws<DatabaseException>(() => index.Get(StoreTable.Counters, Key)).Fault);
+        Assert.Equal(DatabaseFault.Unknown, Assert.Throws<DatabaseException>(() => WriteLater(index, "two")).Fault);
+    }
+
+    private static void WriteLater(HeapIndex index, string value)
+    {
+        using var batch = new StoreBatch();
+        batch.Put(StoreTable.Counters, Key, Encoding.ASCII.GetBytes(value));
+        index.WriteLater(batch);
+    }
+
+    private sealed class FullDatabase : StoreDatabase
+    {
+        public override void Write(StoreBatch batch, bool durable) => throw new DatabaseException("No space left on device", null, DatabaseFault.DiskFull);
+
+        public override byte[]? Get(StoreTable table, byte[] key) => null;
+
+        public override void Scan(StoreTable table, byte[] start, byte[]? end, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> each)
+        {
+        }
+
+        public override bool TryReopen() => false;
+
+        public override void Dispose()
+        {
+        }
+    }
+}
