@@ -51,10 +51,7 @@ public sealed class StoreEngine : IStoreEngine
 
     public UserSessions Sessions => _parts.Sessions;
 
-    /// <summary>
-    /// Completes when the store must be restarted: it accepts no more changes until then, and the disk has enough room for a start. Until the restart, the
-    /// store can still be read.
-    /// </summary>
+    /// <summary>Completes when the store accepts no more changes, and a restart can help.</summary>
     public Task MustRestart => field ??= Task.WhenAny(_parts.Committer.MustRestart, ReportLossAsync());
 
     internal UserMoves Moves { get; }

@@ -16,6 +16,8 @@ internal sealed class AddressListReader
     private const string Stops = ",;:<>";
     private const string StopsInAngles = "<>";
 
+    private static readonly SearchValues<char> Specials = SearchValues.Create(Stops + " \t(\"[@");
+
     private readonly string _text;
 
     // The positions of the last quote, the last closing parenthesis and the last closing bracket. Whatever opens after these positions is never closed, so it
@@ -192,8 +194,9 @@ internal sealed class AddressListReader
             else
             {
                 atSign = octet == '@' ? word.Length : atSign;
-                word.Append(octet);
-                _at++;
+                var length = _text.AsSpan(_at + 1).IndexOfAny(Specials) is >= 0 and var plain ? 1 + plain : _text.Length - _at;
+                word.Append(_text, _at, length);
+                _at += length;
             }
 
             all.Append(word, begin, word.Length - begin);

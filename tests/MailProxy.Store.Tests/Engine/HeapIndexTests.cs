@@ -1,7 +1,10 @@
 using System.Text;
+using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Database;
+using MailProxy.Store.Engine.Disk;
 using MailProxy.Store.Engine.Heap;
 using MailProxy.Testing;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
@@ -50,8 +53,26 @@ public sealed class HeapIndexTests
         using var index = new HeapIndex(new FullDatabase());
         WriteLater(index, "one");
         Assert.Equal("A batch is in the heap, but not in its index: No space left on device", await index.Lost.WaitAsync(Stop));
-        Assert.Equal(DatabaseFault.Unknown, Assert.Throws<DatabaseException>(() => index.Get(StoreTable.Counters, Key)).Fault);
-        Assert.Equal(DatabaseFault.Unknown, Assert.Throws<DatabaseException>(() => WriteLater(index, "two")).Fault);
+        Assert.True(Assert.Throws<StoreFaultException>(() => index.Get(StoreTable.Counters, Key)).IsTemporary);
+        Assert.Equal(DatabaseFault.Unknown, Assert.Throws<DatabaseException>(index.MustWork).Fault);
+    }
+
+    [Fact]
+    public async Task After_a_failed_write_a_refused_group_does_not_reach_the_heap()
+    {
+        using var folder = new TempDirectory();
+        var folders = new StoreFolders(folder.Path);
+        folders.Create();
+        Directory.CreateDirectory(folders.Heap);
+        using var index = new HeapIndex(new FullDatabase());
+        using var heap = HeapBlobs.Open(folders, index, new(), NullLogger.Instance);
+        using var batch = new StoreBatch();
+        heap.Write(batch, durable: true);
+        await index.Lost.WaitAsync(Stop);
+        var segment = heap.Files.PathOf(1, HeapFiles.Segment);
+        var length = new FileInfo(segment).Length;
+        Assert.Throws<DatabaseException>(() => heap.Write(batch, durable: true));
+        Assert.Equal(length, new FileInfo(segment).Length);
     }
 
     private static void WriteLater(HeapIndex index, string value)

@@ -189,11 +189,12 @@ public sealed class RecoveryTests() : EngineTests(EngineKind.Hashed)
     }
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public async Task An_older_layout_is_upgraded_so_that_older_programs_refuse_it(int version)
+    [InlineData(EngineKind.Hashed, 1, 3)]
+    [InlineData(EngineKind.Hashed, 2, 3)]
+    [InlineData(EngineKind.Maildir, 4, 5)]
+    public async Task An_older_layout_is_upgraded_so_that_older_programs_refuse_it(EngineKind kind, int version, int upgraded)
     {
-        await using var store = await TestStore.OpenAsync();
+        await using var store = await TestStore.OpenAsync(options => options.Engine = kind);
         await store.DeliverAsync("old", Alice);
         await store.CloseAsync();
         WriteLayout(store, version);
@@ -205,7 +206,7 @@ public sealed class RecoveryTests() : EngineTests(EngineKind.Hashed)
 
         await store.CloseAsync();
         using var database = RocksDatabase.Open(new StoreFolders(store.Data).Database);
-        Assert.Equal(BitConverter.GetBytes(StoreLayout.Hashed), database.Get(StoreTable.Default, StoreKeys.Layout));
+        Assert.Equal(BitConverter.GetBytes(upgraded), database.Get(StoreTable.Default, StoreKeys.Layout));
     }
 
     private static void WriteLayout(TestStore store, int version)

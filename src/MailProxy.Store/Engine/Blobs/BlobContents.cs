@@ -11,7 +11,7 @@ internal sealed class BlobContents(StoreBase store, IBlobStore blobs) : IMessage
 
     private SingleInstance Setting => store.Options.SingleInstance;
 
-    // PostgreSQL would compress one blob after the other, while all sessions wait.
+    // Sessions can compress their messages in parallel. PostgreSQL compresses one after the other, while all sessions wait.
     public MessageDraft NewDraft() => new BlobDraft(
         store.Folders, store.Analyzer, store.Options.MaxMessageOctets, compresses: store.Engine == EngineKind.Database && Setting == SingleInstance.Delivery);
 

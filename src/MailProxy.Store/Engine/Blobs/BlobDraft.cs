@@ -3,12 +3,13 @@ using K4os.Compression.LZ4;
 namespace MailProxy.Store.Engine.Blobs;
 
 /// <summary>A draft that becomes blobs.</summary>
-/// <param name="compresses">True if a small message is compressed as soon as it is complete. It cannot be split then.</param>
+/// <param name="compresses">True to compress a small message as a whole. Other messages cannot share its parts then.</param>
 internal sealed class BlobDraft(StoreFolders folders, IMessageAnalyzer analyzer, long maxOctets, bool compresses)
     : MessageDraft(folders, analyzer, maxOctets, Piece.MaxOctets)
 {
-    // A larger message would keep the other sessions of its thread waiting for too long.
     private const int CompressedFrom = 2 * 1024;
+
+    // A larger message would keep the other sessions of its thread waiting for too long.
     private const int CompressedUntil = 64 * 1024;
 
     private List<DraftPiece>? _split;

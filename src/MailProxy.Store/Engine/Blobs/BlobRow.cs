@@ -27,7 +27,7 @@ internal readonly record struct BlobRow(long Uses, int Length, BlobCompression C
     }
 }
 
-/// <summary>The values are stored.</summary>
+/// <summary>How a blob is compressed. The numbers are on the disk, so they must not change.</summary>
 internal enum BlobCompression : byte
 {
     None = 0,

@@ -26,6 +26,9 @@ internal sealed class Committer : IDisposable
     private volatile StoreFaultException? _broken;
     private volatile bool _isWithoutRoom;
 
+    // The changes of the last group, and those that were waiting at its end.
+    private int _callers;
+
     public Committer(Func<CommitGroup> newGroup, StoreCounters counters, Sweeper sweeper, FullDiskRecovery fullDisk, ILogger logger)
     {
         _newGroup = newGroup;
@@ -93,7 +96,7 @@ internal sealed class Committer : IDisposable
     private void Run()
     {
         List<IStoreChange> changes = [];
-        for (var previousCount = 0; _queue.Take(changes, MaxGroup); changes.Clear())
+        for (; _queue.Take(changes, MaxGroup); changes.Clear())
         {
             try
             {
@@ -106,18 +109,18 @@ internal sealed class Committer : IDisposable
                 changes.ForEach(change => change.Fail(fault));
             }
 
-            // A small group costs the same sync as a large one. So a busy store waits for four fifths of the last two groups' average size.
-            if ((previousCount + changes.Count) * 2 / 5 is > 1 and var wanted)
+            // A small group needs a sync just like a large one. So a busy store waits a moment, until two in five of its callers have sent a change.
+            // It does not wait for all of them, because then the sessions would have nothing to do during the sync.
+            if (_callers * 2 / 5 is > 1 and var wanted)
             {
                 _queue.Gather(wanted, MaxGatherTime);
             }
-
-            previousCount = changes.Count;
         }
     }
 
     private void Commit(List<IStoreChange> changes)
     {
+        _callers = 0;
         if ((_broken ?? FindRefusal()) is { } refusal)
         {
             changes.ForEach(change => change.Fail(refusal));
@@ -147,6 +150,7 @@ internal sealed class Committer : IDisposable
             _sweeper.Add(one);
         }
 
+        _callers = changes.Count + _queue.Count;
         applied.ForEach(change => change.Succeed());
         UserWatchers.Raise(group.Users);
         foreach (var mailbox in group.Mailboxes.Where(mailbox => mailbox.HasListeners))

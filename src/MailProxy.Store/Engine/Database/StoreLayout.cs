@@ -4,13 +4,14 @@ namespace MailProxy.Store.Engine.Database;
 internal static class StoreLayout
 {
     /// <summary>The newest layout that this program knows.</summary>
-    public const uint Version = 4;
+    public const uint Version = 5;
 
     /// <summary>The layout of the engine <c>hashed</c>. Programs that know no other engine can open it.</summary>
     public const uint Hashed = 3;
 
     // The oldest layout that can be used. Layout 1 had no moves, and layout 2 had no rows for unsynced messages. Data in layouts 1 and 2 can be used as they
     // are. The version was raised to keep older programs out: they would serve users who have moved away, or lose unsynced messages after a crash.
+    // Layout 4 can be used as it is too. It had no blobs with LZ4.
     private const uint Oldest = 1;
 
     /// <summary>Checks the version in a database. A new database, or one with an older layout, gets the engine's version.</summary>

@@ -9,7 +9,7 @@ internal static class ThreadNiceness
     private const int Increment = 10;
 
     /// <summary>Changes the calling thread. Does nothing on other systems, where the whole process would change.</summary>
-    public static void Raise()
+    public static void LowerPriority()
     {
         if (OperatingSystem.IsLinux())
         {

@@ -16,13 +16,15 @@ internal sealed class WorkQueue<T>
     // The number of items that wakes the thread in Gather.
     private int _awaited;
 
-    public bool IsEmpty
+    public bool IsEmpty => Count == 0;
+
+    public int Count
     {
         get
         {
             lock (_gate)
             {
-                return _queue.Count == 0;
+                return _queue.Count;
             }
         }
     }

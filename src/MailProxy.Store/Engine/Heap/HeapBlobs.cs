@@ -93,6 +93,7 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
             batch.Set(StoreTable.Segments, StoreKeys.Number(segment), octets > 0 ? value.ToArray() : null);
         }
 
+        _database.MustWork();
         _writer.Commit(batch.Octets.Span);
         _committed = _writer.End;
         try

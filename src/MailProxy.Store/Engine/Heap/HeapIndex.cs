@@ -35,11 +35,20 @@ internal sealed class HeapIndex : StoreDatabase
         _thread.Start();
     }
 
-    /// <summary>Completes when a waiting batch could not be written. The next start reads it from the heap.</summary>
+    /// <summary>Completes when a waiting batch could not be written. Reads fail from then on. The next start finds the batch in the heap.</summary>
     public override Task<string> Lost => _lost.Task;
 
-    /// <summary>Accepts a batch that is durable in the heap.</summary>
+    /// <summary>Call this before a batch goes to the heap.</summary>
     /// <exception cref="DatabaseException">An earlier batch could not be written.</exception>
+    public void MustWork()
+    {
+        if (_fault is { } fault)
+        {
+            throw fault;
+        }
+    }
+
+    /// <summary>Accepts a batch that is durable in the heap. This never fails, because the next start can read the batch from there.</summary>
     public void WriteLater(StoreBatch batch)
     {
         bool mustWrite;
@@ -48,7 +57,7 @@ internal sealed class HeapIndex : StoreDatabase
             var before = _waiting.Length;
             _waiting.Append(batch.Octets.Span);
             _isBehind = true;
-            mustWrite = _waiting.Length > MaxOctets || _fault is not null;
+            mustWrite = _waiting.Length > MaxOctets;
             if (before == 0 || _waiting.Length >= EnoughOctets)
             {
                 Monitor.Pulse(_gate);
@@ -57,11 +66,16 @@ internal sealed class HeapIndex : StoreDatabase
 
         if (mustWrite)
         {
-            CatchUp();
+            TryWriteWaiting();
         }
     }
 
-    public override void Write(StoreBatch batch, bool durable) => CatchUp().Write(batch, durable);
+    public override void Write(StoreBatch batch, bool durable)
+    {
+        TryWriteWaiting();
+        MustWork();
+        _database.Write(batch, durable);
+    }
 
     public override byte[]? Get(StoreTable table, byte[] key) => CatchUp().Get(table, key);
 
@@ -83,7 +97,7 @@ internal sealed class HeapIndex : StoreDatabase
     }
 
     // Returns the database, with all batches that have been accepted so far.
-    private StoreDatabase CatchUp() => !_isBehind || TryWriteWaiting() ? _database : throw _fault!;
+    private StoreDatabase CatchUp() => !_isBehind || TryWriteWaiting() ? _database : throw new StoreFaultException(_fault!.Message, _fault);
 
     private bool TryWriteWaiting()
     {
@@ -122,8 +136,8 @@ internal sealed class HeapIndex : StoreDatabase
 
     private void Run()
     {
-        // Nobody waits for this thread, so it should not take a processor from the committer or from a session.
-        ThreadNiceness.Raise();
+        // Sessions and the committer go first. A reader may have to wait for one write of this thread, so the priority is low but not the lowest.
+        ThreadNiceness.LowerPriority();
         for (var isLast = false; !isLast;)
         {
             lock (_gate)

@@ -14,7 +14,7 @@ internal sealed class RecordWriter(DiskFiles files, SafeFileHandle file, long le
 
     private static readonly byte[] Zeros = new byte[Block];
 
-    private byte[] _buffer = new byte[64 * 1024];
+    private Memory<byte> _buffer = DirectFile.Allocate(64 * 1024);
     private int _buffered;
     private long _written = length;
 
@@ -23,6 +23,9 @@ internal sealed class RecordWriter(DiskFiles files, SafeFileHandle file, long le
 
     /// <summary>The position after the last record.</summary>
     public long End => _written + _buffered;
+
+    // The buffer's blocks must line up with the file's blocks, so the first record may begin inside a block.
+    private Span<byte> Records => _buffer.Span[(int)(_written % Block)..];
 
     /// <summary>Adds a record, and returns its position.</summary>
     /// <exception cref="IOException">The record was not added.</exception>
@@ -34,13 +37,15 @@ internal sealed class RecordWriter(DiskFiles files, SafeFileHandle file, long le
         }
 
         var (offset, needed) = (End, _buffered + HeapRecord.HeadOctets + payload.Length);
-        if (needed > _buffer.Length)
+        if (needed > Records.Length)
         {
-            Array.Resize(ref _buffer, needed + (needed / 2));
+            var larger = DirectFile.Allocate(Block + needed + (needed / 2));
+            _buffer.CopyTo(larger);
+            _buffer = larger;
         }
 
-        HeapRecord.Of(kind, blob, payload).Write(_buffer.AsSpan(_buffered));
-        payload.CopyTo(_buffer.AsSpan(_buffered + HeapRecord.HeadOctets));
+        HeapRecord.Of(kind, blob, payload).Write(Records[_buffered..]);
+        payload.CopyTo(Records[(_buffered + HeapRecord.HeadOctets)..]);
         _buffered = needed;
         return offset;
     }
@@ -64,7 +69,7 @@ internal sealed class RecordWriter(DiskFiles files, SafeFileHandle file, long le
     public void Flush()
     {
         _isTorn = true;
-        var records = _buffer.AsSpan(0, _buffered);
+        var records = Records[.._buffered];
         var (start, end) = (ToBlockEnd(_written), _buffered - (int)(End % Block));
         if (_buffered >= DirectOctets && direct?.TryWrite(records[start..end], _written + start) == true)
         {

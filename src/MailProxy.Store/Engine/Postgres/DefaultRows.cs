@@ -3,7 +3,7 @@ namespace MailProxy.Store.Engine.Postgres;
 /// <summary>Finds the needless writes to the table <c>default</c>. Each group writes its numbers, and each new version of a row slows the server down.</summary>
 internal sealed class DefaultRows
 {
-    // Only RocksDB on a full disk needs the first row. Only engines with a file for each message need the second.
+    // Only RocksDB on a full disk needs last-group. Only engines with a file for each message need open-link.
     private static readonly byte[][] Unused = [StoreKeys.LastGroup, StoreKeys.OpenLink];
 
     // What this connection has written. A failed write ends the connection, so these values are always the server's.
