@@ -37,7 +37,7 @@ public sealed class ReferenceTests
                 "StackExchange.Redis", "MySqlConnector", "Microsoft.IdentityModel.JsonWebTokens"],
         ["MailProxy.Http"] = ["Yarp.ReverseProxy"],
         ["MailProxy.WebConsole"] = ["MudBlazor"],
-        ["MailProxy.Store"] = ["AWSSDK.S3", "RocksDB", "Npgsql", "MimeKit", "Microsoft.IdentityModel.JsonWebTokens"],
+        ["MailProxy.Store"] = ["AWSSDK.S3", "RocksDB", "Npgsql", "K4os.Compression.LZ4", "MimeKit", "Microsoft.IdentityModel.JsonWebTokens"],
         ["MailProxy"] = ["Serilog.AspNetCore", "System.CommandLine", "Microsoft.IdentityModel.JsonWebTokens", "OpenTelemetry.Exporter.OpenTelemetryProtocol",
             "Microsoft.AspNetCore.OpenApi", "Microsoft.Extensions.Hosting.Systemd", "BouncyCastle.Cryptography"],
     };

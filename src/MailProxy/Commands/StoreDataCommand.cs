@@ -9,6 +9,8 @@ namespace MailProxy.Commands;
 /// <summary>What the commands below <c>mailproxy store</c> need: the store's configuration, lines of progress, and error messages.</summary>
 internal static class StoreDataCommand
 {
+    private const string NotServing = "This node of a pair does not serve now. Run the command on the node that serves.";
+
     private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(2);
 
     /// <param name="run">Does the work, and returns a sentence about the result. It returns null if it has used standard output itself.</param>
@@ -68,13 +70,20 @@ internal static class StoreDataCommand
         // A stopped node of a pair copies the other node's mail at its next start. That would delete any mail that is added here.
         if (addsMail && config.Pair.Role != PairRole.None)
         {
-            throw new StoreUnusableException("This node of a pair does not serve now. Run the command on the node that serves.");
+            throw new StoreUnusableException(NotServing);
         }
 
         RequireOwner(store);
-        return addsMail || System.IO.Directory.Exists(Path.Combine(store.Data, "db"))
-            ? new MailDesk(await StoreEngine.OpenAsync(store, new MimeKitMessageAnalyzer(), logger, TimeProvider.System, stop), ownsEngine: true)
-            : throw new StoreUnusableException($"{store.Data} has no mail, or this user may not read it.");
+        try
+        {
+            return addsMail || System.IO.Directory.Exists(Path.Combine(store.Data, "db"))
+                ? new MailDesk(await StoreEngine.OpenAsync(store, new MimeKitMessageAnalyzer(), logger, TimeProvider.System, stop), ownsEngine: true)
+                : throw new StoreUnusableException($"{store.Data} has no mail, or this user may not read it.");
+        }
+        catch (StoreBusyException error) when (config.Pair.Role != PairRole.None)
+        {
+            throw new StoreUnusableException(NotServing, error);
+        }
     }
 
     /// <summary>Creates a file that only its owner can read. Throws if the file exists.</summary>

@@ -42,6 +42,10 @@ public sealed class StorePairTests : IChaosProxies, IAsyncLifetime
     [InlineData("hashed")]
     public Task A_standby_takes_over_from_a_killed_and_from_a_frozen_node(string engine) => RunAsync(new { Engine = engine }, "has all mail", async nodes =>
     {
+        var backup = await ForeignProgram.RunAsync(
+            MailProxyProcess.Command[0],
+            [.. MailProxyProcess.Command[1..], "store", "backup", _folder.File("backup.tar"), "--config", _folder.File("second.json")]);
+        Assert.Contains("Run the command on the node that serves", backup.Expect(1).Errors, StringComparison.Ordinal);
         await FailAsync("killed", nodes[0].KillAsync);
         await nodes[0].StartAsync();
         await SeeAsync(nodes[1], "has all mail");

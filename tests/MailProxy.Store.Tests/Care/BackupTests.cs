@@ -1,10 +1,13 @@
+using System.Formats.Tar;
 using System.Text;
 using System.Text.RegularExpressions;
 using MailProxy.Store.Engine;
+using MailProxy.Store.Engine.Filters;
 using MailProxy.Store.Engine.Transfer;
 using MailProxy.Store.Tests.Engine;
 using MailProxy.Store.Tests.Moves;
 using MailProxy.Store.Tests.Sieve;
+using MailProxy.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
@@ -150,6 +153,24 @@ public sealed class BackupTests
     }
 
     // Mod-sequences, \Recent and names without a mailbox are not restored, and a new user's first mailboxes are always there.
+    [Fact]
+    public async Task A_backup_can_be_unpacked_whatever_the_mailboxes_are_called()
+    {
+        string[] names = ["scripts", "..", new string('ü', 100) + "1", new string('ü', 100) + "2"];
+        var items = names.SelectMany(name => new MailItem[]
+        {
+            new MailboxItem(Alice, name, SpecialUse.None, 1, 2),
+            new MessageItem(1, MessageFlags.None, [], DateTimeOffset.UnixEpoch) { Content = new MemoryStream(Encoding.UTF8.GetBytes(name)) },
+        });
+        using var backup = new MemoryStream();
+        await MailTar.WriteAsync(items.Append(new ScriptsItem(Alice, UserScripts.None)).ToAsyncEnumerable(), backup, new(), Stop);
+
+        using var folder = new TempDirectory();
+        backup.Position = 0;
+        await TarFile.ExtractToDirectoryAsync(backup, folder.Path, overwriteFiles: false, Stop);
+        Assert.Equal(names.Order(), Directory.GetFiles(folder.File(Alice), "1.eml", SearchOption.AllDirectories).Select(File.ReadAllText).Order());
+    }
+
     private static async Task<HashSet<string>> LinesAsync(TestStore store, string user) =>
     [
         .. (await MailDump.OfAsync(store, user)).Split('\n').Where(line => !line.StartsWith("MailboxInfo", StringComparison.Ordinal))

@@ -62,8 +62,8 @@ internal static class MaildirNames
             [.. letters.Where(char.IsAsciiLetterLower).Select(letter => keywords.ElementAtOrDefault(letter - 'a')).OfType<string>()]);
     }
 
-    // Backslashes in names are escaped, so no other name has this separator.
-    private static string Shorten(string name) => Encoding.UTF8.GetByteCount(name) <= MaxOctets
+    /// <summary>Makes a name short enough for a file system. Backslashes in names are escaped, so no other name has the separator of a shortened one.</summary>
+    public static string Shorten(string name) => Encoding.UTF8.GetByteCount(name) <= MaxOctets
         ? name
         : string.Concat(name.EnumerateRunes().Take(48)) + "\\-" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, 16);
 }

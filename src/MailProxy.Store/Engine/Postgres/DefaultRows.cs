@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Engine.Postgres;
 
-/// <summary>Finds the needless writes to the table <c>default</c>. Each group writes its numbers, and each new version of a row slows the server down.</summary>
+/// <summary>Finds the needless writes to the table <c>default</c>. Each group writes its numbers, and each write of a row slows the server down.</summary>
 internal sealed class DefaultRows
 {
     // Only RocksDB on a full disk needs last-group. Only engines with a file for each message need open-link.

@@ -6,8 +6,7 @@ namespace MailProxy.Store.Engine.Transfer;
 
 /// <summary>
 /// Mail as a tar file, which is the format of backups. Each item is an entry, whose comment has the item as JSON. A message is a file
-/// <c>USER/MAILBOX/UID.eml</c>,
-/// so <c>tar</c> can unpack it. The names of entries are only for people: nothing is ever written to the path that a name gives.
+/// <c>USER/MAILBOX/UID.eml</c>, so <c>tar</c> can unpack it. The names of entries are only for people: a restore does not use them as paths.
 /// </summary>
 public static class MailTar
 {
@@ -20,7 +19,7 @@ public static class MailTar
         var folder = "archive";
         await foreach (var item in items.WithCancellation(stop))
         {
-            folder = item is MailboxItem mailbox ? $"{MaildirNames.OfUser(mailbox.User)}/{MaildirNames.Dotted(mailbox.Name)}" : folder;
+            folder = item is MailboxItem mailbox ? FolderOf(mailbox) : folder;
             if (item.Content is { } content)
             {
                 item.Sha256 ??= Convert.ToHexStringLower(await SHA256.HashDataAsync(content, stop));
@@ -65,13 +64,16 @@ public static class MailTar
         }
     }
 
+    // No such folder begins with a dot, so none has the name of the file .scripts.
+    private static string FolderOf(MailboxItem mailbox) => $"{MaildirNames.OfUser(mailbox.User)}/{MaildirNames.Shorten(MaildirNames.Dotted(mailbox.Name))}";
+
     private static PaxTarEntry EntryOf(MailItem item, string folder)
     {
         var (name, time) = item switch
         {
             MessageItem message => (string.Create(CultureInfo.InvariantCulture, $"{folder}/{message.Uid}.eml"), message.InternalDate),
             ArchivedItem archived => ($"{folder}/{archived.Id}.eml", archived.Time),
-            ScriptsItem scripts => ($"{MaildirNames.OfUser(scripts.User)}/scripts", DateTimeOffset.UnixEpoch),
+            ScriptsItem scripts => ($"{MaildirNames.OfUser(scripts.User)}/.scripts", DateTimeOffset.UnixEpoch),
             EndItem => ("end", DateTimeOffset.UnixEpoch),
             _ => (folder + (item is MailboxItem ? "/mailbox" : "/subscriptions"), DateTimeOffset.UnixEpoch),
         };
