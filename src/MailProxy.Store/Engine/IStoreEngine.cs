@@ -82,4 +82,4 @@ public class StoreUnusableException : Exception
 }
 
 /// <summary>Thrown if the store cannot start, because another process or node uses its mail.</summary>
-internal sealed class StoreBusyException(string message, Exception? cause = null) : StoreUnusableException(message, cause!);
+public sealed class StoreBusyException(string message, Exception? cause = null) : StoreUnusableException(message, cause!);

@@ -38,7 +38,7 @@ public sealed class HaProxyTests(DevClusterFixture cluster)
         await using var haproxy = await HaProxyProcess.StartAsync(folder, $"""
             listen imaps
                 bind 127.0.0.1:{port}
-                server one 127.0.0.1:{proxy.Port} {word} check inter 100ms
+                server one 127.0.0.1:{proxy.Port} {word} check inter 5s
             """);
         var user = cluster.TakeUser();
         using (var client = await DialAsync(port, SecureSocketOptions.SslOnConnect))

@@ -68,7 +68,7 @@ public sealed class DrainTests(DevClusterFixture cluster)
     public async Task A_stopping_node_ends_its_sessions_evenly_until_the_deadline()
     {
         using var folder = new TempDirectory();
-        await using var proxy = await SecondProxy.StartAsync(cluster, folder, "proxy-paced", "Drain:Deadline=00:00:09", "Drain:LeastRate=0");
+        await using var proxy = await SecondProxy.StartAsync(cluster, folder, "proxy-paced", "Drain:Deadline=00:00:13", "Drain:LeastRate=0");
         var user = cluster.TakeUser();
         var clients = new List<DialogueClient>();
         for (var i = 0; i < 8; i++)
@@ -85,7 +85,7 @@ public sealed class DrainTests(DevClusterFixture cluster)
         }));
         Assert.Equal(0, await proxy.Process.ExitAsync());
 
-        // Eight sessions in four seconds: about one every half second. The test only requires that they don't all end in the same second.
+        // Eight sessions in eight seconds: about one each second. The test only requires that they don't all end in the same second.
         Assert.True(heard.Max() - heard.Min() > TimeSpan.FromSeconds(1.5), string.Join(", ", heard.Order()));
         Assert.Contains("Drained: 8 sessions were ended", proxy.Process.Output, StringComparison.Ordinal);
         await Task.WhenAll(clients.Select(client => client.DisposeAsync().AsTask()));

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
@@ -107,12 +108,20 @@ public sealed class OperatorCommandTests(DevClusterFixture cluster)
 
         try
         {
-            await cluster.Process.SeeAsync("store-2");
             await using var list = Run("stores", "--json");
             Assert.Equal(0, await list.ExitAsync());
             var store = list.Json["stores"]!.AsArray().Single(entry => Text(entry!, "id") == "store-2")!;
             Assert.Equal(("online", "offline"), (Text(store, "health"), Text(store, "operator")));
-            await Assert.ThrowsAnyAsync<Exception>(async () => await MailClients.ImapAsync(cluster, user));
+
+            // The proxy hears of the change a moment after the command has ended.
+            await Assert.ThrowsAnyAsync<Exception>(async () =>
+            {
+                for (var attempt = 0; attempt < 300; attempt++)
+                {
+                    (await MailClients.ImapAsync(cluster, user)).Dispose();
+                    await Beat.WaitAsync(100);
+                }
+            });
         }
         finally
         {

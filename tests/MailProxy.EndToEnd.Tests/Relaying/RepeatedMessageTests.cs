@@ -49,7 +49,12 @@ public sealed class RepeatedMessageTests : IDisposable
             Assert.Equal(message, Messages.WithoutTrace(System.Text.Encoding.Latin1.GetBytes(Assert.Single(await node.InboxAsync($"{user}@example.org")))));
         }
 
-        // Both of them, at the second and at the third attempt.
+        // Both of them, at the second and at the third attempt. The store writes its log a moment later.
+        for (var beat = 0; beat < 600 && node.Store(0).CountOf("already has this message") < 4; beat++)
+        {
+            await Beat.WaitAsync(100);
+        }
+
         Assert.Equal(4, node.Store(0).CountOf("already has this message"));
 
         // The sender has heard a yes: what is equal now is a message of its own.

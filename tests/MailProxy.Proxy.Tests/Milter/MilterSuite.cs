@@ -275,6 +275,7 @@ public abstract class MilterSuite(RigTransport on) : MilterRig(on)
     {
         await using var milter = new ScriptedMilter { Answers = { ['E'] = ["p"] } };
         await using var rig = Rig(milter);
+        (rig.Milter.MessageTimeout, rig.Limits.RelayVerdict) = (TimeSpan.FromHours(20), TimeSpan.FromHours(21));
         var client = await MailAsync(rig);
         var store = await NameAliceAsync(rig, client);
         await SendAsync(client, Message);

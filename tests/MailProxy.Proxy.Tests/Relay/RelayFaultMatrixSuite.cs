@@ -50,6 +50,9 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
     public async Task Each_recipient_gets_its_verdict_and_one_copy(StoreStep step, StoreTrouble trouble, bool isLmtp, bool isSeveral, bool isChunked)
     {
         await using var rig = new ProxyRig(on);
+
+        // The sender's limits must not end while the clock runs for a store.
+        rig.Limits.RelayIdle = rig.Limits.RelayEnvelope = rig.Limits.RelayMessage = TimeSpan.FromHours(20);
         string[] offers = ["PIPELINING", "8BITMIME", .. isChunked ? ["CHUNKING"] : Array.Empty<string>()];
         rig.Router.AddStore("store-1", step == StoreStep.Tls ? StoreTlsMode.StartTls : StoreTlsMode.None);
         await using var bad =

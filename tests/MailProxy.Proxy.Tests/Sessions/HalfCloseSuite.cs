@@ -113,17 +113,20 @@ public abstract class HalfCloseSuite(RigTransport on)
     {
         Assert.SkipUnless(on is RigTransport.Linux or RigTransport.Epoll, "only the Linux transport sees the end of a client that it does not read");
         await using var rig = new ProxyRig(on);
+        rig.Limits.StoreLogin = rig.Limits.PreLogin = TimeSpan.FromHours(1);
         await using var store = await rig.StoreAsync("store-1", 143);
         await SayAllAsync(rig, MailProtocol.Imap, "a LOGIN alice@example.org secret\r\n");
         var proxy = await store.AcceptOneAsync();
         await proxy.SendLineAsync("* OK [CAPABILITY IMAP4rev1 SASL-IR AUTH=PLAIN] store");
         await proxy.ExpectAsync("L AUTHENTICATE PLAIN *");
         var begin = rig.Time.GetUtcNow();
-        for (var gone = proxy.ExpectGoneAsync(); !gone.IsCompleted; await Task.WhenAny(gone, Beat.WaitAsync(20)))
+        var gone = proxy.ExpectGoneAsync();
+        for (; !gone.IsCompleted; await Task.WhenAny(gone, Beat.WaitAsync(20)))
         {
             rig.Time.Advance(TimeSpan.FromSeconds(1));
         }
 
+        await gone;
         Assert.InRange(rig.Time.GetUtcNow() - begin, rig.Limits.HalfClose, rig.Limits.StoreLogin);
     }
 

@@ -128,12 +128,12 @@ public sealed class ImapLoginTests
     [Fact]
     public async Task A_silent_session_ends_after_the_time_limit()
     {
-        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        var time = new WatchedTime();
         await using var server = await ImapTestServer.StartAsync(time: time);
         await using var client = await server.LogInAsync();
         await client.SendAsync("a IDLE\r\n");
         await client.ReadLineAsync();
-        time.Advance(TimeSpan.FromMinutes(30));
+        await time.AdvanceBehindAsync(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(30));
         Assert.Equal("* BYE Idle for too long.\r\n", await EndAsync(client, time, TimeSpan.FromMinutes(6)));
     }
 

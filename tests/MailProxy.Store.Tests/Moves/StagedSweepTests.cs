@@ -82,6 +82,12 @@ public sealed class StagedSweepTests : TwoStores
             await MailProxy.Testing.Beat.WaitAsync(20);
         }
 
+        // The clock stands still now, so only a search that has begun can remove the copy.
+        for (var beat = 0; beat < 3_000 && (await StateAsync()).Staged is not null; beat++)
+        {
+            await MailProxy.Testing.Beat.WaitAsync(20);
+        }
+
         Assert.Null((await StateAsync()).Staged);
     }
 

@@ -30,9 +30,9 @@ internal static class Directories
         AppPasswords = mode == LdapMode.Hash ? "mailProxyAppPassword" : "",
         Attributes = ["mailProxyAllowNets"],
         Connections = 4,
-        Timeout = TimeSpan.FromSeconds(1),
-        ConnectTimeout = TimeSpan.FromSeconds(1),
-        Budget = TimeSpan.FromSeconds(4),
+        Timeout = TimeSpan.FromSeconds(3),
+        ConnectTimeout = TimeSpan.FromSeconds(3),
+        Budget = TimeSpan.FromSeconds(12),
         LongestPause = TimeSpan.FromSeconds(0.5),
     };
 

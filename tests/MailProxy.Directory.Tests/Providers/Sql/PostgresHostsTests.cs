@@ -27,12 +27,10 @@ public sealed class PostgresHostsTests(PostgresFixture fixture) : IClassFixture<
             };
         await using var directory = SqlUserDirectory.PostgreSql(options, NullLogger<SqlUserDirectory>.Instance, time);
         var starting = directory.StartAsync(CancellationToken.None).AsTask();
-        while (!starting.IsCompleted)
-        {
-            time.Advance(TimeSpan.FromMilliseconds(100));
-            await MailProxy.Testing.Beat.WaitAsync(10);
-        }
 
+        // The first server's half of the time ends. The second server has no limit then, because the clock stands still.
+        time.Advance(options.Timeout / 2);
+        await starting.WaitAsync(TimeSpan.FromMinutes(1));
         Assert.Null(directory.Unreadiness);
         Assert.Contains("no answer", directory.Notice, StringComparison.Ordinal);
 

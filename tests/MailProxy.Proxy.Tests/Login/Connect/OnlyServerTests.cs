@@ -27,12 +27,13 @@ public sealed class OnlyServerTests
     public async Task A_login_goes_on_after_a_server_that_does_not_greet()
     {
         await using var rig = new ProxyRig(RigTransport.Memory);
+        rig.Limits.StoreGreeting = rig.Limits.StoreConnect = rig.Limits.Hold = TimeSpan.FromSeconds(50);
         var (store, client) = await LogInAsync(rig);
         await store.AcceptOneAsync();
 
         // Sooner than Limits:StoreGreeting.
         var accepted = store.AcceptImapLoginAsync();
-        await rig.AdvanceUntilAsync(accepted, TimeSpan.FromSeconds(7));
+        await rig.AdvanceUntilAsync(accepted, TimeSpan.FromSeconds(45));
         await client.ExpectAsync("a OK *");
 
         // The server closes first, so the proxy does not wait for it.

@@ -81,6 +81,7 @@ public abstract class StoreHealthSuite(RigTransport on)
     public async Task After_five_invalid_greetings_logins_fail_at_once_until_a_probe_succeeds()
     {
         await using var rig = new ProxyRig(on);
+        rig.Stores.Health.ProbeTimeout = TimeSpan.FromHours(1);
         await using var store = await rig.StoreAsync("store-1", 143);
         await BreakAsync(rig, store);
         var client = await AgainAsync(rig);
@@ -159,6 +160,7 @@ public abstract class StoreHealthSuite(RigTransport on)
     public async Task A_store_that_answers_no_login_of_several_users_is_down_until_it_answers_one()
     {
         await using var rig = new ProxyRig(on);
+        rig.Stores.Health.ProbeTimeout = TimeSpan.FromHours(1);
         (rig.Stores.Health.SilentUsers, rig.Stores.Health.ReturnLogins) = (2, 1);
         await using var store = await rig.StoreAsync("store-1", 143);
 
@@ -234,6 +236,7 @@ public abstract class StoreHealthSuite(RigTransport on)
     public async Task Senders_get_a_temporary_failure_at_once_when_the_store_is_down()
     {
         await using var rig = new ProxyRig(on);
+        rig.Stores.Health.ProbeTimeout = TimeSpan.FromHours(1);
         await using var store = await rig.StoreAsync("store-1", 24);
         var client = await rig.ConnectAsync(MailProtocol.Mx);
         await HelloAsync(client);
