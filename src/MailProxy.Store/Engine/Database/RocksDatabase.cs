@@ -9,6 +9,7 @@ internal sealed class RocksDatabase : StoreDatabase
     private const ulong WriteBufferOctets = 8UL << 20;
     private const ulong AllWriteBuffersOctets = 64UL << 20;
     private const ulong BlockCacheOctets = 32UL << 20;
+    private const ulong ScannedBlockOctets = 32UL << 10; // SELECT and SEARCH read many rows in order, and each block costs a read
     private const ulong WalOctets = 128UL << 20; // limits the log that is replayed after a crash
     private const int OpenFiles = 512;
     private const ulong LogOctets = 4UL << 20;
@@ -112,14 +113,11 @@ internal sealed class RocksDatabase : StoreDatabase
         // RocksDB opens a database only if the caller names all its tables. The names are read from the disk, because a newer version of the store may have
         // added tables. The database must open even then, so that the store can read the layout's version and report the problem.
         RocksDb.TryListColumnFamilies(options, folder, out var present);
-        var blocks = new BlockBasedTableOptions()
-            .SetBlockCache(Cache.CreateLru(BlockCacheOctets))
-            .SetFilterPolicy(BloomFilterPolicy.Create(10, false));
-        var families = new ColumnFamilies(FamilyOptions(blocks));
+        var cache = Cache.CreateLru(BlockCacheOctets);
+        var families = new ColumnFamilies(FamilyOptions(cache, ColumnFamilies.DefaultName));
         foreach (var name in Names.Concat(present ?? []).Distinct(StringComparer.Ordinal).Where(name => name != ColumnFamilies.DefaultName))
         {
-            // The rows of unsynced live for a second, so they are not worth compressing.
-            families.Add(name, name == Names[(int)StoreTable.Unsynced] ? FamilyOptions(blocks).SetCompression(Compression.No) : FamilyOptions(blocks));
+            families.Add(name, FamilyOptions(cache, name));
         }
 
         return isReadOnly ? RocksDb.OpenReadOnly(options, folder, families, false) : RocksDb.Open(options, folder, families);
@@ -175,8 +173,16 @@ internal sealed class RocksDatabase : StoreDatabase
         }
     }
 
-    private static ColumnFamilyOptions FamilyOptions(BlockBasedTableOptions blocks)
-        => new ColumnFamilyOptions().SetWriteBufferSize(WriteBufferOctets).SetBlockBasedTableFactory(blocks);
+    private static ColumnFamilyOptions FamilyOptions(Cache cache, string name)
+    {
+        var table = (StoreTable)Array.IndexOf(Names, name);
+        var blocks = new BlockBasedTableOptions().SetBlockCache(cache).SetFilterPolicy(BloomFilterPolicy.Create(10, false));
+        var options = new ColumnFamilyOptions().SetWriteBufferSize(WriteBufferOctets)
+            .SetBlockBasedTableFactory(table is StoreTable.Messages or StoreTable.Structures ? blocks.SetBlockSize(ScannedBlockOctets) : blocks);
+
+        // The rows of unsynced live for a second, so they are not worth compressing.
+        return table == StoreTable.Unsynced ? options.SetCompression(Compression.No) : options;
+    }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool ScanOpen(StoreTable table, byte[] start, byte[]? end, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> each)

@@ -34,7 +34,8 @@ internal sealed class EnvelopeKey
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool Matches(ReadOnlySpan<byte> envelope)
     {
-        if (Lacks(Envelope.Raw(envelope, _field)))
+        // Searching the whole envelope is faster than finding a late field in it.
+        if ((_field > EnvelopeField.From && Lacks(envelope)) || Lacks(Envelope.Raw(envelope, _field)))
         {
             return false;
         }
