@@ -28,7 +28,7 @@ public sealed class PostgresHostsTests(PostgresFixture fixture) : IClassFixture<
         await using var directory = SqlUserDirectory.PostgreSql(options, NullLogger<SqlUserDirectory>.Instance, time);
         var starting = directory.StartAsync(CancellationToken.None).AsTask();
 
-        // The first server's half of the time ends. The second server has no limit then, because the clock stands still.
+        // Each of the two servers gets half of the timeout. The clock stops after the first half, so the second server cannot time out.
         time.Advance(options.Timeout / 2);
         await starting.WaitAsync(TimeSpan.FromMinutes(1));
         Assert.Null(directory.Unreadiness);
