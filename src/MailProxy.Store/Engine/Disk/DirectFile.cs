@@ -12,7 +12,7 @@ internal sealed class DirectFile(DiskFiles files, SafeFileHandle file) : IDispos
 
     private const int InvalidArgument = 22;
 
-    /// <summary>Returns memory that begins at a multiple of <see cref="BlockOctets"/>, and never moves.</summary>
+    /// <summary>Returns pinned memory whose address is a multiple of <see cref="BlockOctets"/>.</summary>
     public static Memory<byte> Allocate(int octets)
     {
         var pinned = GC.AllocateUninitializedArray<byte>(octets + BlockOctets, pinned: true);

@@ -48,7 +48,7 @@ internal sealed class HeapIndex : StoreDatabase
         }
     }
 
-    /// <summary>Accepts a batch that is durable in the heap. This never fails, because the next start can read the batch from there.</summary>
+    /// <summary>Queues a batch that is already safe in the heap. If writing it fails later, the next start reads it from the heap.</summary>
     public void WriteLater(StoreBatch batch)
     {
         bool mustWrite;

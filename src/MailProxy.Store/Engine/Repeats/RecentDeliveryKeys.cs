@@ -46,7 +46,7 @@ internal static class RecentDeliveryKeys
         return isByTime;
     }
 
-    /// <summary>Makes one row with a T key for several deliveries of the same second.</summary>
+    /// <summary>Makes one row that lists several deliveries of the same second. Its key begins with T and that time.</summary>
     public static (byte[] Key, byte[] Value) ListByTime(byte[][] ofDeliveries, long seconds)
     {
         var value = new byte[ofDeliveries.Sum(key => sizeof(ushort) + key.Length)];
