@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 // Arguments: data folder, first number, count, and optionally the free space that new mail must leave. Delivers that many numbered messages in parallel,
 // changes other mailboxes meanwhile, and writes the number of each acknowledged message as a line. The test kills it at some point. On a full disk, each change
-// is tried again until there is room.
+// is tried again until there is room. The other changes go on until its standard input is closed, so a late kill still meets a store at work.
 //
 // Or "node", data folder, id, port: a store with its HTTP listener, for moves. Ends when its standard input is closed.
 if (args[0] == "node")
@@ -36,6 +36,7 @@ Tell("ready");
 using var done = new CancellationTokenSource();
 var churning = Task.Run(() => WhereThereIsRoomAsync(() => ChurnAsync(done.Token)));
 await Task.WhenAll(Enumerable.Range(first, count).Select(number => Task.Run(() => WhereThereIsRoomAsync(() => DeliverAsync(number)))));
+await Console.In.ReadToEndAsync();
 await done.CancelAsync();
 await churning;
 Tell("done");

@@ -93,7 +93,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
     private static async Task RunAndKillAsync(string data, int first, int killAfter, HashSet<int> acknowledged)
     {
         var program = Path.Combine(AppContext.BaseDirectory, "MailProxy.Store.KillTarget" + (OperatingSystem.IsWindows() ? ".exe" : ""));
-        var start = new ProcessStartInfo(program) { RedirectStandardOutput = true };
+        var start = new ProcessStartInfo(program) { RedirectStandardInput = true, RedirectStandardOutput = true };
         foreach (var argument in new[] { data, first.ToString(CultureInfo.InvariantCulture), Messages.ToString(CultureInfo.InvariantCulture),
             MinFreeOctets.ToString(CultureInfo.InvariantCulture) })
         {
@@ -101,6 +101,11 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
         }
 
         using var process = Process.Start(start)!;
+        if (killAfter == int.MaxValue)
+        {
+            process.StandardInput.Close();
+        }
+
         var finished = false;
         var count = 0;
 
