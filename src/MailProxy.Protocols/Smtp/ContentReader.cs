@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace MailProxy.Protocols.Smtp;
 
 /// <summary>
@@ -106,7 +108,7 @@ public abstract class ContentReader
     // those that begin with a dot, and those with a CR or LF alone.
     private int ReadLines(ReadOnlySpan<byte> octets, IBufferWriter<byte>? output)
     {
-        var length = 0;
+        var length = CountPlain(octets);
         var isLineStart = false;
         while (!isLineStart)
         {
@@ -125,5 +127,24 @@ public abstract class ContentReader
         Position = isLineStart ? Place.LineStart : Place.InLine;
         IsLineAfterCrLf |= isLineStart;
         return length;
+    }
+
+    // Skips blocks that have no CR or LF alone and no line that begins with a dot. That is faster than a search for each line's end.
+    private static int CountPlain(ReadOnlySpan<byte> octets)
+    {
+        var count = 0;
+        for (; count + Vector<byte>.Count + 2 <= octets.Length; count += Vector<byte>.Count)
+        {
+            var isCr = Vector.Equals(new Vector<byte>(octets[count..]), new(Cr));
+            var isBeforeLf = Vector.Equals(new Vector<byte>(octets[(count + 1)..]), new(Lf));
+            var isTwoBeforeDot = Vector.Equals(new Vector<byte>(octets[(count + 2)..]), new((byte)'.'));
+            if (((isCr ^ isBeforeLf) | (isCr & isTwoBeforeDot)) != Vector<byte>.Zero)
+            {
+                break;
+            }
+        }
+
+        // A block may end between CR and LF.
+        return count > 0 && octets[count] == Lf ? count - 1 : count;
     }
 }

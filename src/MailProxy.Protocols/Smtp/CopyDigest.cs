@@ -8,29 +8,51 @@ namespace MailProxy.Protocols.Smtp;
 /// </summary>
 public sealed class CopyDigest : IDisposable
 {
-    private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+    // Making a hash object costs as much as hashing some kilobytes, so each thread keeps used ones.
+    private const int MaxSpare = 32;
+
+    [ThreadStatic]
+    private static Stack<IncrementalHash>? _spare;
+
     private readonly TraceSkipper _skipper = new();
+    private IncrementalHash? _hash = _spare?.Count > 0 ? _spare.Pop() : IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+    private bool _isReset;
 
     /// <param name="sender">The envelope sender without brackets.</param>
     public CopyDigest(string sender)
     {
-        _hash.AppendData(Encoding.UTF8.GetBytes(sender));
-        _hash.AppendData([0]);
+        Hash.AppendData(Encoding.UTF8.GetBytes(sender));
+        Hash.AppendData([0]);
     }
+
+    private IncrementalHash Hash => _hash ?? throw new ObjectDisposedException(nameof(CopyDigest));
 
     public void Append(ReadOnlySpan<byte> octets)
     {
+        _isReset = false;
         var rest = _skipper.Take(octets, out var held);
-        _hash.AppendData(held);
-        _hash.AppendData(rest);
+        Hash.AppendData(held);
+        Hash.AppendData(rest);
     }
 
     /// <summary>Ends the message and returns its digest of 32 octets.</summary>
     public byte[] End()
     {
-        _hash.AppendData(_skipper.End());
-        return _hash.GetHashAndReset();
+        Hash.AppendData(_skipper.End());
+        _isReset = true;
+        return Hash.GetHashAndReset();
     }
 
-    public void Dispose() => _hash.Dispose();
+    public void Dispose()
+    {
+        (var hash, _hash) = (_hash, null);
+        if (hash is not null && _isReset && (_spare ??= []).Count < MaxSpare)
+        {
+            _spare.Push(hash);
+        }
+        else
+        {
+            hash?.Dispose();
+        }
+    }
 }

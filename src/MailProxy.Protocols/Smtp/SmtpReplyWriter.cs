@@ -9,6 +9,11 @@ public static class SmtpReplyWriter
     /// </summary>
     public static string Format(int code, IReadOnlyList<string> lines)
     {
+        if (code is >= 100 and <= 999 && lines is [var line] && !line.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+        {
+            return string.Create(CultureInfo.InvariantCulture, $"{code} {line}\r\n");
+        }
+
         var reply = new StringBuilder();
         for (var index = 0; index < Math.Max(1, lines.Count); index++)
         {

@@ -115,7 +115,7 @@ public sealed class StoreEngine : IStoreEngine
         IMessageDraft draft, string sender, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken)
     {
         var filtered = new FilteredDelivery(_parts, (MessageDraft)draft, sender);
-        await Task.Run(() => filtered.BeginAsync([.. users.Distinct(StringComparer.Ordinal)], id), cancellationToken);
+        await Task.Run(() => filtered.BeginAsync(Distinct(users), id), cancellationToken);
         var repeats = await DeliverAsync(draft, users, id, filtered, cancellationToken);
         await Task.Run(() => filtered.EndAsync(repeats), CancellationToken.None);
         return repeats;
@@ -125,7 +125,7 @@ public sealed class StoreEngine : IStoreEngine
         IMessageDraft draft, IReadOnlyList<string> users, DeliveryId? id, FilteredDelivery? filtered, CancellationToken cancellationToken)
     {
         var file = (MessageDraft)draft;
-        List<string> names = [.. users.Distinct(StringComparer.Ordinal)];
+        List<string> names = Distinct(users);
         names.ForEach(CheckUser);
         List<UserState> states = new(names.Count), toWarn = [];
         try
@@ -165,7 +165,7 @@ public sealed class StoreEngine : IStoreEngine
 
     public async ValueTask AwaitRepeatAsync(string attempt, IReadOnlyList<string> users, CancellationToken cancellationToken)
     {
-        List<string> names = [.. users.Distinct(StringComparer.Ordinal)];
+        List<string> names = Distinct(users);
         names.ForEach(MustServe);
 
         // The search runs on another thread, because it reads all recent deliveries of each user.
@@ -280,6 +280,8 @@ public sealed class StoreEngine : IStoreEngine
             throw;
         }
     }
+
+    internal static List<string> Distinct(IReadOnlyList<string> users) => users is [var only] ? [only] : [.. users.Distinct(StringComparer.Ordinal)];
 
     private static void CheckUser(string user)
     {

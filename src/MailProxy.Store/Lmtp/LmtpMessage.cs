@@ -101,8 +101,7 @@ internal sealed class LmtpMessage(LineConnection peer, IStoreEngine engine, Lmtp
 
                 // The delivery continues even if the client disconnects.
                 await draft.CompleteAsync(CancellationToken.None);
-                await DeliverAsync(
-                    envelope.Recipients.Distinct(StringComparer.Ordinal).ToList(), _copy is null ? null : new DeliveryId(_copy.End(), envelope.Attempt));
+                await DeliverAsync(StoreEngine.Distinct(envelope.Recipients), _copy is null ? null : new DeliveryId(_copy.End(), envelope.Attempt));
             }
             catch (Exception exception)
             {

@@ -140,17 +140,10 @@ internal sealed class LmtpSession(
         return Transaction.ResetAsync();
     }
 
-    private async ValueTask ServeAsync(byte[] line)
-    {
-        if (SmtpCommand.TryParse(new ReadOnlySequence<byte>(line), out var command) != ReadStatus.Done || !Commands.TryGetValue(command.Verb, out var run))
-        {
-            // The server must not accept HELO and EHLO (RFC 2033 4.1).
-            await Refuse(500, "5.5.1 Unknown command.");
-            return;
-        }
-
-        await run(this, command.Argument);
-    }
+    // The server must not accept HELO and EHLO (RFC 2033 4.1).
+    private ValueTask ServeAsync(byte[] line) =>
+        SmtpCommand.TryParse(new ReadOnlySequence<byte>(line), out var command) == ReadStatus.Done && Commands.TryGetValue(command.Verb, out var run)
+            ? run(this, command.Argument) : Refuse(500, "5.5.1 Unknown command.");
 
     private void Greet() => Write(220, $"{options.HostName} LMTP");
 

@@ -27,6 +27,7 @@ internal sealed class AddressListReader
     private readonly int _lastBracket;
 
     private readonly List<HeaderAddress> _found = [];
+    private readonly List<Word> _words = [];
     private readonly StringBuilder _word = new(64);
     private readonly StringBuilder _all = new(64);
     private int _at;
@@ -100,7 +101,7 @@ internal sealed class AddressListReader
         }
 
         string? route = null;
-        if (_at < _text.Length && _text[_at] == '@' && _text.IndexOfAny([':', '<', '>'], _at) is >= 0 and var colon && _text[colon] == ':')
+        if (_at < _text.Length && _text[_at] == '@' && Find(":<>") is >= 0 and var colon && _text[colon] == ':')
         {
             route = _text[_at..colon].Replace(" ", "", StringComparison.Ordinal).Replace("\t", "", StringComparison.Ordinal);
             _at = colon + 1;
@@ -108,7 +109,7 @@ internal sealed class AddressListReader
 
         // If another "<" comes before the next ">", the closing bracket of this address is missing. The address then ends at a separator, so that it does not
         // include the next address.
-        var isClosed = _text.IndexOfAny(['<', '>'], _at) is >= 0 and var end && _text[end] == '>';
+        var isClosed = Find(StopsInAngles) is >= 0 and var end && _text[end] == '>';
         var words = ReadWords(isClosed ? StopsInAngles : Stops, out var whole);
         if (_at < _text.Length && _text[_at] == '>')
         {
@@ -122,6 +123,8 @@ internal sealed class AddressListReader
             Add(phrase, route, word);
         }
     }
+
+    private int Find(string any) => _text.AsSpan(_at).IndexOfAny(any) is >= 0 and var distance ? _at + distance : -1;
 
     // Adds addresses without angle brackets. The name of an address is the text before it, or else the comment after it.
     private void AddBare(List<Word> words, string phrase, bool isAlone)
@@ -153,9 +156,11 @@ internal sealed class AddressListReader
         word.IsAddress ? word.Text[(word.AtSign + 1)..] : ""));
 
     // Splits text into words at white space and comments, except beside "@". Also returns the whole text as one string, the phrase.
+    // The list is valid until the next call.
     private List<Word> ReadWords(string stops, out string phrase)
     {
-        var words = new List<Word>();
+        var words = _words;
+        words.Clear();
         var (word, all) = (_word, _all.Clear());
         var atSign = -1;
         var isApart = false;
@@ -203,7 +208,7 @@ internal sealed class AddressListReader
         }
 
         End();
-        phrase = all.ToString();
+        phrase = words is [var only] && all.Equals(only.Text) ? only.Text : all.ToString();
         return words;
 
         void End()

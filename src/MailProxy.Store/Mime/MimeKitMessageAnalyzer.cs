@@ -5,7 +5,7 @@ public sealed class MimeKitMessageAnalyzer : IMessageAnalyzer
     public ValueTask<MessageStructure> AnalyzeAsync(Stream content, CancellationToken cancellationToken)
     {
         var root = MimeTreeReader.Read(content, cancellationToken);
-        var writer = new ArrayBufferWriter<byte>();
+        var writer = new ArrayBufferWriter<byte>(512);
         EnvelopeWriter.Write(writer, root);
         var envelope = Take(writer);
         BodyWriter.Write(writer, root, extended: false);

@@ -32,8 +32,11 @@ internal static class NStringWriter
     /// <summary>Writes a subject or a name, with one space in place of each run of white space.</summary>
     public static void WriteLine(IBufferWriter<byte> writer, string? text) => WriteOctets(writer, text is null ? null : JoinSpace(text));
 
-    public static void WriteNumber(IBufferWriter<byte> writer, long number) =>
-        writer.Write(Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture)));
+    public static void WriteNumber(IBufferWriter<byte> writer, long number)
+    {
+        number.TryFormat(writer.GetSpan(20), out var length, provider: CultureInfo.InvariantCulture);
+        writer.Advance(length);
+    }
 
     /// <summary>Returns a field's value without line ends, NUL and outer white space. A value that is longer than the limit is cut.</summary>
     public static string Unfold(Header field, int limit = ValueLimit)

@@ -144,8 +144,13 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
 
         try
         {
-            _writing.Start(writeLimit);
-            _isBroken = (await Output.FlushAsync(_writing.Token)).IsCompleted;
+            var flushing = Output.FlushAsync(_writing.Token);
+            if (!flushing.IsCompleted)
+            {
+                _writing.Start(writeLimit);
+            }
+
+            _isBroken = (await flushing).IsCompleted;
         }
         catch (Exception exception) when (ConnectionFaults.IsDisconnect(exception) || exception is OperationCanceledException)
         {

@@ -6,8 +6,8 @@ namespace MailProxy.Store.Engine.Heap;
 /// </summary>
 internal sealed class HeapIndex : StoreDatabase
 {
-    // The thread writes when this many octets wait: the rows of about 30 deliveries.
-    private const int EnoughOctets = 16 * 1024;
+    // The thread writes when this many octets wait: the rows of about 8 deliveries. Longer writes would delay the sessions on its processor.
+    private const int EnoughOctets = 4 * 1024;
 
     // If the thread falls this far behind, the committer writes the batches itself.
     private const int MaxOctets = 128 * 1024;
