@@ -5,7 +5,7 @@ namespace MailProxy.Store.Engine.Database;
 /// <summary>The tables of a store in RocksDB.</summary>
 internal sealed class RocksDatabase : StoreDatabase
 {
-    // Write buffers are small, because a process may have several stores, and each column family of a store may fill two buffers.
+    // Write buffers are small, because a process may have several stores, and each column family of a store may fill two buffers or more.
     private const ulong WriteBufferOctets = 8UL << 20;
     private const ulong AllWriteBuffersOctets = 64UL << 20;
     private const ulong BlockCacheOctets = 32UL << 20;
@@ -180,8 +180,9 @@ internal sealed class RocksDatabase : StoreDatabase
         var options = new ColumnFamilyOptions().SetWriteBufferSize(WriteBufferOctets)
             .SetBlockBasedTableFactory(table is StoreTable.Messages or StoreTable.Structures ? blocks.SetBlockSize(ScannedBlockOctets) : blocks);
 
-        // The rows of unsynced live for a second, so they are not worth compressing.
-        return table == StoreTable.Unsynced ? options.SetCompression(Compression.No) : options;
+        // The rows of unsynced live for a second, so they are not worth compressing. Three buffers are written together: most rows are deleted by then.
+        return table == StoreTable.Unsynced
+            ? options.SetCompression(Compression.No).SetMinWriteBufferNumberToMerge(3).SetMaxWriteBufferNumber(5) : options;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
