@@ -45,6 +45,13 @@ public sealed class StoreEngine : IStoreEngine
         parts.Sweeper.Start(parts.Committer, removesMailboxes: !parts.Base.IsCopy);
     }
 
+    /// <summary>Raised before a large mailbox is read from the disk. Its user waits, so other work should give way.</summary>
+    public event Action? LoadingLargeMailbox
+    {
+        add => _parts.Loaded.LoadingLarge += value;
+        remove => _parts.Loaded.LoadingLarge -= value;
+    }
+
     public EngineKind Kind => _parts.Base.Engine;
 
     public StoreCounters Counters => _parts.Base.Counters;
@@ -125,7 +132,7 @@ public sealed class StoreEngine : IStoreEngine
         IMessageDraft draft, IReadOnlyList<string> users, DeliveryId? id, FilteredDelivery? filtered, CancellationToken cancellationToken)
     {
         var file = (MessageDraft)draft;
-        List<string> names = Distinct(users);
+        var names = Distinct(users);
         names.ForEach(CheckUser);
         List<UserState> states = new(names.Count), toWarn = [];
         try
@@ -165,7 +172,7 @@ public sealed class StoreEngine : IStoreEngine
 
     public async ValueTask AwaitRepeatAsync(string attempt, IReadOnlyList<string> users, CancellationToken cancellationToken)
     {
-        List<string> names = Distinct(users);
+        var names = Distinct(users);
         names.ForEach(MustServe);
 
         // The search runs on another thread, because it reads all recent deliveries of each user.

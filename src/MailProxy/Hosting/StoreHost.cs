@@ -155,6 +155,7 @@ internal sealed class StoreHost : INode
         }
 
         _engine = _pair?.Engine ?? await StoreEngine.OpenAsync(_config.Store, new MimeKitMessageAnalyzer(), _logger, _time, cancellationToken);
+        _engine.LoadingLargeMailbox += _warmup.End;
         _tokens = StoreTokenFile.Verifier(_config.Access, _config.Node.Name, _logger, _time);
         var access = new StoreAccess(_config.Access, _tokens);
         _moves = new StoreMoves(

@@ -1,8 +1,8 @@
 namespace MailProxy.Warmup;
 
 /// <summary>
-/// Warms up a store while it already serves its users, because no other store has their mail. When many clients connect, the warm-up ends, so that they get the
-/// whole CPU.
+/// Warms up a store while it already serves its users, because no other store has their mail. The warm-up ends when many clients connect, or when a large
+/// mailbox is loaded. Users then get the whole CPU.
 /// </summary>
 internal sealed class BackgroundWarmup : IAsyncDisposable
 {
@@ -29,18 +29,23 @@ internal sealed class BackgroundWarmup : IAsyncDisposable
     {
         if (Interlocked.Increment(ref _sessions) == ManyClients)
         {
-            try
-            {
-                _end.Cancel();
-            }
-            catch (ObjectDisposedException)
-            {
-                // The store is stopping, so the warm-up has ended already.
-            }
+            End();
         }
 
         return serve(connection, stop);
     };
+
+    public void End()
+    {
+        try
+        {
+            _end.Cancel();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The store is stopping, so the warm-up has ended already.
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {

@@ -8,8 +8,9 @@ namespace MailProxy.Store.Engine.Database;
 /// </summary>
 internal static class MailboxRows
 {
-    // From this number of UIDs on, several threads read a mailbox.
-    private const uint LargeMailbox = 100_000;
+    /// <summary>From this number of UIDs on, several threads read a mailbox.</summary>
+    public const uint LargeMailbox = 100_000;
+
     private const int MostThreads = 4;
 
     // One scan reads the structures if at least every eighth link in their range is wanted. A step of a scan costs about an eighth of a lookup.

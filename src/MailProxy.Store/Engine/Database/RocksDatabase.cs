@@ -189,10 +189,10 @@ internal sealed class RocksDatabase : StoreDatabase
     private bool ScanOpen(StoreTable table, byte[] start, byte[]? end, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> each)
     {
         using var iterator = _database.NewIterator(_tables[(int)table], table == StoreTable.Structures ? _uncached : null);
-        for (iterator.Seek(start); iterator.Valid(); iterator.Next())
+        iterator.Seek(start);
+        for (var rows = new RocksIterator(iterator.Handle); rows.TryRead(out var key, out var value); rows.Next())
         {
-            var key = iterator.GetKeySpan();
-            if ((end is not null && key.SequenceCompareTo(end) >= 0) || !each(key, iterator.GetValueSpan()))
+            if ((end is not null && key.SequenceCompareTo(end) >= 0) || !each(key, value))
             {
                 return true;
             }
