@@ -115,10 +115,14 @@ public abstract class HalfCloseSuite(RigTransport on)
         await using var rig = new ProxyRig(on);
         rig.Limits.StoreLogin = rig.Limits.PreLogin = TimeSpan.FromHours(1);
         await using var store = await rig.StoreAsync("store-1", 143);
-        await SayAllAsync(rig, MailProtocol.Imap, "a LOGIN alice@example.org secret\r\n");
+        var client = await rig.ConnectAsync(MailProtocol.Imap);
+        await client.SendLineAsync("a LOGIN alice@example.org secret");
         var proxy = await store.AcceptOneAsync();
         await proxy.SendLineAsync("* OK [CAPABILITY IMAP4rev1 SASL-IR AUTH=PLAIN] store");
         await proxy.ExpectAsync("L AUTHENTICATE PLAIN *");
+
+        // An end that arrives together with the command is only seen at the next read.
+        await client.EndAsync();
         var begin = rig.Time.GetUtcNow();
         var gone = proxy.ExpectGoneAsync();
         for (; !gone.IsCompleted; await Task.WhenAny(gone, Beat.WaitAsync(20)))
