@@ -113,6 +113,26 @@ public sealed class ApplicationTests : HttpTierFixture
         Assert.Equal(status, (int)(await response).StatusCode);
     }
 
+    // Radicale closes the connection after each answer, but perhaps only when the next request is already on its way.
+    [Fact]
+    public async Task A_store_that_speaks_http_1_0_gets_a_new_connection_for_each_request()
+    {
+        using var store = new TcpListener(IPAddress.Loopback, 0);
+        store.Start();
+        Router.SetStore("store-3", (IPEndPoint)store.LocalEndpoint, StoreTlsMode.None);
+        Router.Pin(Alice, "store-3");
+        List<TcpClient> open = [];
+        for (var number = 0; number < 20; number++)
+        {
+            var response = SendAsync(Request(new Uri(User, "/v1/"), Alice));
+            open.Add(await store.AcceptTcpClientAsync().WaitAsync(Patience));
+            await open[^1].GetStream().WriteAsync("HTTP/1.0 200 OK\r\nContent-Length: 2\r\n\r\nok"u8.ToArray());
+            Assert.Equal("ok", await (await response).Content.ReadAsStringAsync());
+        }
+
+        open.ForEach(connection => connection.Dispose());
+    }
+
     [Fact]
     public async Task A_store_may_refuse_a_large_body_before_it_has_read_it()
     {

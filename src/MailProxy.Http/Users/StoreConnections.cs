@@ -25,6 +25,8 @@ internal sealed class StoreConnections : IDisposable
     private readonly IMailTransport? _transport;
     private readonly HttpMessageInvoker _clear;
     private readonly HttpMessageInvoker _encrypted;
+    private readonly HttpMessageInvoker _clearOnce;
+    private readonly HttpMessageInvoker _encryptedOnce;
     private readonly ConditionalWeakTable<TlsClientSettings, SslClientAuthenticationOptions> _options = [];
 
     // By the thread to which the clients' connections belong. Connections to stores belong to the same thread, so a request needs no change of threads.
@@ -34,10 +36,19 @@ internal sealed class StoreConnections : IDisposable
     public StoreConnections(StoreHttpClientSettings settings, IMailTransport? transport)
     {
         _transport = transport;
-        _clear = Create((address, stop) => ConnectAsync(address, null, stop));
-        _encrypted = Create((address, stop) =>
-            ConnectAsync(address, _options.GetValue(settings.Tls(address.Host), static t => ClientTls.Options(t.Authorities, t.ClientCertificate)), stop));
+        (_clear, _clearOnce) = (Create(ConnectClearAsync), Create(ConnectClearAsync, keepsConnections: false));
+        (_encrypted, _encryptedOnce) = (Create(ConnectEncryptedAsync), Create(ConnectEncryptedAsync, keepsConnections: false));
+
+        static ValueTask<Stream> ConnectClearAsync(DnsEndPoint address, CancellationToken stop) => ConnectAsync(address, null, stop);
+
+        ValueTask<Stream> ConnectEncryptedAsync(DnsEndPoint address, CancellationToken stop) =>
+            ConnectAsync(address, _options.GetValue(settings.Tls(address.Host), static t => ClientTls.Options(t.Authorities, t.ClientCertificate)), stop);
     }
+
+    private delegate ValueTask<Stream> Connect(DnsEndPoint address, CancellationToken stop);
+
+    /// <summary>Gives each request a connection of its own.</summary>
+    public HttpMessageInvoker Once(StoreNode store) => store.Tls != StoreTlsMode.None ? _encryptedOnce : _clearOnce;
 
     /// <param name="home">The thread of the client's connection, if it has one.</param>
     public HttpMessageInvoker For(StoreNode store, IHomeThreadFeature? home) => store.Tls != StoreTlsMode.None ? _encrypted
@@ -47,14 +58,15 @@ internal sealed class StoreConnections : IDisposable
 
     public void Dispose()
     {
-        foreach (var connections in _byThread.Values.Append(_clear).Append(_encrypted))
+        foreach (var connections in _byThread.Values.Concat([_clear, _encrypted, _clearOnce, _encryptedOnce]))
         {
             connections.Dispose();
         }
     }
 
-    private static HttpMessageInvoker Create(Func<DnsEndPoint, CancellationToken, ValueTask<Stream>> connect) => new(new SocketsHttpHandler
+    private static HttpMessageInvoker Create(Connect connect, bool keepsConnections = true) => new(new SocketsHttpHandler
     {
+        PooledConnectionLifetime = keepsConnections ? Timeout.InfiniteTimeSpan : TimeSpan.Zero,
         UseProxy = false,
         UseCookies = false,
         AllowAutoRedirect = false,

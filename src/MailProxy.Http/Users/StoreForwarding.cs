@@ -10,6 +10,7 @@ internal sealed class StoreForwarding(
     IHttpForwarder forwarder, StoreConnections connections, HttpOptions options, StoreHealthMonitor? health, ILogger logger)
 {
     private readonly ForwarderRequestConfig _request = new() { ActivityTimeout = options.IdleTimeout, Version = HttpVersion.Version11 };
+    private readonly ClosingServers _closing = new();
 
     /// <summary>Returns null if no address of the store can be used. The client then has no response yet, so the caller must send one.</summary>
     public async Task<ForwarderError?> ForwardAsync(HttpContext context, StoreNode store, string user, StoreTransformer transformer, IHomeThreadFeature? home)
@@ -19,7 +20,9 @@ internal sealed class StoreForwarding(
         {
             var endpoint = candidates[i].For(StoreService.Http)!;
             var destination = PrefixOf(candidates[i]);
-            var error = await forwarder.SendAsync(context, destination, connections.For(store, home), _request, transformer, CancellationToken.None);
+            var client = _closing.Contains(destination) ? connections.Once(store) : connections.For(store, home);
+            transformer.Answered = response => _closing.Note(destination, response);
+            var error = await forwarder.SendAsync(context, destination, client, _request, transformer, CancellationToken.None);
             if (error == ForwarderError.None)
             {
                 health?.Succeeded(endpoint);

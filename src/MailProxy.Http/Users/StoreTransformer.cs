@@ -24,6 +24,9 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
     /// <summary>The store's WWW-Authenticate if it answered 401 to the proxy's own credentials; otherwise null.</summary>
     public string? Refusal { get; private set; }
 
+    /// <summary>Gets the store's response before the client does.</summary>
+    public Action<HttpResponseMessage>? Answered { get; set; }
+
     public override async ValueTask TransformRequestAsync(
         HttpContext httpContext, HttpRequestMessage proxyRequest, string destinationPrefix, CancellationToken cancellationToken)
     {
@@ -75,6 +78,11 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
     public override async ValueTask<bool> TransformResponseAsync(
         HttpContext httpContext, HttpResponseMessage? proxyResponse, CancellationToken cancellationToken)
     {
+        if (proxyResponse is not null)
+        {
+            Answered?.Invoke(proxyResponse);
+        }
+
         if (proxyResponse is { StatusCode: HttpStatusCode.Unauthorized } refused && !login.IsClients)
         {
             // The store refused the proxy's credentials, not the user's. The client must not get the store's 401, which would look like a wrong password.

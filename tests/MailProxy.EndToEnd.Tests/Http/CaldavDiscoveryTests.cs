@@ -55,7 +55,7 @@ public sealed class CaldavDiscoveryTests : IDisposable
         using var client = proxy.Connect();
         await proxy.MoveAsync("store-2", client);
         await File.WriteAllTextAsync(_folder.File("moved"), "");
-        Assert.True(await program.ExitAsync() == 0, $"{program.Output}\n{proxy.Process.Output}\n{second.Output}");
+        Assert.True(await program.ExitAsync() == 0, $"{program.Output}\n{proxy.Process.Output}");
         Assert.Contains("['event 1', 'event 2']", program.Output, StringComparison.Ordinal);
         Assert.Equal((1, 1), (first.CountOf("PUT request"), second.CountOf("PUT request")));
     }
