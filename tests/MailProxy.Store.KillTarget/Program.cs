@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 // Arguments: data folder, first number, count, and optionally the free space that new mail must leave. Delivers that many numbered messages in parallel,
 // changes other mailboxes meanwhile, and writes the number of each acknowledged message as a line. The test kills it at some point. On a full disk, each change
-// is tried again until there is room. The other changes go on until its standard input is closed, so a late kill still meets a store at work.
+// is tried again until there is room. The program keeps changing mailboxes until its standard input is closed, so it cannot end before the kill.
 //
 // Or "node", data folder, id, port: a store with its HTTP listener, for moves. Ends when its standard input is closed.
 if (args[0] == "node")

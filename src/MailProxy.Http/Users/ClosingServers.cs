@@ -4,7 +4,7 @@ namespace MailProxy.Http.Users;
 
 /// <summary>
 /// Remembers the servers that answer with HTTP/1.0. They close the connection after each answer without saying so (RFC 9112 9.3).
-/// <see cref="SocketsHttpHandler"/> would send the next request on that connection, and a request with a body would fail.
+/// <see cref="SocketsHttpHandler"/> would use such a connection again. The next request would then fail if it has a body.
 /// </summary>
 internal sealed class ClosingServers
 {

@@ -140,7 +140,7 @@ internal sealed class LmtpSession(
         return Transaction.ResetAsync();
     }
 
-    // The server must not accept HELO and EHLO (RFC 2033 4.1).
+    // HELO and EHLO count as unknown commands, because LMTP forbids them (RFC 2033 4.1).
     private ValueTask ServeAsync(byte[] line) =>
         SmtpCommand.TryParse(new ReadOnlySequence<byte>(line), out var command) == ReadStatus.Done && Commands.TryGetValue(command.Verb, out var run)
             ? run(this, command.Argument) : Refuse(500, "5.5.1 Unknown command.");

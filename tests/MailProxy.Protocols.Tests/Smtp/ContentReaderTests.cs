@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.Protocols.Tests.Smtp;
 
-/// <summary>Long content is read in blocks of up to 64 octets. The result must be the same as if each octet came alone.</summary>
+/// <summary>The reader checks up to 64 octets at once. That must give the same result as reading one octet at a time.</summary>
 public sealed class ContentReaderTests
 {
     [Theory]

@@ -9,7 +9,7 @@ internal readonly unsafe struct RocksIterator(nint handle)
 {
     private static readonly nint Library = FindLibrary();
 
-    // Only Next can wait for the disk, so the garbage collector need not know of the other calls.
+    // SuppressGCTransition makes a call cheaper, but is only safe if the call never waits. Next may wait for the disk, so it does not have it.
     private static readonly delegate* unmanaged[SuppressGCTransition]<nint, byte> CallValid =
         (delegate* unmanaged[SuppressGCTransition]<nint, byte>)NativeLibrary.GetExport(Library, "rocksdb_iter_valid");
 

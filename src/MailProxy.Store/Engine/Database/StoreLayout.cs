@@ -11,7 +11,7 @@ internal static class StoreLayout
 
     // The oldest layout that can be used. Layout 1 had no moves, and layout 2 had no rows for unsynced messages. Data in layouts 1 and 2 can be used as they
     // are. The version was raised to keep older programs out: they would serve users who have moved away, or lose unsynced messages after a crash.
-    // Data in layout 4 needs no change either. Layout 5 keeps out programs that cannot read blobs with LZ4.
+    // Data in layout 4 can be used as it is, too. The version was raised to 5, because older programs cannot read blobs that are compressed with LZ4.
     private const uint Oldest = 1;
 
     /// <summary>Checks the version in a database. A new database, or one with an older layout, gets the engine's version.</summary>

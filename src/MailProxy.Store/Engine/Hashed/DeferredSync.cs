@@ -13,8 +13,8 @@ internal sealed class DeferredSync : IDisposable
     /// </summary>
     public const long MostOctets = 64L << 20;
 
-    // A sync begins when this many octets are unsynced. This is also the size of the database's write buffer. Rows that are deleted before three buffers are
-    // full are never written to a table file.
+    // A sync begins when this many octets are unsynced. This is also the size of the database's write buffer. The database writes a table file only
+    // after three full buffers, so most rows are deleted before they get there.
     private const long SyncOctets = 8L << 20;
 
     // A sync begins after this time at the latest, so that rows do not stay for long in a quiet store.

@@ -3,7 +3,7 @@ namespace MailProxy.Store.Engine.State;
 /// <summary>Keeps the messages of all open mailboxes in memory. Messages of recently used mailboxes stay in memory as well, up to a limit.</summary>
 internal sealed class LoadedMailboxes(StoreDatabase database, int maxIdleEntries) : IdleCache<MailboxState>(maxIdleEntries)
 {
-    /// <summary>Raised before a mailbox is loaded that needs several processors.</summary>
+    /// <summary>Raised before a large mailbox is loaded.</summary>
     public event Action? LoadingLarge;
 
     /// <summary>Loads a mailbox's messages and keeps them in memory until the mailbox is released.</summary>
