@@ -84,5 +84,29 @@ public sealed class MetricsTests : HttpTierFixture
         Assert.Equal(10_000, collector.Read(all => all.Single(instrument => instrument.Name == "test.many").Series.Count));
     }
 
+    [Fact]
+    public void A_meter_may_be_disposed_while_its_gauges_are_read()
+    {
+        using var collector = new MetricsCollector();
+        using var staying = new Meter("MailProxy.MetricsTests");
+        var leaving = new Meter("MailProxy.MetricsTests");
+
+        // Other tests' collectors read this gauge too, on their own threads.
+        var thread = Environment.CurrentManagedThreadId;
+        leaving.CreateObservableGauge("test.leaving.first", () =>
+        {
+            if (Environment.CurrentManagedThreadId == thread)
+            {
+                leaving.Dispose();
+            }
+
+            return 1;
+        });
+        leaving.CreateObservableGauge("test.leaving.second", () => 2);
+        staying.CreateObservableGauge("test.staying", () => 3);
+
+        Assert.Contains("\ntest_staying 3\n", collector.Read(PrometheusText.Write), StringComparison.Ordinal);
+    }
+
     private static KeyValuePair<string, object?> Tag(string name, object value) => new(name, value);
 }

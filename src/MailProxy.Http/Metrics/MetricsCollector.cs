@@ -18,10 +18,12 @@ internal sealed class MetricsCollector : IDisposable
     public MetricsCollector()
     {
         _listener.InstrumentPublished = Add;
-        _listener.MeasurementsCompleted = (_, state) => Remove((CollectedInstrument)state!);
-        _listener.SetMeasurementEventCallback<long>(static (_, value, tags, state) => ((CollectedInstrument)state!).Record(value, tags));
-        _listener.SetMeasurementEventCallback<int>(static (_, value, tags, state) => ((CollectedInstrument)state!).Record(value, tags));
-        _listener.SetMeasurementEventCallback<double>(static (_, value, tags, state) => ((CollectedInstrument)state!).Record(value, tags));
+        _listener.MeasurementsCompleted = (_, state) => Remove((CollectedInstrument?)state);
+
+        // The state is null if a gauge is read while its meter is created or disposed.
+        _listener.SetMeasurementEventCallback<long>(static (_, value, tags, state) => ((CollectedInstrument?)state)?.Record(value, tags));
+        _listener.SetMeasurementEventCallback<int>(static (_, value, tags, state) => ((CollectedInstrument?)state)?.Record(value, tags));
+        _listener.SetMeasurementEventCallback<double>(static (_, value, tags, state) => ((CollectedInstrument?)state)?.Record(value, tags));
         _listener.Start();
     }
 
@@ -71,11 +73,11 @@ internal sealed class MetricsCollector : IDisposable
         listener.EnableMeasurementEvents(instrument, collected);
     }
 
-    private void Remove(CollectedInstrument instrument)
+    private void Remove(CollectedInstrument? instrument)
     {
         lock (_gate)
         {
-            if (!instrument.IsKept)
+            if (instrument is { IsKept: false })
             {
                 _instruments.Remove(instrument);
             }
