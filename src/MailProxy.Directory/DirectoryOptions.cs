@@ -6,20 +6,20 @@ namespace MailProxy.Directory;
 /// <summary>The settings in the section <c>Directory</c>: where users are looked up.</summary>
 public sealed class DirectoryOptions : ProviderOptions
 {
-    [Description("Where users are looked up. chain asks several providers in turn; static is for tests and benchmarks only.")]
+    /// <summary>Where users are looked up. chain asks several providers in turn; static is for tests and benchmarks only.</summary>
     [AllowedValues("file", "ldap", "postgresql", "mysql", "sqlite", "http", "oauth", "static", "chain")]
     public override string Provider { get; set; } = "file";
 
-    [Description("For chain: the providers, in the order in which they are asked. The first that knows the user decides.")]
+    /// <summary>For chain: the providers, in the order in which they are asked. The first that knows the user decides.</summary>
     public List<ChainLinkOptions> Chain { get; set; } = [];
 
-    [Description("How long the directory's answers are kept.")]
+    /// <summary>How long the directory's answers are kept.</summary>
     public DirectoryCacheOptions Cache { get; set; } = new();
 
-    [Description("Protection against password guessing: delays after wrong passwords.")]
+    /// <summary>Protection against password guessing: delays after wrong passwords.</summary>
     public ThrottleOptions Guard { get; set; } = new();
 
-    [Description("The made-up salt and rounds that SCRAM clients get for users that do not exist or have no SCRAM keys.")]
+    /// <summary>The made-up salt and rounds that SCRAM clients get for users that do not exist or have no SCRAM keys.</summary>
     public ChallengeOptions Challenge { get; set; } = new();
 
     public bool IsChain => Provider.Equals("chain", StringComparison.OrdinalIgnoreCase);

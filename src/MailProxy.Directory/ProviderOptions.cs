@@ -8,32 +8,32 @@ namespace MailProxy.Directory;
 
 public class ProviderOptions
 {
-    [Description("Where users are looked up. static is for tests and benchmarks only.")]
+    /// <summary>Where users are looked up. static is for tests and benchmarks only.</summary>
     [AllowedValues("file", "ldap", "postgresql", "mysql", "sqlite", "http", "oauth", "static")]
     public virtual string Provider { get; set; } = "file";
 
-    [Description(
-        "Characters that separate a user from a detail in an address, like Postfix's recipient_delimiter: with +, bob+shop@example.org is "
-        + "bob@example.org. If empty, addresses have no details. If not set, a provider in a chain uses Directory:RecipientDelimiter, and any other "
-        + "provider uses +.")]
+    /// <summary>
+    /// Characters that separate a user from a detail in an address, like Postfix's recipient_delimiter: with +, bob+shop@example.org is bob@example.org. If
+    /// empty, addresses have no details. If not set, a provider in a chain uses Directory:RecipientDelimiter, and any other provider uses +.
+    /// </summary>
     public string? RecipientDelimiter { get; set; }
 
-    [Description("For the file provider. docs/directory.md describes the users' file.")]
+    /// <summary>For the file provider. docs/directory.md describes the users' file.</summary>
     public FileDirectoryOptions File { get; set; } = new();
 
-    [Description("For the postgresql, mysql and sqlite providers. docs/directory.md describes the tables and queries.")]
+    /// <summary>For the postgresql, mysql and sqlite providers. docs/directory.md describes the tables and queries.</summary>
     public SqlDirectoryOptions Sql { get; set; } = new();
 
-    [Description("For the http provider: a service that speaks nginx's auth_http protocol.")]
+    /// <summary>For the http provider: a service that speaks nginx's auth_http protocol.</summary>
     public HttpAuthOptions HttpAuth { get; set; } = new();
 
-    [Description("For the ldap provider. docs/directory.md has examples for OpenLDAP and Active Directory.")]
+    /// <summary>For the ldap provider. docs/directory.md has examples for OpenLDAP and Active Directory.</summary>
     public LdapDirectoryOptions Ldap { get; set; } = new();
 
-    [Description("For the oauth provider: users log in with access tokens of one issuer.")]
+    /// <summary>For the oauth provider: users log in with access tokens of one issuer.</summary>
     public OAuthOptions OAuth { get; set; } = new();
 
-    [Description("For the static provider: every user exists, and all have the same password. For tests and benchmarks only.")]
+    /// <summary>For the static provider: every user exists, and all have the same password. For tests and benchmarks only.</summary>
     public StaticDirectoryOptions Static { get; set; } = new();
 
     /// <summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using MailProxy.Configuration;
 using MailProxy.Directory.Pipeline.Access;
@@ -11,68 +10,74 @@ namespace MailProxy.Http;
 /// <summary>The section <c>Http</c> of the configuration: users' HTTP traffic, health checks and HAProxy's agent-check.</summary>
 public sealed class HttpOptions
 {
-    [Description("Address for users' HTTP traffic, as ip:port ([::1]:8080). If not set, the proxy serves no HTTP to users.")]
+    /// <summary>Address for users' HTTP traffic, as ip:port ([::1]:8080). If not set, the proxy serves no HTTP to users.</summary>
     public string? Listen { get; set; }
 
-    [Description(
-        "Use HTTPS for users' traffic, with the certificate from the section Tls. Without HTTPS, passwords are accepted only "
-        + "from this machine, and from clients that used HTTPS to a balancer in TrustedPeers.")]
+    /// <summary>
+    /// Use HTTPS for users' traffic, with the certificate from the section Tls. Without HTTPS, passwords are accepted only from this machine, and from clients
+    /// that used HTTPS to a balancer in TrustedPeers.
+    /// </summary>
     public bool Tls { get; set; }
 
-    [Description(
-        "Networks (192.0.2.0/24) or addresses of balancers in front of users' traffic. Only "
-        + "their X-Forwarded-For and X-Forwarded-Proto headers are believed.")]
+    /// <summary>
+    /// Networks (192.0.2.0/24) or addresses of balancers in front of users' traffic. Only their X-Forwarded-For and X-Forwarded-Proto headers are believed.
+    /// </summary>
     public List<string> TrustedPeers { get; set; } = [];
 
-    [Description(
-        "Address for the health checks /livez and /readyz, and for /metrics, as ip:port. It must not be public, because it is only for "
-        + "balancers and operators. If not set, there are no health checks, and the proxy does not register with Consul.")]
+    /// <summary>
+    /// Address for the health checks /livez and /readyz, and for /metrics, as ip:port. It must not be public, because it is only for balancers and operators.
+    /// If not set, there are no health checks, and the proxy does not register with Consul.
+    /// </summary>
     public string? Admin { get; set; }
 
-    [Description("Address for HAProxy's agent-check, as ip:port. If not set, there is no agent-check.")]
+    /// <summary>Address for HAProxy's agent-check, as ip:port. If not set, there is no agent-check.</summary>
     public string? AgentCheck { get; set; }
 
-    // The default is 64 MiB, because mail is often limited to 50 MB, and a message of 50 MB takes 67 MB in base64.
-    [Description("Maximum size of a request body in bytes.")]
+    /// <summary>Maximum size of a request body in bytes.</summary>
+    /// <remarks>The default is 64 MiB, because mail is often limited to 50 MB, and a message of 50 MB takes 67 MB in base64.</remarks>
     [Range(1, double.PositiveInfinity)]
     public long MaxBodyBytes { get; set; } = 64 * 1024 * 1024;
 
-    [Description("Maximum number of connections for users' HTTP traffic.")]
+    /// <summary>Maximum number of connections for users' HTTP traffic.</summary>
     [Range(1, double.PositiveInfinity)]
     public int MaxConnections { get; set; } = 10_000;
 
-    [Description(
-        "Connections from TrustedPeers begin with a PROXY header (version 1 or 2), which names the client. Needed for balancers "
-        + "that pass TLS connections on without decrypting them.")]
+    /// <summary>
+    /// Connections from TrustedPeers begin with a PROXY header (version 1 or 2), which names the client. Needed for balancers that pass TLS connections on
+    /// without decrypting them.
+    /// </summary>
     public bool ProxyHeader { get; set; }
 
-    // The default value is not in this list, because .NET would add the configured paths to it instead of replacing it.
-    [Description(
-        "Paths that the proxy forwards to users' stores, each with everything below it. /: all paths. If empty, the proxy forwards only /v1/, the API of the "
-        + "reference store.")]
+    /// <summary>
+    /// Paths that the proxy forwards to users' stores, each with everything below it. /: all paths. If empty, the proxy forwards only /v1/, the API of the
+    /// reference store.
+    /// </summary>
+    /// <remarks>The default value is not in this list, because .NET would add the configured paths to it instead of replacing it.</remarks>
     public List<string> Paths { get; set; } = [];
 
-    [Description("Host names whose requests the proxy forwards to users' stores, e.g. dav.example.org. Empty: all names.")]
+    /// <summary>Host names whose requests the proxy forwards to users' stores, e.g. dav.example.org. Empty: all names.</summary>
     public List<string> Hosts { get; set; } = [];
 
-    [Description("A second header with the user's name for the stores, e.g. X-Remote-User. Stores always get the header X-MailProxy-User. Empty: none.")]
+    /// <summary>A second header with the user's name for the stores, e.g. X-Remote-User. Stores always get the header X-MailProxy-User. Empty: none.</summary>
     public string UserHeader { get; set; } = "";
 
-    [Description("Web applications of other origins that may use the stores (CORS), e.g. https://app.example.org. *: all applications, but without cookies.")]
+    /// <summary>
+    /// Web applications of other origins that may use the stores (CORS), e.g. https://app.example.org. *: all applications, but without cookies.
+    /// </summary>
     public List<string> Origins { get; set; } = [];
 
-    // Push connections (IDLE's counterpart in HTTP) often stay silent for half an hour.
-    [Description("Requests and WebSockets end when neither side has sent anything for this long.")]
+    /// <summary>Requests and WebSockets end when neither side has sent anything for this long.</summary>
+    /// <remarks>Push connections (IDLE's counterpart in HTTP) often stay silent for half an hour.</remarks>
     [Range(typeof(TimeSpan), "00:00:01", "1.00:00:00")]
     public TimeSpan IdleTimeout { get; set; } = TimeSpan.FromHours(1);
 
-    [Description("Settings that mail programs get when a user adds an account.")]
+    /// <summary>Settings that mail programs get when a user adds an account.</summary>
     public AutoconfigOptions Autoconfig { get; set; } = new();
 
-    [Description("Sign-in page for web applications that have none.")]
+    /// <summary>Sign-in page for web applications that have none.</summary>
     public SignInOptions SignIn { get; set; } = new();
 
-    [Description("Text that browsers show when they ask for the password, and the heading of the sign-in page.")]
+    /// <summary>Text that browsers show when they ask for the password, and the heading of the sign-in page.</summary>
     public string Realm { get; set; } = "mail";
 
     public IEnumerable<string> Validate(string path)

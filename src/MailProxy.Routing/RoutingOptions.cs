@@ -4,20 +4,21 @@ namespace MailProxy.Routing;
 
 public sealed class RoutingOptions
 {
-    [Description("consul: stores and routes come from Consul. static: the stores are listed in Stores, and no Consul is needed for routing.")]
+    /// <summary>consul: stores and routes come from Consul. static: the stores are listed in Stores, and no Consul is needed for routing.</summary>
     [RestartOnly]
     public RoutingMode Mode { get; set; } = RoutingMode.Consul;
 
-    [Description(
-        "The stores, if Mode is static. A user goes to the store that the directory names, or else to the first store. The list may be empty if an "
-        + "auth_http service names the servers.")]
+    /// <summary>
+    /// The stores, if Mode is static. A user goes to the store that the directory names, or else to the first store. The list may be empty if an auth_http
+    /// service names the servers.
+    /// </summary>
     public List<StaticStoreOptions> Stores { get; set; } = [];
 
-    [Description("If Mode is consul: a copy of the routing data on disk. With this copy, the proxy can start while Consul is down.")]
+    /// <summary>If Mode is consul: a copy of the routing data on disk. With this copy, the proxy can start while Consul is down.</summary>
     [RestartOnly]
     public RoutingSnapshotOptions LastGood { get; set; } = new();
 
-    [Description("If Mode is consul: stores with several servers that share their mailboxes. Each user is on one server at a time.")]
+    /// <summary>If Mode is consul: stores with several servers that share their mailboxes. Each user is on one server at a time.</summary>
     [RestartOnly]
     public ServerOptions Servers { get; set; } = new();
 

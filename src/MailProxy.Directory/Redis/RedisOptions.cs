@@ -8,24 +8,26 @@ public sealed class RedisOptions
     // The minimum length of the secret key in characters: 128 bits in hexadecimal, as 'openssl rand -hex 16' writes them.
     private const int ShortestKey = 32;
 
-    [Description(
-        "One server that speaks the Redis protocol (Redis, Valkey) and its replicas, each as host or host:port (6379). Clusters "
-        + "are not supported. Empty: each proxy counts wrong passwords and sessions by itself.")]
+    /// <summary>
+    /// One server that speaks the Redis protocol (Redis, Valkey) and its replicas, each as host or host:port (6379). Clusters are not supported. Empty: each
+    /// proxy counts wrong passwords and sessions by itself.
+    /// </summary>
     public List<string> Servers { get; set; } = [];
 
-    [Description("User name at the server (ACL). Empty: the default user.")]
+    /// <summary>User name at the server (ACL). Empty: the default user.</summary>
     public string User { get; set; } = "";
 
-    [Description("File with the server's password on its first line. Empty: no password.")]
+    /// <summary>File with the server's password on its first line. Empty: no password.</summary>
     public string PasswordFile { get; set; } = "";
 
-    [Description(
-        "File whose first line is a secret of at least 32 characters (openssl rand -base64 32). All proxies must have the same "
-        + "secret. The server gets names, addresses and passwords only as hashes that are made with this secret.")]
+    /// <summary>
+    /// File whose first line is a secret of at least 32 characters (openssl rand -base64 32). All proxies must have the same secret. The server gets names,
+    /// addresses and passwords only as hashes that are made with this secret.
+    /// </summary>
     public string KeyFile { get; set; } = "";
 
-    // The default timeout is long enough, because a server nearby answers within a millisecond.
-    [Description("How long a login waits for the server. If the server does not answer in time, the proxy uses only its own counts.")]
+    /// <summary>How long a login waits for the server. If the server does not answer in time, the proxy uses only its own counts.</summary>
+    /// <remarks>The default timeout is long enough, because a server nearby answers within a millisecond.</remarks>
     [Range(typeof(TimeSpan), "00:00:00.01", "00:00:01")]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromMilliseconds(100);
 

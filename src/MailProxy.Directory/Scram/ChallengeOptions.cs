@@ -6,15 +6,18 @@ namespace MailProxy.Directory.Scram;
 /// </summary>
 public sealed class ChallengeOptions
 {
-    // The default is the number that doveadm writes, and the minimum of RFC 5802 5.1. The number must be the same as in the stored keys, so that clients cannot
-    // find out which users have keys.
-    [Description("Number of PBKDF2 iterations. Use the same number as in the stored SCRAM keys.")]
+    /// <summary>Number of PBKDF2 iterations. Use the same number as in the stored SCRAM keys.</summary>
+    /// <remarks>
+    /// The default is the number that doveadm writes, and the minimum of RFC 5802 5.1. The number must be the same as in the stored keys, so that clients
+    /// cannot find out which users have keys.
+    /// </remarks>
     [Range(4_096, PasswordLimits.Pbkdf2Rounds)]
     public int Rounds { get; set; } = 4_096;
 
-    [Description(
-        "File with at least 32 random bytes, the same on all proxies. Not set: each proxy makes random bytes of its own. The "
-        + "salt of a user that does not exist then differs between proxies.")]
+    /// <summary>
+    /// File with at least 32 random bytes, the same on all proxies. Not set: each proxy makes random bytes of its own. The salt of a user that does not exist
+    /// then differs between proxies.
+    /// </summary>
     public string? KeyFile { get; set; }
 
     public IEnumerable<string> Validate(string path)

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using MailProxy.Configuration;
 
@@ -7,22 +6,27 @@ namespace MailProxy.Http.Autoconfig;
 /// <summary>The section <c>Http:Autoconfig</c>: the settings that mail programs get.</summary>
 public sealed class AutoconfigOptions
 {
-    [Description("Name under which programs reach the mail server, e.g. mail.example.org. Empty: programs get no settings from this proxy.")]
+    /// <summary>Name under which programs reach the mail server, e.g. mail.example.org. Empty: programs get no settings from this proxy.</summary>
     public string Host { get; set; } = "";
 
-    [Description("Name of the mail service, which mail programs show. If empty, they show the domain of the user's address.")]
+    /// <summary>Name of the mail service, which mail programs show. If empty, they show the domain of the user's address.</summary>
     public string Name { get; set; } = "";
 
-    [Description("Port for IMAP. Port 143 uses STARTTLS, all other ports use TLS from the first byte. If 0, programs get the port of the proxy's listener.")]
+    /// <summary>
+    /// Port for IMAP. Port 143 uses STARTTLS, all other ports use TLS from the first byte. If 0, programs get the port of the proxy's listener.
+    /// </summary>
     [Range(0, 65535)]
     public int Imap { get; set; }
 
-    [Description("Port for POP3. Port 110 uses STARTTLS, all other ports use TLS from the first byte. If 0, programs get the port of the proxy's listener.")]
+    /// <summary>
+    /// Port for POP3. Port 110 uses STARTTLS, all other ports use TLS from the first byte. If 0, programs get the port of the proxy's listener.
+    /// </summary>
     [Range(0, 65535)]
     public int Pop3 { get; set; }
 
-    [Description(
-        "Port for submission. Port 587 uses STARTTLS, all other ports use TLS from the first byte. If 0, programs get the port of the proxy's listener.")]
+    /// <summary>
+    /// Port for submission. Port 587 uses STARTTLS, all other ports use TLS from the first byte. If 0, programs get the port of the proxy's listener.
+    /// </summary>
     [Range(0, 65535)]
     public int Submission { get; set; }
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using MailProxy.Configuration;
 
@@ -7,12 +6,13 @@ namespace MailProxy.Http.SignIn;
 /// <summary>The section <c>Http:SignIn</c>: a sign-in page for web applications that have none.</summary>
 public sealed class SignInOptions
 {
-    [Description(
-        "File with the key that encrypts the cookies of signed-in users: at least 32 random bytes, the same on all proxies (openssl rand -out FILE 32). "
-        + "If empty, there is no sign-in page, and browsers ask for the password themselves.")]
+    /// <summary>
+    /// File with the key that encrypts the cookies of signed-in users: at least 32 random bytes, the same on all proxies (openssl rand -out FILE 32). If empty,
+    /// there is no sign-in page, and browsers ask for the password themselves.
+    /// </summary>
     public string KeyFile { get; set; } = "";
 
-    [Description("Time after which users must sign in again.")]
+    /// <summary>Time after which users must sign in again.</summary>
     [Range(typeof(TimeSpan), "00:01:00", "30.00:00:00")]
     public TimeSpan Lifetime { get; set; } = TimeSpan.FromHours(12);
 

@@ -4,32 +4,34 @@ namespace MailProxy.Proxy.Accept;
 
 public sealed class ListenerOptions
 {
-    [Description("Protocol of this listener.")]
+    /// <summary>Protocol of this listener.</summary>
     [Required]
     public MailProtocol? Protocol { get; set; }
 
-    [Description("IP address to listen on. Use 0.0.0.0 for all IPv4 addresses, :: for all addresses.")]
+    /// <summary>IP address to listen on. Use 0.0.0.0 for all IPv4 addresses, :: for all addresses.</summary>
     public string Address { get; set; } = "0.0.0.0";
 
-    [Description("TCP port. 0: any free port.")]
+    /// <summary>TCP port. 0: any free port.</summary>
     [Required, Range(0, 65535)]
     public int Port { get; set; } = -1;
 
-    [Description("none: no TLS. starttls: clients start TLS by STARTTLS or STLS. implicit: TLS from the first byte.")]
+    /// <summary>none: no TLS. starttls: clients start TLS by STARTTLS or STLS. implicit: TLS from the first byte.</summary>
     public ListenerTlsMode Tls { get; set; } = ListenerTlsMode.StartTls;
 
-    [Description("Maximum number of connections of this listener. Limits:Connections and Limits:ConnectionsPerAddress apply as well.")]
+    /// <summary>Maximum number of connections of this listener. Limits:Connections and Limits:ConnectionsPerAddress apply as well.</summary>
     [Range(1, double.PositiveInfinity)]
     public int Connections { get; set; } = 100_000;
 
-    [Description(
-        "PROXY header, version 1 or 2, at the beginning of connections, before TLS. off: connections have no header. required: every connection must have "
-        + "it, and only TrustedPeers may connect. trusted: connections from TrustedPeers must have it, and other clients connect without it.")]
+    /// <summary>
+    /// PROXY header, version 1 or 2, at the beginning of connections, before TLS. off: connections have no header. required: every connection must have it, and
+    /// only TrustedPeers may connect. trusted: connections from TrustedPeers must have it, and other clients connect without it.
+    /// </summary>
     public ProxyHeaderMode ProxyHeader { get; set; } = ProxyHeaderMode.Off;
 
-    [Description(
-        "Networks (192.0.2.0/24) or addresses of the balancers and proxies in front of this listener. Only they may send the address of the real client: "
-        + "in a PROXY header (if ProxyHeader is required or trusted), by XCLIENT or by IMAP ID.")]
+    /// <summary>
+    /// Networks (192.0.2.0/24) or addresses of the balancers and proxies in front of this listener. Only they may send the address of the real client: in a
+    /// PROXY header (if ProxyHeader is required or trusted), by XCLIENT or by IMAP ID.
+    /// </summary>
     public List<string> TrustedPeers { get; set; } = [];
 
     internal PeerNetworks Trusted => field ??= new PeerNetworks(TrustedPeers);

@@ -3,32 +3,36 @@ namespace MailProxy.Proxy.Milter;
 /// <summary>The settings for milters, which check and change messages on MX and submission listeners.</summary>
 public sealed class MilterOptions
 {
-    [Description("The milters, in the order in which they are asked. Empty: messages are streamed to the stores and not kept anywhere.")]
+    /// <summary>The milters, in the order in which they are asked. Empty: messages are streamed to the stores and not kept anywhere.</summary>
     public List<MilterServerOptions> Servers { get; set; } = [];
 
-    // Nine of ten messages are smaller than 128 KiB. A limit below 4 KiB saves nothing, because 4 KiB is one memory page. With a limit above 16 MiB, a few
-    // dozen messages would need much memory.
-    [Description("Bytes of a message that are kept in memory while the milters check it. The rest goes into a temporary file.")]
+    /// <summary>Bytes of a message that are kept in memory while the milters check it. The rest goes into a temporary file.</summary>
+    /// <remarks>
+    /// Nine of ten messages are smaller than 128 KiB. A limit below 4 KiB saves nothing, because 4 KiB is one memory page. With a limit above 16 MiB, a few
+    /// dozen messages would need much memory.
+    /// </remarks>
     [Range(4_096, 16 * 1024 * 1024)]
     public int SpoolMemory { get; set; } = 128 * 1024;
 
-    // The folder always looks empty, because the proxy deletes the name of each temporary file right after opening the file.
-    [Description("Folder for the temporary files of messages that milters check. Empty: the system's folder for temporary files.")]
+    /// <summary>Folder for the temporary files of messages that milters check. Empty: the system's folder for temporary files.</summary>
+    /// <remarks>The folder always looks empty, because the proxy deletes the name of each temporary file right after opening the file.</remarks>
     public string SpoolPath { get; set; } = "";
 
-    // Clients wait 10 minutes for the answer to the final dot (RFC 5321 4.5.3.2.6), and the proxy answers within 9 minutes (Limits:RelayVerdict). Stores get
-    // the message only after the milters. A store needs at least 2 minutes: one for a new connection, and one to take the message.
-    [Description("How long all milters together may take for a message after its final dot. It must be shorter than Limits:RelayVerdict.")]
+    /// <summary>How long all milters together may take for a message after its final dot. It must be shorter than Limits:RelayVerdict.</summary>
+    /// <remarks>
+    /// Clients wait 10 minutes for the answer to the final dot (RFC 5321 4.5.3.2.6), and the proxy answers within 9 minutes (Limits:RelayVerdict). Stores get
+    /// the message only after the milters. A store needs at least 2 minutes: one for a new connection, and one to take the message.
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:07:00", MinimumIsExclusive = true)]
     public TimeSpan MessageTimeout { get; set; } = TimeSpan.FromMinutes(4);
 
-    // Many rules of spam filters need the client's host name.
-    [Description("Look up clients' host names in the DNS for the milters, as Postfix does. If off, the milters get only the address.")]
+    /// <summary>Look up clients' host names in the DNS for the milters, as Postfix does. If off, the milters get only the address.</summary>
+    /// <remarks>Many rules of spam filters need the client's host name.</remarks>
     public bool ClientNames { get; set; } = true;
 
-    [Description(
-        "What happens to a message that a milter wants to quarantine. reject: it is refused. "
-        + "mark: it is delivered with the header X-MailProxy-Quarantine.")]
+    /// <summary>
+    /// What happens to a message that a milter wants to quarantine. reject: it is refused. mark: it is delivered with the header X-MailProxy-Quarantine.
+    /// </summary>
     public MilterQuarantine Quarantine { get; set; } = MilterQuarantine.Reject;
 
     public IEnumerable<string> Validate(string path)

@@ -2,38 +2,42 @@ namespace MailProxy.Proxy.Milter;
 
 public sealed class MilterServerOptions
 {
-    [Description("Name of the milter in logs and metrics.")]
+    /// <summary>Name of the milter in logs and metrics.</summary>
     public string Name { get; set; } = "";
 
-    [Description("Address of the milter: host:port or unix:/path.")]
+    /// <summary>Address of the milter: host:port or unix:/path.</summary>
     public string Address { get; set; } = "";
 
-    [Description("Ask this milter about mail on MX listeners.")]
+    /// <summary>Ask this milter about mail on MX listeners.</summary>
     public bool Mx { get; set; } = true;
 
-    [Description("Ask this milter about mail that users submit and the proxy relays.")]
+    /// <summary>Ask this milter about mail that users submit and the proxy relays.</summary>
     public bool Submission { get; set; } = true;
 
-    // The default is the same as for Postfix's milter_default_action.
-    [Description(
-        "What happens to a message when the milter cannot be asked. tempfail: the sender gets 451 "
-        + "and tries again. accept: the message goes on without this milter.")]
+    /// <summary>
+    /// What happens to a message when the milter cannot be asked. tempfail: the sender gets 451 and tries again. accept: the message goes on without this
+    /// milter.
+    /// </summary>
+    /// <remarks>The default is the same as for Postfix's milter_default_action.</remarks>
     public MilterFailure OnFailure { get; set; } = MilterFailure.TempFail;
 
-    // Milters usually run nearby, so a delay of a few seconds already means a fault. Clients wait only 10 minutes for an answer (RFC 5321 4.5.3.2.6). Each of
-    // the three timeouts here is therefore at most 4 minutes, which leaves time for the stores.
-    [Description("Timeout for connecting to the milter and negotiating the protocol.")]
+    /// <summary>Timeout for connecting to the milter and negotiating the protocol.</summary>
+    /// <remarks>
+    /// Milters usually run nearby, so a delay of a few seconds already means a fault. Clients wait only 10 minutes for an answer (RFC 5321 4.5.3.2.6). Each of
+    /// the three timeouts here is therefore at most 4 minutes, which leaves time for the stores.
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:04:00", MinimumIsExclusive = true)]
     public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    // The default is the same as for Postfix's milter_command_timeout.
-    [Description("Timeout of each answer to a command that comes before the message's header.")]
+    /// <summary>Timeout of each answer to a command that comes before the message's header.</summary>
+    /// <remarks>The default is the same as for Postfix's milter_command_timeout.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:04:00", MinimumIsExclusive = true)]
     public TimeSpan CommandTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
-    // The default is long, because virus scanners need a while.
-    [Description(
-        "Timeout of each answer to a part of the message, from its header on. The timeout starts again when the milter says that it is still working.")]
+    /// <summary>
+    /// Timeout of each answer to a part of the message, from its header on. The timeout starts again when the milter says that it is still working.
+    /// </summary>
+    /// <remarks>The default is long, because virus scanners need a while.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:04:00", MinimumIsExclusive = true)]
     public TimeSpan ContentTimeout { get; set; } = TimeSpan.FromMinutes(2);
 

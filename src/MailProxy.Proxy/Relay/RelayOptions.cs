@@ -2,62 +2,75 @@ namespace MailProxy.Proxy.Relay;
 
 public sealed class RelayOptions
 {
-    [Description(
-        "Mail servers (smarthosts) for mail to other domains: host:port, separated by commas. Users send such mail, and aliases may lead to other "
-        + "domains. If Smarthost and PoolService are empty, mail to other domains is refused with 550.")]
+    /// <summary>
+    /// Mail servers (smarthosts) for mail to other domains: host:port, separated by commas. Users send such mail, and aliases may lead to other domains. If
+    /// Smarthost and PoolService are empty, mail to other domains is refused with 550.
+    /// </summary>
     public string Smarthost { get; set; } = "";
 
-    [Description("TLS with the servers in Smarthost: none, starttls or implicit. Their certificates must be valid for their names.")]
+    /// <summary>TLS with the servers in Smarthost: none, starttls or implicit. Their certificates must be valid for their names.</summary>
     public StoreTlsMode SmarthostTls { get; set; } = StoreTlsMode.StartTls;
 
-    // If all recipients are at one store, stores cannot disagree about a message. This setting does not apply to submission, because a mail program would show
-    // the reply 452 to its user.
-    [Description(
-        "On MX listeners, accept only recipients of one store in each transaction. Other recipients get 452, and the sender sends the message to them "
-        + "separately.")]
+    /// <summary>
+    /// On MX listeners, accept only recipients of one store in each transaction. Other recipients get 452, and the sender sends the message to them separately.
+    /// </summary>
+    /// <remarks>
+    /// If all recipients are at one store, stores cannot disagree about a message. This setting does not apply to submission, because a mail program would show
+    /// the reply 452 to its user.
+    /// </remarks>
     public bool OneStorePerTransaction { get; set; }
 
-    // With one recipient in each transaction, the sender repeats a message only for recipients who did not get it. This works even if the repeated message
-    // comes to another proxy. After the reply 452, Exim sends to the next recipient at once, and Postfix with its next queue run.
-    [Description(
-        "On MX listeners, accept only one recipient in each transaction. Other recipients get 452. Some stores do not notice a repeated message, and "
-        + "deliver it twice. This setting prevents that. But Postfix sends to the next recipient only minutes later.")]
+    /// <summary>
+    /// On MX listeners, accept only one recipient in each transaction. Other recipients get 452. Some stores do not notice a repeated message, and deliver it
+    /// twice. This setting prevents that. But Postfix sends to the next recipient only minutes later.
+    /// </summary>
+    /// <remarks>
+    /// With one recipient in each transaction, the sender repeats a message only for recipients who did not get it. This works even if the repeated message
+    /// comes to another proxy. After the reply 452, Exim sends to the next recipient at once, and Postfix with its next queue run.
+    /// </remarks>
     public bool OneRecipientPerTransaction { get; set; }
 
-    // Delivery reports are off by default, because LMTP servers usually write none. If the proxy does not offer reports, the sending server itself tells the
-    // sender that it has passed the message on (RFC 3461 5.2.2).
-    [Description(
-        "Offer delivery reports (DSN, RFC 3461) to other mail servers, and pass the sender's wishes on to the stores. Switch this on only if the stores "
-        + "write such reports, because the proxy writes none. Users are always offered reports if Smarthost or PoolService is set.")]
+    /// <summary>
+    /// Offer delivery reports (DSN, RFC 3461) to other mail servers, and pass the sender's wishes on to the stores. Switch this on only if the stores write
+    /// such reports, because the proxy writes none. Users are always offered reports if Smarthost or PoolService is set.
+    /// </summary>
+    /// <remarks>
+    /// Delivery reports are off by default, because LMTP servers usually write none. If the proxy does not offer reports, the sending server itself tells the
+    /// sender that it has passed the message on (RFC 3461 5.2.2).
+    /// </remarks>
     public bool OfferDsn { get; set; }
 
-    // SMTPUTF8 is offered even if some stores do not support it. These stores refuse mail that needs it. If it were not offered, such mail could not be sent to
-    // any store.
-    [Description("Offer SMTPUTF8 (RFC 6531), which allows addresses and headers that are not ASCII. Switch it off if no store supports it.")]
+    /// <summary>Offer SMTPUTF8 (RFC 6531), which allows addresses and headers that are not ASCII. Switch it off if no store supports it.</summary>
+    /// <remarks>
+    /// SMTPUTF8 is offered even if some stores do not support it. These stores refuse mail that needs it. If it were not offered, such mail could not be sent
+    /// to any store.
+    /// </remarks>
     public bool OfferSmtpUtf8 { get; set; } = true;
 
-    // If BINARYMIME is not offered, the sender converts its message (RFC 3030 3). If BINARYMIME is offered, a store without it refuses the message with 554
-    // 5.6.3.
-    [Description("Offer BINARYMIME (RFC 3030). Switch it on only if every store supports it, because the proxy converts nothing.")]
+    /// <summary>Offer BINARYMIME (RFC 3030). Switch it on only if every store supports it, because the proxy converts nothing.</summary>
+    /// <remarks>
+    /// If BINARYMIME is not offered, the sender converts its message (RFC 3030 3). If BINARYMIME is offered, a store without it refuses the message with 554
+    /// 5.6.3.
+    /// </remarks>
     public bool OfferBinaryMime { get; set; }
 
-    [Description("Name of a Consul service whose instances take mail for other domains, e.g. mail-relay. Use it instead of Smarthost. Empty: none.")]
+    /// <summary>Name of a Consul service whose instances take mail for other domains, e.g. mail-relay. Use it instead of Smarthost. Empty: none.</summary>
     [RestartOnly]
     public string PoolService { get; set; } = "";
 
-    [Description("PEM file with the CAs that sign the smarthosts' certificates. Empty: the system's CAs.")]
+    /// <summary>PEM file with the CAs that sign the smarthosts' certificates. Empty: the system's CAs.</summary>
     public string Authorities { get; set; } = "";
 
-    [Description(
-        "The proxy's user name at the smarthosts, for AUTH PLAIN or LOGIN over TLS. Empty: the proxy does not log in, and the smarthosts know it by its "
-        + "address.")]
+    /// <summary>
+    /// The proxy's user name at the smarthosts, for AUTH PLAIN or LOGIN over TLS. Empty: the proxy does not log in, and the smarthosts know it by its address.
+    /// </summary>
     public string User { get; set; } = "";
 
-    [Description("File with the password of User on its first line.")]
+    /// <summary>File with the password of User on its first line.</summary>
     public string PasswordFile { get; set; } = "";
 
-    // A server offers XCLIENT only to addresses that it trusts (in Postfix: smtpd_authorized_xclient_hosts).
-    [Description("Tell the smarthosts the client's address and user name by XCLIENT, if they offer XCLIENT. This happens only over TLS.")]
+    /// <summary>Tell the smarthosts the client's address and user name by XCLIENT, if they offer XCLIENT. This happens only over TLS.</summary>
+    /// <remarks>A server offers XCLIENT only to addresses that it trusts (in Postfix: smtpd_authorized_xclient_hosts).</remarks>
     public bool TellClient { get; set; }
 
     /// <summary>True if clients are offered delivery reports (DSN).</summary>
@@ -66,10 +79,11 @@ public sealed class RelayOptions
     /// </param>
     internal bool OffersDsn(bool isSubmission) => OfferDsn || (isSubmission && Smarthost.Length + PoolService.Length > 0);
 
-    // Every server must accept mail for "Postmaster" without a domain (RFC 5321 4.5.1).
-    [Description(
-        "Address that gets mail for <Postmaster> without a domain. Empty: postmaster@ followed by this node's host name. If the directory does not know "
-        + "this address, the proxy tries the parent domain, and so on.")]
+    /// <summary>
+    /// Address that gets mail for &lt;Postmaster&gt; without a domain. Empty: postmaster@ followed by this node's host name. If the directory does not know
+    /// this address, the proxy tries the parent domain, and so on.
+    /// </summary>
+    /// <remarks>Every server must accept mail for "Postmaster" without a domain (RFC 5321 4.5.1).</remarks>
     public string Postmaster { get; set; } = "";
 
     /// <summary>Returns the addresses to try for <c>&lt;Postmaster&gt;</c>, in order. Mail goes to the first address that the directory knows.</summary>

@@ -2,131 +2,146 @@ namespace MailProxy.Proxy.Sessions;
 
 public sealed class LimitOptions
 {
-    // Dovecot also gives clients three minutes before login. The 30 minutes of RFC 9051 5.4 apply only after login.
-    [Description("How long a client may take from connecting to its login.")]
+    /// <summary>How long a client may take from connecting to its login.</summary>
+    /// <remarks>Dovecot also gives clients three minutes before login. The 30 minutes of RFC 9051 5.4 apply only after login.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan PreLogin { get; set; } = TimeSpan.FromMinutes(3);
 
-    [Description("Timeout of the TLS handshake with a client.")]
+    /// <summary>Timeout of the TLS handshake with a client.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan Handshake { get; set; } = TimeSpan.FromSeconds(15);
 
-    // The PROXY header needs at least 3 s (proxy-protocol.txt, section 2), so that one lost packet can be sent again.
-    [Description("Timeout of the PROXY header, on listeners that expect one.")]
+    /// <summary>Timeout of the PROXY header, on listeners that expect one.</summary>
+    /// <remarks>The PROXY header needs at least 3 s (proxy-protocol.txt, section 2), so that one lost packet can be sent again.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan ProxyHeader { get; set; } = TimeSpan.FromSeconds(5);
 
-    [Description("Timeout of one connection to a store, including TLS.")]
+    /// <summary>Timeout of one connection to a store, including TLS.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan StoreConnect { get; set; } = TimeSpan.FromSeconds(5);
 
-    // A working store sends its greeting at once. If the store first looks up the proxy's name, one lost DNS query may take 5 s (resolv.conf).
-    [Description("How long a store may take to send its greeting.")]
+    /// <summary>How long a store may take to send its greeting.</summary>
+    /// <remarks>
+    /// A working store sends its greeting at once. If the store first looks up the proxy's name, one lost DNS query may take 5 s (resolv.conf).
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan StoreGreeting { get; set; } = TimeSpan.FromSeconds(8);
 
-    // In POP3, opening a large mailbox on a slow disk takes tens of seconds. nginx waits 60 s for a login, and Dovecot 30 s.
-    [Description("How long a store may take to answer a login.")]
+    /// <summary>How long a store may take to answer a login.</summary>
+    /// <remarks>In POP3, opening a large mailbox on a slow disk takes tens of seconds. nginx waits 60 s for a login, and Dovecot 30 s.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan StoreLogin { get; set; } = TimeSpan.FromSeconds(60);
 
-    [Description("How long a login waits if the user's logins are on hold, usually because the user is being moved to another store.")]
+    /// <summary>How long a login waits if the user's logins are on hold, usually because the user is being moved to another store.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan Hold { get; set; } = TimeSpan.FromSeconds(30);
 
-    // Servers must wait for at least 30 minutes (RFC 9051 5.4). Clients send IDLE again every 29 minutes.
-    [Description("A session without any traffic is closed after this time. RFC 9051 asks for at least 30 minutes.")]
+    /// <summary>A session without any traffic is closed after this time. RFC 9051 asks for at least 30 minutes.</summary>
+    /// <remarks>Servers must wait for at least 30 minutes (RFC 9051 5.4). Clients send IDLE again every 29 minutes.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan Idle { get; set; } = TimeSpan.FromMinutes(35);
 
-    [Description("How long one direction of a session may stay open after the other has been closed.")]
+    /// <summary>How long one direction of a session may stay open after the other has been closed.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan HalfClose { get; set; } = TimeSpan.FromSeconds(30);
 
-    // The time is short, because a user who has moved is served by the old store until the session ends. Also, most systems kill a process that has not stopped
-    // after some time, 10 s at the earliest.
-    [Description(
-        "A session must end when its user has moved or the node stops. The proxy then waits at most this long for a moment at which it can send the "
-        + "client a last line. After that, it cuts the connection.")]
+    /// <summary>
+    /// A session must end when its user has moved or the node stops. The proxy then waits at most this long for a moment at which it can send the client a last
+    /// line. After that, it cuts the connection.
+    /// </summary>
+    /// <remarks>
+    /// The time is short, because a user who has moved is served by the old store until the session ends. Also, most systems kill a process that has not
+    /// stopped after some time, 10 s at the earliest.
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan Goodbye { get; set; } = TimeSpan.FromSeconds(5);
 
-    [Description("How long the proxy waits for the next SMTP or LMTP command or for more of a message. RFC 5321 asks for at least 5 minutes.")]
+    /// <summary>How long the proxy waits for the next SMTP or LMTP command or for more of a message. RFC 5321 asks for at least 5 minutes.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan RelayIdle { get; set; } = TimeSpan.FromMinutes(5);
 
-    // The limit ends sessions that send a command every few minutes, but no mail. An hour is enough for 1,000 recipients that take 3 s each. Senders close idle
-    // connections after a few minutes (Postfix after 300 s).
-    [Description("In SMTP and LMTP sessions: maximum time from the greeting, or from the answer to a message, to the next message.")]
+    /// <summary>In SMTP and LMTP sessions: maximum time from the greeting, or from the answer to a message, to the next message.</summary>
+    /// <remarks>
+    /// The limit ends sessions that send a command every few minutes, but no mail. An hour is enough for 1,000 recipients that take 3 s each. Senders close
+    /// idle connections after a few minutes (Postfix after 300 s).
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan RelayEnvelope { get; set; } = TimeSpan.FromHours(1);
 
-    // By default the greeting is not delayed, because a delay slows down every connection and finds only the clumsiest spammers. Clients must wait for the
-    // greeting (RFC 5321 4.3.1), and mail servers wait up to 5 minutes.
-    [Description("Delay of the greeting on MX listeners. Clients that send commands before the greeting are refused. 0: no delay.")]
+    /// <summary>Delay of the greeting on MX listeners. Clients that send commands before the greeting are refused. 0: no delay.</summary>
+    /// <remarks>
+    /// By default the greeting is not delayed, because a delay slows down every connection and finds only the clumsiest spammers. Clients must wait for the
+    /// greeting (RFC 5321 4.3.1), and mail servers wait up to 5 minutes.
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:01:00")]
     public TimeSpan GreetingDelay { get; set; }
 
-    // Senders wait 10 minutes for the answer (RFC 5321 4.5.3.2.6), and the proxy must answer before they give up.
-    [Description("How long the answer to a message may take after its final dot, for milters and stores together. Senders wait 10 minutes.")]
+    /// <summary>How long the answer to a message may take after its final dot, for milters and stores together. Senders wait 10 minutes.</summary>
+    /// <remarks>Senders wait 10 minutes for the answer (RFC 5321 4.5.3.2.6), and the proxy must answer before they give up.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan RelayVerdict { get; set; } = TimeSpan.FromMinutes(9);
 
-    // At 18 kB/s, a message of 64 MiB takes an hour. Mail is hardly ever sent over slower connections.
-    [Description("Maximum time for one message, from DATA to its end.")]
+    /// <summary>Maximum time for one message, from DATA to its end.</summary>
+    /// <remarks>At 18 kB/s, a message of 64 MiB takes an hour. Mail is hardly ever sent over slower connections.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan RelayMessage { get; set; } = TimeSpan.FromHours(1);
 
-    // If the proxy accepts no data for 3 minutes, senders give up (RFC 5321 4.5.3.2.5), and no recipient gets the message.
-    [Description(
-        "How long a slow store may delay a message for all other stores. Each part of the message may take this long. The limit for the whole message is "
-        + "this time plus the time that the message takes at the speed RelayPace. If the store is slower, its recipients get a temporary failure, and the "
-        + "other stores go on.")]
+    /// <summary>
+    /// How long a slow store may delay a message for all other stores. Each part of the message may take this long. The limit for the whole message is this
+    /// time plus the time that the message takes at the speed RelayPace. If the store is slower, its recipients get a temporary failure, and the other stores
+    /// go on.
+    /// </summary>
+    /// <remarks>If the proxy accepts no data for 3 minutes, senders give up (RFC 5321 4.5.3.2.5), and no recipient gets the message.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan RelayStall { get; set; } = TimeSpan.FromMinutes(2);
 
-    // At 64 KiB/s, a message of 64 MiB takes 17 minutes, which is well within RelayMessage. If a store is slower, its disk or network has a fault.
-    [Description("Minimum speed, in bytes per second, at which a store must accept a message while other stores wait for it.")]
+    /// <summary>Minimum speed, in bytes per second, at which a store must accept a message while other stores wait for it.</summary>
+    /// <remarks>
+    /// At 64 KiB/s, a message of 64 MiB takes 17 minutes, which is well within RelayMessage. If a store is slower, its disk or network has a fault.
+    /// </remarks>
     [Range(1, double.PositiveInfinity)]
     public int RelayPace { get; set; } = 64 * 1024;
 
-    [Description("The proxy closes a connection after this many failed logins.")]
+    /// <summary>The proxy closes a connection after this many failed logins.</summary>
     [Range(1, double.PositiveInfinity)]
     public int LoginAttempts { get; set; } = 5;
 
-    [Description("The proxy closes a connection after this many commands that neither log in nor send mail.")]
+    /// <summary>The proxy closes a connection after this many commands that neither log in nor send mail.</summary>
     [Range(1, double.PositiveInfinity)]
     public int JunkCommands { get; set; } = 20;
 
-    [Description("Longest delay after a failed login. The actual delay is random, between a quarter of this time and all of it.")]
+    /// <summary>Longest delay after a failed login. The actual delay is random, between a quarter of this time and all of it.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:01:00")]
     public TimeSpan FailureDelay { get; set; } = TimeSpan.FromSeconds(2);
 
-    [Description("Maximum number of client connections of this node.")]
+    /// <summary>Maximum number of client connections of this node.</summary>
     [Range(1, double.PositiveInfinity)]
     public int Connections { get; set; } = 100_000;
 
-    [Description("Maximum number of connections from one client network (/32 for IPv4, /64 for IPv6).")]
+    /// <summary>Maximum number of connections from one client network (/32 for IPv4, /64 for IPv6).</summary>
     [Range(1, double.PositiveInfinity)]
     public int ConnectionsPerAddress { get; set; } = 1_000;
 
-    // By default a user's sessions are not limited, because shared mailboxes and webmail may need hundreds. A phone or mail program keeps 5 to 10 sessions.
-    [Description(
-        "Maximum number of sessions of one user, in all protocols together. The limit is for all proxies together if Shared is configured, otherwise for "
-        + "each proxy. 0: no limit.")]
+    /// <summary>
+    /// Maximum number of sessions of one user, in all protocols together. The limit is for all proxies together if Shared is configured, otherwise for each
+    /// proxy. 0: no limit.
+    /// </summary>
+    /// <remarks>
+    /// By default a user's sessions are not limited, because shared mailboxes and webmail may need hundreds. A phone or mail program keeps 5 to 10 sessions.
+    /// </remarks>
     [Range(0, 1_000_000)]
     public int SessionsPerUser { get; set; }
 
-    // For comparison: Dovecot's mail_max_userip_connections is 10 for each protocol.
-    [Description("Maximum number of sessions of one user from one client network (/32 for IPv4, /64 for IPv6). 0: no limit.")]
+    /// <summary>Maximum number of sessions of one user from one client network (/32 for IPv4, /64 for IPv6). 0: no limit.</summary>
+    /// <remarks>For comparison: Dovecot's mail_max_userip_connections is 10 for each protocol.</remarks>
     [Range(0, 1_000_000)]
     public int SessionsPerUserAndAddress { get; set; }
 
-    [Description("Maximum size of a message in bytes. Clients see this limit as SIZE in the reply to EHLO.")]
+    /// <summary>Maximum size of a message in bytes. Clients see this limit as SIZE in the reply to EHLO.</summary>
     [Range(1024, double.PositiveInfinity)]
     public long MessageSize { get; set; } = 64L * 1024 * 1024;
 
-    [Description("Maximum number of recipients of one message. RFC 5321 asks for at least 100.")]
+    /// <summary>Maximum number of recipients of one message. RFC 5321 asks for at least 100.</summary>
     [Range(1, double.PositiveInfinity)]
     public int Recipients { get; set; } = 1_000;
 

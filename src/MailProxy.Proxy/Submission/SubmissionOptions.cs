@@ -3,32 +3,36 @@ namespace MailProxy.Proxy.Submission;
 /// <summary>The rules for mail that users send and the proxy itself accepts. If the user's store accepts the mail, the store's own rules apply.</summary>
 public sealed class SubmissionOptions
 {
-    [Description(
-        "Who accepts the mail that users send. splice: the user's store, and the store's own rules apply. If the store offers no submission, the proxy "
-        + "relays the mail. relay: the proxy relays all mail, and the settings here apply to all users.")]
+    /// <summary>
+    /// Who accepts the mail that users send. splice: the user's store, and the store's own rules apply. If the store offers no submission, the proxy relays the
+    /// mail. relay: the proxy relays all mail, and the settings here apply to all users.
+    /// </summary>
     public SubmissionMode Mode { get; set; } = SubmissionMode.Splice;
 
-    [Description(
-        "Envelope senders that a user may use. own: the user's addresses and aliases in the directory. owndomain: also "
-        + "every address in the user's domain. any: every address. The null sender is always allowed.")]
+    /// <summary>
+    /// Envelope senders that a user may use. own: the user's addresses and aliases in the directory. owndomain: also every address in the user's domain. any:
+    /// every address. The null sender is always allowed.
+    /// </summary>
     public SenderRule Sender { get; set; } = SenderRule.Own;
 
-    [Description("Maximum number of recipients of one message. 0: only Limits:Recipients applies.")]
+    /// <summary>Maximum number of recipients of one message. 0: only Limits:Recipients applies.</summary>
     [Range(0, 100_000)]
     public int Recipients { get; set; }
 
-    // By default a user's messages are not limited, because only the operator knows how much users send. Gmail allows 2,000 messages a day.
-    [Description("Maximum number of messages that one user may send per hour. Needs Mode relay. 0: no limit.")]
+    /// <summary>Maximum number of messages that one user may send per hour. Needs Mode relay. 0: no limit.</summary>
+    /// <remarks>By default a user's messages are not limited, because only the operator knows how much users send. Gmail allows 2,000 messages a day.</remarks>
     [Range(0, 1_000_000)]
     public int MessagesPerHour { get; set; }
 
-    // For comparison: Exchange Online allows 10,000 recipients a day.
-    [Description("Maximum number of recipients to whom one user may send per hour, including refused recipients. Needs Mode relay. 0: no limit.")]
+    /// <summary>Maximum number of recipients to whom one user may send per hour, including refused recipients. Needs Mode relay. 0: no limit.</summary>
+    /// <remarks>For comparison: Exchange Online allows 10,000 recipients a day.</remarks>
     [Range(0, 1_000_000)]
     public int RecipientsPerHour { get; set; }
 
-    // By default the Received: field does not contain the user's name. The name may differ from the address, and recipients need not know it.
-    [Description("Name the user in the message's Received header. Every recipient can read it.")]
+    /// <summary>Name the user in the message's Received header. Every recipient can read it.</summary>
+    /// <remarks>
+    /// By default the Received: field does not contain the user's name. The name may differ from the address, and recipients need not know it.
+    /// </remarks>
     public bool TraceUser { get; set; }
 
     public IEnumerable<string> Validate(string path)

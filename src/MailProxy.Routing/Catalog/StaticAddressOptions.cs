@@ -3,18 +3,18 @@ namespace MailProxy.Routing.Catalog;
 /// <summary>One of the addresses of a store in the configuration.</summary>
 public sealed class StaticAddressOptions
 {
-    [Description("Host name or IP address. The store's certificate must be valid for it.")]
+    /// <summary>Host name or IP address. The store's certificate must be valid for it.</summary>
     [Required]
     public string Address { get; set; } = "";
 
-    [Description("Port of each service at this address. If empty, the Ports of the store are used.")]
+    /// <summary>Port of each service at this address. If empty, the Ports of the store are used.</summary>
     [Range(1, 65535)]
     public Dictionary<StoreService, int> Ports { get; set; } = [];
 
-    // Consul allows the same weights, 0 to 65535.
-    [Description(
-        "An address with weight 2 gets twice as many users as an address with weight 1. An address with weight 0 is used only if no other address can "
-        + "be reached.")]
+    /// <summary>
+    /// An address with weight 2 gets twice as many users as an address with weight 1. An address with weight 0 is used only if no other address can be reached.
+    /// </summary>
+    /// <remarks>Consul allows the same weights, 0 to 65535.</remarks>
     [Range(0, 65535)]
     public int Weight { get; set; } = 1;
 

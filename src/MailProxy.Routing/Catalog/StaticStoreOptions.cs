@@ -3,31 +3,33 @@ namespace MailProxy.Routing.Catalog;
 /// <summary>A store that the configuration lists.</summary>
 public sealed class StaticStoreOptions
 {
-    [Description("Store id, e.g. store-1.")]
+    /// <summary>Store id, e.g. store-1.</summary>
     [Required]
     public string Id { get; set; } = "";
 
-    [Description("Host name or IP address of the store. The store's certificate must be valid for it.")]
+    /// <summary>Host name or IP address of the store. The store's certificate must be valid for it.</summary>
     public string Address { get; set; } = "";
 
-    [Description("The store's addresses, if it has several. Leave Address empty then. All addresses must lead to the same mail.")]
+    /// <summary>The store's addresses, if it has several. Leave Address empty then. All addresses must lead to the same mail.</summary>
     public List<StaticAddressOptions> Addresses { get; set; } = [];
 
-    [Description("Port of each service. The store does not offer the services that are left out.")]
+    /// <summary>Port of each service. The store does not offer the services that are left out.</summary>
     [Range(1, 65535)]
     public Dictionary<StoreService, int> Ports { get; set; } = [];
 
-    [Description(
-        "Encryption of connections to the store: none, starttls, or implicit (TLS from the first byte). With "
-        + "starttls, the proxy prefers the ports imaps and pop3s if they are set, and uses implicit TLS there.")]
+    /// <summary>
+    /// Encryption of connections to the store: none, starttls, or implicit (TLS from the first byte). With starttls, the proxy prefers the ports imaps and
+    /// pop3s if they are set, and uses implicit TLS there.
+    /// </summary>
     public StoreTlsMode Tls { get; set; } = StoreTlsMode.StartTls;
 
-    [Description("How the proxy logs in at this store: external, token, master, password or bearer. If empty, the setting Stores:Login applies.")]
+    /// <summary>How the proxy logs in at this store: external, token, master, password or bearer. If empty, the setting Stores:Login applies.</summary>
     public string Login { get; set; } = "";
 
-    [Description(
-        "PROXY header at the start of each connection to the store: none or v2. The header tells the store the client's address. The store must expect "
-        + "the header on all its ports, except for http. The header is sent in clear, before TLS.")]
+    /// <summary>
+    /// PROXY header at the start of each connection to the store: none or v2. The header tells the store the client's address. The store must expect the header
+    /// on all its ports, except for http. The header is sent in clear, before TLS.
+    /// </summary>
     public StoreProxyHeader Proxy { get; set; } = StoreProxyHeader.None;
 
     public IEnumerable<string> Validate(string path)

@@ -3,27 +3,27 @@ namespace MailProxy.Routing.Catalog;
 /// <summary>The services of a store. In Consul, the store's metadata has these names in lower case, e.g. <c>imap</c>.</summary>
 public enum StoreService
 {
-    [Description("IMAP without TLS or with STARTTLS.")]
+    /// <summary>IMAP without TLS or with STARTTLS.</summary>
     Imap,
 
-    [Description("IMAP with TLS from the first byte.")]
+    /// <summary>IMAP with TLS from the first byte.</summary>
     Imaps,
 
-    [Description("POP3 without TLS or with STLS.")]
+    /// <summary>POP3 without TLS or with STLS.</summary>
     Pop3,
 
-    [Description("POP3 with TLS from the first byte.")]
+    /// <summary>POP3 with TLS from the first byte.</summary>
     Pop3s,
 
-    [Description("LMTP.")]
+    /// <summary>LMTP.</summary>
     Lmtp,
 
-    [Description("Message submission.")]
+    /// <summary>Message submission.</summary>
     Submission,
 
-    [Description("ManageSieve.")]
+    /// <summary>ManageSieve.</summary>
     Sieve,
 
-    [Description("HTTP if Tls is none, otherwise HTTPS.")]
+    /// <summary>HTTP if Tls is none, otherwise HTTPS.</summary>
     Http,
 }

@@ -3,66 +3,73 @@ namespace MailProxy.Routing.Consul;
 /// <summary>The settings for the connection to Consul. Settings that are left empty come from Consul's own environment variables.</summary>
 public sealed class ConsulOptions
 {
-    [Description(
-        "Address of the Consul agent: host:port, http://host:port, https://host:port or unix:///path. If empty, the value of CONSUL_HTTP_ADDR is used, "
-        + "or else 127.0.0.1:8500.")]
+    /// <summary>
+    /// Address of the Consul agent: host:port, http://host:port, https://host:port or unix:///path. If empty, the value of CONSUL_HTTP_ADDR is used, or else
+    /// 127.0.0.1:8500.
+    /// </summary>
     public string Address { get; set; } = "";
 
-    [Description("ACL token. It is a secret, so TokenFile is safer. If empty, the value of CONSUL_HTTP_TOKEN is used.")]
+    /// <summary>ACL token. It is a secret, so TokenFile is safer. If empty, the value of CONSUL_HTTP_TOKEN is used.</summary>
     public string Token { get; set; } = "";
 
-    [Description(
-        "File with the ACL token. It is read again when Consul refuses a request. Set this or Token, but not both. If empty, the value of "
-        + "CONSUL_HTTP_TOKEN_FILE is used.")]
+    /// <summary>
+    /// File with the ACL token. It is read again when Consul refuses a request. Set this or Token, but not both. If empty, the value of CONSUL_HTTP_TOKEN_FILE
+    /// is used.
+    /// </summary>
     public string TokenFile { get; set; } = "";
 
-    [Description("PEM file with the CAs that sign Consul's certificate. If empty, the value of CONSUL_CACERT is used, or else the system's CAs.")]
+    /// <summary>PEM file with the CAs that sign Consul's certificate. If empty, the value of CONSUL_CACERT is used, or else the system's CAs.</summary>
     public string CaFile { get; set; } = "";
 
-    [Description(
-        "Folder with PEM files of the CAs that sign Consul's certificate. It is used only if CaFile is empty. If this setting is empty too, the value of "
-        + "CONSUL_CAPATH is used.")]
+    /// <summary>
+    /// Folder with PEM files of the CAs that sign Consul's certificate. It is used only if CaFile is empty. If this setting is empty too, the value of
+    /// CONSUL_CAPATH is used.
+    /// </summary>
     public string CaPath { get; set; } = "";
 
-    [Description(
-        "PEM file with the certificate that MailProxy shows to Consul, and its intermediate certificates. If empty, the value of CONSUL_CLIENT_CERT is "
-        + "used, or else no certificate.")]
+    /// <summary>
+    /// PEM file with the certificate that MailProxy shows to Consul, and its intermediate certificates. If empty, the value of CONSUL_CLIENT_CERT is used, or
+    /// else no certificate.
+    /// </summary>
     public string ClientCertificate { get; set; } = "";
 
-    [Description("PEM file with the private key of ClientCertificate, without a passphrase. If empty, the value of CONSUL_CLIENT_KEY is used.")]
+    /// <summary>PEM file with the private key of ClientCertificate, without a passphrase. If empty, the value of CONSUL_CLIENT_KEY is used.</summary>
     public string ClientKey { get; set; } = "";
 
-    [Description("Name for which Consul's certificate must be valid, if it is not the host in Address. If empty, the value of CONSUL_TLS_SERVER_NAME is used.")]
+    /// <summary>
+    /// Name for which Consul's certificate must be valid, if it is not the host in Address. If empty, the value of CONSUL_TLS_SERVER_NAME is used.
+    /// </summary>
     public string ServerName { get; set; } = "";
 
-    [Description(
-        "user:password for HTTP Basic authentication, if a web server in front of Consul asks for it. It is a secret. If empty, the value of "
-        + "CONSUL_HTTP_AUTH is used.")]
+    /// <summary>
+    /// user:password for HTTP Basic authentication, if a web server in front of Consul asks for it. It is a secret. If empty, the value of CONSUL_HTTP_AUTH is
+    /// used.
+    /// </summary>
     public string HttpAuth { get; set; } = "";
 
-    [Description("Namespace in Consul Enterprise. If empty, the value of CONSUL_NAMESPACE is used, or else the token's namespace.")]
+    /// <summary>Namespace in Consul Enterprise. If empty, the value of CONSUL_NAMESPACE is used, or else the token's namespace.</summary>
     public string Namespace { get; set; } = "";
 
-    [Description("Admin partition in Consul Enterprise. If empty, the value of CONSUL_PARTITION is used, or else the agent's partition.")]
+    /// <summary>Admin partition in Consul Enterprise. If empty, the value of CONSUL_PARTITION is used, or else the agent's partition.</summary>
     public string Partition { get; set; } = "";
 
-    // The datacenter must be that of the proxy's own agent, because Consul keeps the proxy's session and services there.
-    [Description("Consul datacenter. If empty, the agent's datacenter is used. With any other datacenter, a proxy does not start.")]
+    /// <summary>Consul datacenter. If empty, the agent's datacenter is used. With any other datacenter, a proxy does not start.</summary>
+    /// <remarks>The datacenter must be that of the proxy's own agent, because Consul keeps the proxy's session and services there.</remarks>
     public string Datacenter { get; set; } = "";
 
-    [Description("First part of all Consul keys that MailProxy uses, without a slash at either end.")]
+    /// <summary>First part of all Consul keys that MailProxy uses, without a slash at either end.</summary>
     public string Prefix { get; set; } = "mailproxy";
 
-    [Description("Name of the Consul service under which stores are registered.")]
+    /// <summary>Name of the Consul service under which stores are registered.</summary>
     public string StoreServiceName { get; set; } = "mail-store";
 
-    // After Consul was restored from a snapshot, proxies may need this long to notice a change.
-    [Description("Maximum time for which a request to Consul waits until the data changes (blocking query).")]
+    /// <summary>Maximum time for which a request to Consul waits until the data changes (blocking query).</summary>
+    /// <remarks>After Consul was restored from a snapshot, proxies may need this long to notice a change.</remarks>
     [Range(typeof(TimeSpan), "00:00:01", "00:01:00")]
     public TimeSpan WaitTime { get; set; } = TimeSpan.FromSeconds(30);
 
-    // The default is above 7 s, because a Consul server without a quorum takes that long to answer.
-    [Description("Timeout of requests to Consul that do not wait for a change.")]
+    /// <summary>Timeout of requests to Consul that do not wait for a change.</summary>
+    /// <remarks>The default is above 7 s, because a Consul server without a quorum takes that long to answer.</remarks>
     [Range(typeof(TimeSpan), "00:00:01", "00:02:00")]
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(10);
 

@@ -3,63 +3,72 @@ namespace MailProxy.Routing.Health;
 /// <summary>The settings that say when a store's address counts as down for this proxy, how it is probed, and how its users return.</summary>
 public sealed class StoreHealthOptions
 {
-    // One or two failures may come from a restart or a lost packet. Envoy and Polly have the same default.
-    [Description(
-        "An address counts as down after this many failed connections in a row (no connection, no TLS or no greeting). Only probes then connect to it.")]
+    /// <summary>
+    /// An address counts as down after this many failed connections in a row (no connection, no TLS or no greeting). Only probes then connect to it.
+    /// </summary>
+    /// <remarks>One or two failures may come from a restart or a lost packet. Envoy and Polly have the same default.</remarks>
     [Range(1, 1000)]
     public int Failures { get; set; } = 5;
 
-    // The default is the same as for Failures. A user with a locked mailbox counts only once, even after many logins.
-    [Description("An address counts as down when this many different users in a row got no answer to their logins.")]
+    /// <summary>An address counts as down when this many different users in a row got no answer to their logins.</summary>
+    /// <remarks>The default is the same as for Failures. A user with a locked mailbox counts only once, even after many logins.</remarks>
     [Range(1, 1000)]
     public int SilentUsers { get; set; } = 5;
 
-    // Most mail programs give up after 30 s, so a store that hangs must be found earlier.
-    [Description("A login without an answer counts as unanswered after this time. It still waits for the answer, until Limits:StoreLogin is over.")]
+    /// <summary>A login without an answer counts as unanswered after this time. It still waits for the answer, until Limits:StoreLogin is over.</summary>
+    /// <remarks>Most mail programs give up after 30 s, so a store that hangs must be found earlier.</remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "00:10:00")]
     public TimeSpan SilentAfter { get; set; } = TimeSpan.FromSeconds(20);
 
-    // The default is six times SilentAfter, which is long enough to count five users who get no answer one after the other. A few users with locked mailboxes
-    // also get no answer. At night their logins are further apart than this time, so they are not enough to mark the address as down.
-    [Description("Unanswered logins that are older than this do not count for SilentUsers.")]
+    /// <summary>Unanswered logins that are older than this do not count for SilentUsers.</summary>
+    /// <remarks>
+    /// The default is six times SilentAfter, which is long enough to count five users who get no answer one after the other. A few users with locked mailboxes
+    /// also get no answer. At night their logins are further apart than this time, so they are not enough to mark the address as down.
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "00:10:00")]
     public TimeSpan SilentWindow { get; set; } = TimeSpan.FromMinutes(2);
 
-    // Only a login can test a store that does not answer logins, because probes have no account there. A login that tests a store may take as long as
-    // Limits:StoreLogin, which is six times this pause. At most six users therefore wait at the same time.
-    [Description("Time between two logins that test a store which did not answer logins.")]
+    /// <summary>Time between two logins that test a store which did not answer logins.</summary>
+    /// <remarks>
+    /// Only a login can test a store that does not answer logins, because probes have no account there. A login that tests a store may take as long as
+    /// Limits:StoreLogin, which is six times this pause. At most six users therefore wait at the same time.
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "00:10:00")]
     public TimeSpan TrialEvery { get; set; } = TimeSpan.FromSeconds(10);
 
-    // Each pause is randomly up to a quarter longer or shorter, so that the proxies do not probe at the same moment. Shorter pauses would not help, because the
-    // restart of a store takes seconds.
-    [Description("Time between two probes of an address that is down.")]
+    /// <summary>Time between two probes of an address that is down.</summary>
+    /// <remarks>
+    /// Each pause is randomly up to a quarter longer or shorter, so that the proxies do not probe at the same moment. Shorter pauses would not help, because
+    /// the restart of a store takes seconds.
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "00:10:00")]
     public TimeSpan ProbeEvery { get; set; } = TimeSpan.FromSeconds(2);
 
-    // Normal connections to a store have the same time limit as probes (Limits:StoreConnect).
-    [Description("Timeout of one probe: connection, greeting and TLS.")]
+    /// <summary>Timeout of one probe: connection, greeting and TLS.</summary>
+    /// <remarks>Normal connections to a store have the same time limit as probes (Limits:StoreConnect).</remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "00:10:00")]
     public TimeSpan ProbeTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    // After a restart, a store reads each mailbox's index from disk, and one disk can serve ten logins at a time. This setting has a second use: it limits the
-    // users who may try a store that did not answer logins.
-    [Description("Maximum number of simultaneous logins at a store that has just come back. The number doubles every second.")]
+    /// <summary>Maximum number of simultaneous logins at a store that has just come back. The number doubles every second.</summary>
+    /// <remarks>
+    /// After a restart, a store reads each mailbox's index from disk, and one disk can serve ten logins at a time. This setting has a second use: it limits the
+    /// users who may try a store that did not answer logins.
+    /// </remarks>
     [Range(1, 1000)]
     public int ReturnLogins { get; set; } = 10;
 
-    // Within 10 s the number of logins doubles ten times, so it is a thousand times as high as at first.
-    [Description("Time after which logins at a store that came back are no longer limited.")]
+    /// <summary>Time after which logins at a store that came back are no longer limited.</summary>
+    /// <remarks>Within 10 s the number of logins doubles ten times, so it is a thousand times as high as at first.</remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "00:10:00")]
     public TimeSpan ReturnTime { get; set; } = TimeSpan.FromSeconds(10);
 
-    // Mail programs give up after 30 s or more, so a login that has waited for 10 s still gets an answer in time.
-    [Description("How long a login waits for its turn at a store that came back. After that it gets a temporary failure.")]
+    /// <summary>How long a login waits for its turn at a store that came back. After that it gets a temporary failure.</summary>
+    /// <remarks>Mail programs give up after 30 s or more, so a login that has waited for 10 s still gets an answer in time.</remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "00:10:00")]
     public TimeSpan ReturnWait { get; set; } = TimeSpan.FromSeconds(10);
 
-    // The default is a tenth of Limits:Connections.
-    [Description("Maximum number of logins that wait for their turn at one store. Further logins get a temporary failure at once.")]
+    /// <summary>Maximum number of logins that wait for their turn at one store. Further logins get a temporary failure at once.</summary>
+    /// <remarks>The default is a tenth of Limits:Connections.</remarks>
     [Range(1, 1_000_000)]
     public int ReturnWaiting { get; set; } = 10_000;
 

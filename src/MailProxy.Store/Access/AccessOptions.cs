@@ -3,31 +3,36 @@ namespace MailProxy.Store.Access;
 /// <summary>Settings that decide who can log in as any user: proxies with a trusted certificate or a token, and the master account.</summary>
 public sealed class AccessOptions
 {
-    [Description("Names of the proxies' client certificates: common names or DNS names. A CA in Tls:ClientAuthorities must have signed the certificates.")]
+    /// <summary>
+    /// Names of the proxies' client certificates: common names or DNS names. A CA in Tls:ClientAuthorities must have signed the certificates.
+    /// </summary>
     public List<string> TrustedClients { get; } = [];
 
-    [Description(
-        "Names of other stores' client certificates: common names or DNS names. A CA in Tls:ClientAuthorities must have signed the "
-        + "certificates. These stores can read the mail of all users, to copy it when a user moves, but cannot change anything.")]
+    /// <summary>
+    /// Names of other stores' client certificates: common names or DNS names. A CA in Tls:ClientAuthorities must have signed the certificates. These stores can
+    /// read the mail of all users, to copy it when a user moves, but cannot change anything.
+    /// </summary>
     public List<string> TrustedStores { get; } = [];
 
-    [Description("Account that may log in as any user, by SASL PLAIN with an authorization identity. If empty, there is no such account.")]
+    /// <summary>Account that may log in as any user, by SASL PLAIN with an authorization identity. If empty, there is no such account.</summary>
     public string MasterUser { get; set; } = "";
 
-    [Description("File with the password of MasterUser on its first line.")]
+    /// <summary>File with the password of MasterUser on its first line.</summary>
     public string MasterPasswordFile { get; set; } = "";
 
-    [Description(
-        "PEM file with the public keys that verify the proxies' login tokens. While a key is being replaced, the file holds the old and the new key. "
-        + "The store reads the file again when it changes. If empty, no tokens are accepted.")]
+    /// <summary>
+    /// PEM file with the public keys that verify the proxies' login tokens. While a key is being replaced, the file holds the old and the new key. The store
+    /// reads the file again when it changes. If empty, no tokens are accepted.
+    /// </summary>
     public string TokenKeysFile { get; set; } = "";
 
-    [Description("Issuer that the tokens must name. Give the value that the proxies have in Stores:TokenIssuer.")]
+    /// <summary>Issuer that the tokens must name. Give the value that the proxies have in Stores:TokenIssuer.</summary>
     public string TokenIssuer { get; set; } = StoreToken.DefaultIssuer;
 
-    [Description(
-        "For tests on one machine only. If true, the master login and tokens need no TLS. Programs on this machine "
-        + "need no certificate to deliver mail (LMTP) or to use XCLIENT.")]
+    /// <summary>
+    /// For tests on one machine only. If true, the master login and tokens need no TLS. Programs on this machine need no certificate to deliver mail (LMTP) or
+    /// to use XCLIENT.
+    /// </summary>
     public bool AllowClearText { get; set; }
 
     /// <summary>Returns a line for each wrong setting: the setting's path, and what to do.</summary>

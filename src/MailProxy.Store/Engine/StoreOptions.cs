@@ -10,72 +10,76 @@ namespace MailProxy.Store.Engine;
 /// <summary>Settings of a store: its folder, its engine and its limits.</summary>
 public sealed class StoreOptions
 {
-    [Description("Folder that holds all mail. It is created if it is missing. Only one process may use it.")]
+    /// <summary>Folder that holds all mail. It is created if it is missing. Only one process may use it.</summary>
     [Required]
     public string Data { get; set; } = "";
 
-    [Description(
-        "How a new data folder keeps mail. heap: appended to large files. hashed: a file for each message. database: in PostgreSQL. maildir: like hashed, "
-        + "and as Maildirs that Dovecot can read. auto: heap. A folder with mail keeps its engine until `mailproxy store convert` changes it.")]
+    /// <summary>
+    /// How a new data folder keeps mail. heap: appended to large files. hashed: a file for each message. database: in PostgreSQL. maildir: like hashed, and as
+    /// Maildirs that Dovecot can read. auto: heap. A folder with mail keeps its engine until `mailproxy store convert` changes it.
+    /// </summary>
     public EngineKind Engine { get; set; }
 
-    [Description(
-        "What messages share on the disk. delivery: a message with several recipients, and its copies, are stored once. content: so are equal bodies of "
-        + "different deliveries. parts: so are equal attachments, and everything is decoded and compressed. content and parts need the engine heap or database.")]
+    /// <summary>
+    /// What messages share on the disk. delivery: a message with several recipients, and its copies, are stored once. content: so are equal bodies of different
+    /// deliveries. parts: so are equal attachments, and everything is decoded and compressed. content and parts need the engine heap or database.
+    /// </summary>
     public SingleInstance SingleInstance { get; set; }
 
-    [Description("When the engine heap wins back the space of deleted mail.")]
+    /// <summary>When the engine heap wins back the space of deleted mail.</summary>
     public HeapOptions Heap { get; set; } = new();
 
-    [Description("Connection to PostgreSQL for the engine database.")]
+    /// <summary>Connection to PostgreSQL for the engine database.</summary>
     public PostgresOptions Database { get; set; } = new();
 
-    [Description("How much mail each user may keep.")]
+    /// <summary>How much mail each user may keep.</summary>
     public QuotaOptions Quota { get; set; } = new();
 
-    [Description("A copy of every message that the store accepts. Users cannot delete it.")]
+    /// <summary>A copy of every message that the store accepts. Users cannot delete it.</summary>
     public ArchiveOptions Archive { get; set; } = new();
 
-    [Description("How users' Sieve scripts send mail.")]
+    /// <summary>How users' Sieve scripts send mail.</summary>
     public SieveOptions Sieve { get; set; } = new();
 
-    // The default, 150 MB, is the maximum of Exchange Online. LMTP announces the limit as SIZE, and IMAP as APPENDLIMIT.
-    [Description("Maximum size of a message in bytes. The limit applies to mail by LMTP, by IMAP and from other stores.")]
+    /// <summary>Maximum size of a message in bytes. The limit applies to mail by LMTP, by IMAP and from other stores.</summary>
+    /// <remarks>The default, 150 MB, is the maximum of Exchange Online. LMTP announces the limit as SIZE, and IMAP as APPENDLIMIT.</remarks>
     [Range(1, double.PositiveInfinity)]
     public long MaxMessageOctets { get; set; } = 150L * 1024 * 1024;
 
-    // The default, 10,000, is the number of labels that Gmail allows. The minimum is 6, because each new user gets 6 mailboxes.
-    [Description("Maximum number of mailboxes of one user.")]
+    /// <summary>Maximum number of mailboxes of one user.</summary>
+    /// <remarks>The default, 10,000, is the number of labels that Gmail allows. The minimum is 6, because each new user gets 6 mailboxes.</remarks>
     [Range(6, double.PositiveInfinity)]
     public int MaxMailboxes { get; set; } = 10_000;
 
-    // Dovecot's mbox format and Courier allow only 26 keywords. Thunderbird's tags need far fewer than 64 keywords.
-    [Description("Maximum number of keywords on one message.")]
+    /// <summary>Maximum number of keywords on one message.</summary>
+    /// <remarks>Dovecot's mbox format and Courier allow only 26 keywords. Thunderbird's tags need far fewer than 64 keywords.</remarks>
     [Range(0, double.PositiveInfinity)]
     public int MaxKeywords { get; set; } = 64;
 
-    // The database needs some free space even to record deletions.
-    [Description("New mail is refused when the disk has fewer free bytes than this.")]
+    /// <summary>New mail is refused when the disk has fewer free bytes than this.</summary>
+    /// <remarks>The database needs some free space even to record deletions.</remarks>
     [Range(0, double.PositiveInfinity)]
     public long MinFreeOctets { get; set; } = 64L * 1024 * 1024;
 
-    // A journalling file system commits all waiting fsyncs together. With 16 threads, the cost of each fsync falls to a fifteenth.
-    [Description("Number of threads that write to the disk and wait for it (fsync). They store large messages, and messages with several recipients.")]
+    /// <summary>Number of threads that write to the disk and wait for it (fsync). They store large messages, and messages with several recipients.</summary>
+    /// <remarks>A journalling file system commits all waiting fsyncs together. With 16 threads, the cost of each fsync falls to a fifteenth.</remarks>
     [Range(1, 256)]
     public int SyncThreads { get; set; } = 16;
 
-    [Description("Maximum number of messages whose data stay in memory although nobody has their mailbox open. Each message takes about 100 bytes.")]
+    /// <summary>Maximum number of messages whose data stay in memory although nobody has their mailbox open. Each message takes about 100 bytes.</summary>
     [Range(0, double.PositiveInfinity)]
     public int MaxIdleEntries { get; set; } = 500_000;
 
-    [Description("Maximum number of users whose mailbox names stay in memory although no session uses them.")]
+    /// <summary>Maximum number of users whose mailbox names stay in memory although no session uses them.</summary>
     [Range(0, double.PositiveInfinity)]
     public int MaxIdleUsers { get; set; } = 4_096;
 
-    // If a sender gets no reply, it sends the message again within hours (RFC 5321 4.5.4.1). The proxy tells the store about the missing reply, so that the
-    // store can skip the second copy. The store recognizes the copy by its sender and by its content below the trace fields. Each remembered message takes
-    // about 200 bytes of the database.
-    [Description("A message that a proxy delivers again within this time is acknowledged, but not stored a second time. 0: every copy is stored.")]
+    /// <summary>A message that a proxy delivers again within this time is acknowledged, but not stored a second time. 0: every copy is stored.</summary>
+    /// <remarks>
+    /// If a sender gets no reply, it sends the message again within hours (RFC 5321 4.5.4.1). The proxy tells the store about the missing reply, so that the
+    /// store can skip the second copy. The store recognizes the copy by its sender and by its content below the trace fields. Each remembered message takes
+    /// about 200 bytes of the database.
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "7.00:00:00")]
     public TimeSpan RepeatWindow { get; set; } = TimeSpan.FromDays(1);
 

@@ -6,30 +6,34 @@ namespace MailProxy.Store.Moves;
 /// <summary>Settings for copying users from other stores.</summary>
 public sealed class MoveOptions
 {
-    [Description("PEM file with the CAs that sign the other stores' certificates. If empty, the store uses the CAs in Tls:ClientAuthorities.")]
+    /// <summary>PEM file with the CAs that sign the other stores' certificates. If empty, the store uses the CAs in Tls:ClientAuthorities.</summary>
     public string Authorities { get; set; } = "";
 
-    [Description(
-        "PEM file with the certificate that this store shows to other stores. If empty, the store shows the certificate in Tls:Certificate, which must "
-        + "then be valid for clients as well as for servers.")]
+    /// <summary>
+    /// PEM file with the certificate that this store shows to other stores. If empty, the store shows the certificate in Tls:Certificate, which must then be
+    /// valid for clients as well as for servers.
+    /// </summary>
     public string ClientCertificate { get; set; } = "";
 
-    [Description("PEM file with the private key of ClientCertificate.")]
+    /// <summary>PEM file with the private key of ClientCertificate.</summary>
     public string ClientKey { get; set; } = "";
 
-    // On a network link with a delay of 1 ms, eight parallel fetches use the whole bandwidth. Each fetch needs an open file and 64 KB of memory.
-    [Description("Maximum number of messages of one user that are fetched at the same time.")]
+    /// <summary>Maximum number of messages of one user that are fetched at the same time.</summary>
+    /// <remarks>
+    /// On a network link with a delay of 1 ms, eight parallel fetches use the whole bandwidth. Each fetch needs an open file and 64 KB of memory.
+    /// </remarks>
     [Range(1, 64)]
     public int PullConnections { get; set; } = 8;
 
-    [Description("Maximum number of users whose mail is copied to this store at the same time.")]
+    /// <summary>Maximum number of users whose mail is copied to this store at the same time.</summary>
     [Range(1, 64)]
     public int MaxPulls { get; set; } = 4;
 
-    // The default is a day, so that a move that was interrupted in the evening can be continued in the morning.
-    [Description(
-        "How long copied mail is kept after a move was interrupted. Older copies are deleted, but not while the source store "
-        + "still refuses the user because of this move.")]
+    /// <summary>
+    /// How long copied mail is kept after a move was interrupted. Older copies are deleted, but not while the source store still refuses the user because of
+    /// this move.
+    /// </summary>
+    /// <remarks>The default is a day, so that a move that was interrupted in the evening can be continued in the morning.</remarks>
     [Range(typeof(TimeSpan), "00:10:00", "365.00:00:00")]
     public TimeSpan StagedKeep { get; set; } = TimeSpan.FromDays(1);
 

@@ -5,12 +5,13 @@ namespace MailProxy.Store.Pairs;
 /// <summary>Settings of a store that runs on two nodes (docs/store-standby.md).</summary>
 public sealed class PairOptions
 {
-    [Description(
-        "none: this node is the whole store. first: the node that has the mail, and serves at the beginning. second: the node that begins as the standby. "
-        + "Both have the same Node:Name. After a takeover, leave the settings as they are.")]
+    /// <summary>
+    /// none: this node is the whole store. first: the node that has the mail, and serves at the beginning. second: the node that begins as the standby. Both
+    /// have the same Node:Name. After a takeover, leave the settings as they are.
+    /// </summary>
     public PairRole Role { get; set; }
 
-    [Description("Port at Node:Address on which the serving node sends its changes to the standby. The engine database does not use it.")]
+    /// <summary>Port at Node:Address on which the serving node sends its changes to the standby. The engine database does not use it.</summary>
     [Range(1, 65_535)]
     public int Port { get; set; } = 7_024;
 }

@@ -40,7 +40,7 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
 
     /// <summary>
     /// Moves this connection's work to another thread. Call this method before waiting for the disk, because other connections share the current thread. The
-    /// next <see cref="ReadLineAsync"/> returns to the shared thread.
+    /// next <c>ReadLineAsync</c> returns to the shared thread.
     /// </summary>
     public ValueTask LeaveHomeAsync() => connection.LeaveHomeAsync();
 

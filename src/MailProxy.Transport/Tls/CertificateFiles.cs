@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 
 namespace MailProxy.Transport.Tls;
@@ -6,11 +5,11 @@ namespace MailProxy.Transport.Tls;
 /// <summary>The files of a certificate and its key.</summary>
 public sealed class CertificateFiles
 {
-    [Description("PEM file with the certificate first, then the intermediates to send with it.")]
+    /// <summary>PEM file with the certificate first, then the intermediates to send with it.</summary>
     [Required]
     public string? Certificate { get; set; }
 
-    [Description("PEM file with the private key, without a passphrase. Not set: the key is in the file of Certificate.")]
+    /// <summary>PEM file with the private key, without a passphrase. Not set: the key is in the file of Certificate.</summary>
     public string? Key { get; set; }
 
     /// <summary>Returns all errors as text: the path of a setting, a colon, and what to do.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 
 namespace MailProxy.Transport.Tls;
@@ -6,51 +5,55 @@ namespace MailProxy.Transport.Tls;
 /// <summary>The TLS settings of a listener, as they are in the configuration.</summary>
 public sealed class TlsOptions
 {
-    [Description("PEM file with the certificate first, then the intermediates to send with it.")]
+    /// <summary>PEM file with the certificate first, then the intermediates to send with it.</summary>
     public string? Certificate { get; set; }
 
-    [Description("PEM file with the private key, without a passphrase. Not set: the key is in the file of Certificate.")]
+    /// <summary>PEM file with the private key, without a passphrase. Not set: the key is in the file of Certificate.</summary>
     public string? Key { get; set; }
 
-    [Description(
-        "Further certificates, chosen by the host name that the client asks for (SNI). A name can have an RSA certificate and an ECDSA certificate.")]
+    /// <summary>
+    /// Further certificates, chosen by the host name that the client asks for (SNI). A name can have an RSA certificate and an ECDSA certificate.
+    /// </summary>
     public List<CertificateFiles> Additional { get; } = [];
 
-    [Description(
-        "Folder with further certificates, chosen by the host names in them: NAME.crt or NAME.pem with NAME.key, or a folder for each as certbot makes "
-        + "them. New, changed and deleted files are noticed within 30 s.")]
+    /// <summary>
+    /// Folder with further certificates, chosen by the host names in them: NAME.crt or NAME.pem with NAME.key, or a folder for each as certbot makes them. New,
+    /// changed and deleted files are noticed within 30 s.
+    /// </summary>
     public string? Folder { get; set; }
 
-    [Description("TLS versions that clients may use. Empty: both.")]
+    /// <summary>TLS versions that clients may use. Empty: both.</summary>
     [AllowedValues("1.2", "1.3")]
     public List<string> Versions { get; } = [];
 
-    [Description("Ciphers of TLS 1.2, in OpenSSL's form, like ssl_ciphers of nginx, e.g. ECDHE+AESGCM:ECDHE+CHACHA20. Not set: OpenSSL's default.")]
+    /// <summary>Ciphers of TLS 1.2, in OpenSSL's form, like ssl_ciphers of nginx, e.g. ECDHE+AESGCM:ECDHE+CHACHA20. Not set: OpenSSL's default.</summary>
     public string? Ciphers { get; set; }
 
-    [Description("Cipher suites of TLS 1.3, separated by colons, e.g. TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256. Not set: OpenSSL's default.")]
+    /// <summary>Cipher suites of TLS 1.3, separated by colons, e.g. TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256. Not set: OpenSSL's default.</summary>
     public string? CipherSuites { get; set; }
 
-    [Description("Curves for the key exchange, separated by colons, e.g. X25519:P-256. Only for mail listeners of the Linux transport. Not set: OpenSSL's default.")]
+    /// <summary>
+    /// Curves for the key exchange, separated by colons, e.g. X25519:P-256. Only for mail listeners of the Linux transport. Not set: OpenSSL's default.
+    /// </summary>
     public string? Curves { get; set; }
 
-    [Description("Choose the cipher by the order in Ciphers and CipherSuites, and not by the client's order.")]
+    /// <summary>Choose the cipher by the order in Ciphers and CipherSuites, and not by the client's order.</summary>
     public bool PreferServerCiphers { get; set; }
 
-    [Description("Ask each certificate's CA whether it is revoked, and send the answer to clients (OCSP stapling). Stores refuse this setting.")]
+    /// <summary>Ask each certificate's CA whether it is revoked, and send the answer to clients (OCSP stapling). Stores refuse this setting.</summary>
     public bool OcspStapling { get; set; }
 
-    [Description("PEM file with the CAs that sign client certificates. Not set: clients are not asked for a certificate.")]
+    /// <summary>PEM file with the CAs that sign client certificates. Not set: clients are not asked for a certificate.</summary>
     public string? ClientAuthorities { get; set; }
 
-    [Description("Refuse clients without a valid certificate. Needs ClientAuthorities.")]
+    /// <summary>Refuse clients without a valid certificate. Needs ClientAuthorities.</summary>
     public bool RequireClientCertificate { get; set; }
 
-    [Description(
-        "File with the keys of TLS session tickets. Use the same file on all proxies, so that clients can resume their TLS session at any "
-        + "of them. It holds 1 to 16 keys of 80 bytes, in the format of nginx's ssl_session_ticket_key. The first key encrypts new "
-        + "tickets. The file is read again when it changes. Proxies with Transport portable ignore this setting, and stores refuse it. "
-        + "Not set: each node uses its own random keys.")]
+    /// <summary>
+    /// File with the keys of TLS session tickets. Use the same file on all proxies, so that clients can resume their TLS session at any of them. It holds 1 to
+    /// 16 keys of 80 bytes, in the format of nginx's ssl_session_ticket_key. The first key encrypts new tickets. The file is read again when it changes.
+    /// Proxies with Transport portable ignore this setting, and stores refuse it. Not set: each node uses its own random keys.
+    /// </summary>
     public string? TicketKeys { get; set; }
 
     /// <summary>True if the settings name a certificate, or a folder of them.</summary>

@@ -5,14 +5,16 @@ public sealed class AccessLogOptions
 {
     private const string Server = "syslog://";
 
-    [Description(
-        "Where the proxy writes one JSON line for each session: a file with its whole path, journald, syslog (this machine's), or syslog://192.0.2.9:514. "
-        + "Empty: nowhere.")]
+    /// <summary>
+    /// Where the proxy writes one JSON line for each session: a file with its whole path, journald, syslog (this machine's), or syslog://192.0.2.9:514. Empty:
+    /// nowhere.
+    /// </summary>
     public string Target { get; set; } = "";
 
-    [Description(
-        "File with at least 32 random octets. If set, the access log has keyed hashes in place of users' names. Proxies with the same file "
-        + "write the same hash for a user.")]
+    /// <summary>
+    /// File with at least 32 random octets. If set, the access log has keyed hashes in place of users' names. Proxies with the same file write the same hash
+    /// for a user.
+    /// </summary>
     public string NameKeyFile { get; set; } = "";
 
     /// <summary>The host and port of a syslog server, or null if the target is another one.</summary>

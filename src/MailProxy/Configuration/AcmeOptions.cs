@@ -10,36 +10,36 @@ public sealed class AcmeOptions
     // The limit of Let's Encrypt.
     private const int MostNames = 100;
 
-    [Description("URL of the CA's ACME directory, e.g. https://acme-v02.api.letsencrypt.org/directory. Empty: no ACME.")]
+    /// <summary>URL of the CA's ACME directory, e.g. https://acme-v02.api.letsencrypt.org/directory. Empty: no ACME.</summary>
     public string Server { get; set; } = "";
 
-    [Description("Accept the CA's terms of service. Must be true.")]
+    /// <summary>Accept the CA's terms of service. Must be true.</summary>
     public bool AcceptTerms { get; set; }
 
-    [Description("Mail address at which the CA can reach you. Empty: none.")]
+    /// <summary>Mail address at which the CA can reach you. Empty: none.</summary>
     public string Email { get; set; } = "";
 
-    [Description("Host names in the certificate, without wildcards. Empty: Node:HostName. Proxies with the same names share one certificate.")]
+    /// <summary>Host names in the certificate, without wildcards. Empty: Node:HostName. Proxies with the same names share one certificate.</summary>
     public List<string> Names { get; set; } = [];
 
-    [Description("How the CA checks that the names are yours. http-01: it connects to port 80. tls-alpn-01: it connects to port 443.")]
+    /// <summary>How the CA checks that the names are yours. http-01: it connects to port 80. tls-alpn-01: it connects to port 443.</summary>
     [AllowedValues(ByHttp, ByTls)]
     public string Challenge { get; set; } = ByHttp;
 
-    [Description("Address for the CA's connections, as ip:port. Empty: port 80 or 443 of all addresses.")]
+    /// <summary>Address for the CA's connections, as ip:port. Empty: port 80 or 443 of all addresses.</summary>
     public string Listen { get; set; } = "";
 
-    [Description("Type of the certificate's key. All mail programs support rsa. With ecdsa, a handshake costs the proxy less CPU time.")]
+    /// <summary>Type of the certificate's key. All mail programs support rsa. With ecdsa, a handshake costs the proxy less CPU time.</summary>
     [AllowedValues("rsa", "ecdsa")]
     public string KeyType { get; set; } = "rsa";
 
-    [Description("File with 32 or more random bytes, the same on all proxies. It encrypts the private keys in Consul and in Folder.")]
+    /// <summary>File with 32 or more random bytes, the same on all proxies. It encrypts the private keys in Consul and in Folder.</summary>
     public string KeyFile { get; set; } = "";
 
-    [Description("Folder for this proxy's encrypted copy of the certificate. With the copy, the proxy can start while Consul is down.")]
+    /// <summary>Folder for this proxy's encrypted copy of the certificate. With the copy, the proxy can start while Consul is down.</summary>
     public string Folder { get; set; } = "/var/lib/mailproxy/acme";
 
-    [Description("PEM file with the CA of the ACME server's own certificate. Empty: the system's CAs.")]
+    /// <summary>PEM file with the CA of the ACME server's own certificate. Empty: the system's CAs.</summary>
     public string Authorities { get; set; } = "";
 
     internal bool IsOn => Server.Length > 0;

@@ -5,44 +5,46 @@ namespace MailProxy.Configuration;
 /// </summary>
 public sealed class AdminOptions
 {
-    [Description("IP address to listen on. Any address except 127.0.0.1 and ::1 needs Certificate.")]
+    /// <summary>IP address to listen on. Any address except 127.0.0.1 and ::1 needs Certificate.</summary>
     public string Address { get; set; } = "127.0.0.1";
 
-    [Description("TCP port. 0: any free port. -1: no admin API, and operators' commands do not reach this node.")]
+    /// <summary>TCP port. 0: any free port. -1: no admin API, and operators' commands do not reach this node.</summary>
     [Range(-1, 65535)]
     public int Port { get; set; } = -1;
 
-    [Description(
-        "URL by which operators' commands reach this node, e.g. https://proxy-1.internal:8443. If empty, the URL is made of Address (or Node:Address) "
-        + "and Port.")]
+    /// <summary>
+    /// URL by which operators' commands reach this node, e.g. https://proxy-1.internal:8443. If empty, the URL is made of Address (or Node:Address) and Port.
+    /// </summary>
     public string Url { get; set; } = "";
 
-    [Description(
-        "File with the token that operators' commands must send: one line of 16 to 512 characters (openssl rand -base64 24). The commands read the same "
-        + "file. Empty: no token.")]
+    /// <summary>
+    /// File with the token that operators' commands must send: one line of 16 to 512 characters (openssl rand -base64 24). The commands read the same file.
+    /// Empty: no token.
+    /// </summary>
     public string TokenFile { get; set; } = "";
 
-    [Description("File with a second token, for clients that may look at everything, but change nothing. Empty: none.")]
+    /// <summary>File with a second token, for clients that may look at everything, but change nothing. Empty: none.</summary>
     public string ReadTokenFile { get; set; } = "";
 
-    [Description("PEM file with the certificate for the host in Url, and the intermediate certificates. Not set: no TLS.")]
+    /// <summary>PEM file with the certificate for the host in Url, and the intermediate certificates. Not set: no TLS.</summary>
     public string? Certificate { get; set; }
 
-    [Description("PEM file with the private key of Certificate. Not set: the key is in the file of Certificate.")]
+    /// <summary>PEM file with the private key of Certificate. Not set: the key is in the file of Certificate.</summary>
     public string? Key { get; set; }
 
-    [Description(
-        "PEM file with the CAs that sign operators' certificates. Use a CA that signs nothing else, because everybody with a certificate from this CA is "
-        + "an operator. Not set: operators need no certificate.")]
+    /// <summary>
+    /// PEM file with the CAs that sign operators' certificates. Use a CA that signs nothing else, because everybody with a certificate from this CA is an
+    /// operator. Not set: operators need no certificate.
+    /// </summary>
     public string? ClientAuthorities { get; set; }
 
-    [Description("PEM file with the CAs that sign the nodes' certificates. Operators' commands need it for https.")]
+    /// <summary>PEM file with the CAs that sign the nodes' certificates. Operators' commands need it for https.</summary>
     public string Authorities { get; set; } = "";
 
-    [Description("PEM file with the certificate that operators' commands show to the nodes. Empty: none.")]
+    /// <summary>PEM file with the certificate that operators' commands show to the nodes. Empty: none.</summary>
     public string OperatorCertificate { get; set; } = "";
 
-    [Description("PEM file with the private key of OperatorCertificate.")]
+    /// <summary>PEM file with the private key of OperatorCertificate.</summary>
     public string OperatorKey { get; set; } = "";
 
     internal bool IsOn => Port >= 0;

@@ -10,34 +10,39 @@ public sealed class AuthenticationOptions
     // Some clients read lines of at most 1,000 octets. The greeting is one line, and the capabilities are only a part of it.
     private const int LongestCapabilities = 700;
 
-    [Description(
-        "Who may send a password without TLS. never: nobody. loopback: clients on this machine. always: everybody. Use always only if a program in front "
-        + "of the proxy handles TLS.")]
+    /// <summary>
+    /// Who may send a password without TLS. never: nobody. loopback: clients on this machine. always: everybody. Use always only if a program in front of the
+    /// proxy handles TLS.
+    /// </summary>
     public ClearTextPolicy ClearText { get; set; } = ClearTextPolicy.Never;
 
-    [Description(
-        "SASL mechanisms that the proxy offers to clients, in order of preference. If empty, the proxy offers PLAIN and LOGIN if the directory can check "
-        + "passwords, and OAUTHBEARER and XOAUTH2 if it can check tokens.")]
+    /// <summary>
+    /// SASL mechanisms that the proxy offers to clients, in order of preference. If empty, the proxy offers PLAIN and LOGIN if the directory can check
+    /// passwords, and OAUTHBEARER and XOAUTH2 if it can check tokens.
+    /// </summary>
     [KnownMechanisms]
     public List<string> Mechanisms { get; set; } = [];
 
-    [Description(
-        "For the mechanism EXTERNAL: the part of a client certificate that has the user's name. email: the e-mail address. cn: the common name. upn: the "
-        + "user principal name of Active Directory.")]
+    /// <summary>
+    /// For the mechanism EXTERNAL: the part of a client certificate that has the user's name. email: the e-mail address. cn: the common name. upn: the user
+    /// principal name of Active Directory.
+    /// </summary>
     public CertificateNameRule CertificateName { get; set; } = CertificateNameRule.Email;
 
-    [Description("For the mechanism GSSAPI: users log in with the Kerberos ticket of their desktop.")]
+    /// <summary>For the mechanism GSSAPI: users log in with the Kerberos ticket of their desktop.</summary>
     public KerberosOptions Kerberos { get; set; } = new();
 
-    [Description(
-        "Character by which users can log in as others. With *, the name alice@example.org*admin opens alice's mailbox with admin's password. The "
-        + "directory says who may do that (mayActAs). Empty: off.")]
+    /// <summary>
+    /// Character by which users can log in as others. With *, the name alice@example.org*admin opens alice's mailbox with admin's password. The directory says
+    /// who may do that (mayActAs). Empty: off.
+    /// </summary>
     public string MasterSeparator { get; set; } = "";
 
-    // Some clients never ask for capabilities after login. With this setting, these clients can still use what their store offers.
-    [Description(
-        "Capabilities that IMAP clients are told before login, separated by spaces, e.g. ID ENABLE IDLE SORT. After login, clients get the capabilities "
-        + "of their store. The proxy itself adds or removes IMAP4rev1, SASL-IR, LITERAL+, STARTTLS, LOGINDISABLED and AUTH=.")]
+    /// <summary>
+    /// Capabilities that IMAP clients are told before login, separated by spaces, e.g. ID ENABLE IDLE SORT. After login, clients get the capabilities of their
+    /// store. The proxy itself adds or removes IMAP4rev1, SASL-IR, LITERAL+, STARTTLS, LOGINDISABLED and AUTH=.
+    /// </summary>
+    /// <remarks>Some clients never ask for capabilities after login. With this setting, these clients can still use what their store offers.</remarks>
     public string ImapCapabilities { get; set; } = "ID ENABLE";
 
     /// <param name="takes">The kinds of credentials that the directory can check.</param>

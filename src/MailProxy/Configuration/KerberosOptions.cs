@@ -4,12 +4,15 @@ namespace MailProxy.Configuration;
 
 public sealed class KerberosOptions
 {
-    [Description("Keytab with the keys of imap/HOST, pop/HOST, smtp/HOST and sieve/HOST, and no others. HOST is the name to which mail programs connect.")]
+    /// <summary>
+    /// Keytab with the keys of imap/HOST, pop/HOST, smtp/HOST and sieve/HOST, and no others. HOST is the name to which mail programs connect.
+    /// </summary>
     public string KeytabFile { get; set; } = "";
 
-    [Description(
-        "Realms whose people may log in. With EXAMPLE.ORG, alice@EXAMPLE.ORG is the user alice@example.org. For another mail domain, write "
-        + "AD.EXAMPLE.ORG=example.org.")]
+    /// <summary>
+    /// Realms whose people may log in. With EXAMPLE.ORG, alice@EXAMPLE.ORG is the user alice@example.org. For another mail domain, write
+    /// AD.EXAMPLE.ORG=example.org.
+    /// </summary>
     public List<string> Realms { get; set; } = [];
 
     internal IEnumerable<string> Validate(string path)

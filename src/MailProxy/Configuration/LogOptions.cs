@@ -2,10 +2,10 @@ namespace MailProxy.Configuration;
 
 public sealed class LogOptions
 {
-    [Description("console: for people. json: one JSON object per line, for log collectors.")]
+    /// <summary>console: for people. json: one JSON object per line, for log collectors.</summary>
     [RestartOnly]
     public LogFormat Format { get; set; } = LogFormat.Console;
 
-    [Description("Lowest level that is logged.")]
+    /// <summary>Lowest level that is logged.</summary>
     public LogEventLevel Level { get; set; } = LogEventLevel.Information;
 }

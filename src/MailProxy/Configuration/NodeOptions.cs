@@ -2,15 +2,17 @@ namespace MailProxy.Configuration;
 
 public sealed class NodeOptions
 {
-    [Description("Name of this node, unique in the cluster, e.g. proxy-1. Consul lists the node under this name. The name of a store is also its store id.")]
+    /// <summary>
+    /// Name of this node, unique in the cluster, e.g. proxy-1. Consul lists the node under this name. The name of a store is also its store id.
+    /// </summary>
     [Required, RegularExpression("^[A-Za-z0-9._-]{1,63}$")]
     public string Name { get; set; } = "";
 
-    [Description("Fully qualified host name, for greetings and Received headers, e.g. mail.example.org.")]
+    /// <summary>Fully qualified host name, for greetings and Received headers, e.g. mail.example.org.</summary>
     [Required]
     public string HostName { get; set; } = "";
 
-    [Description("Host name or IP address at which other nodes reach this node. Empty: HostName.")]
+    /// <summary>Host name or IP address at which other nodes reach this node. Empty: HostName.</summary>
     public string Address { get; set; } = "";
 
     internal string ReachableAddress => Address.Length > 0 ? Address : HostName;

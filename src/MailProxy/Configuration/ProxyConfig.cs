@@ -8,92 +8,97 @@ namespace MailProxy.Configuration;
 /// <summary>The configuration of a proxy. The file config/proxy.json shows every section.</summary>
 public sealed class ProxyConfig : INodeConfig
 {
-    [Description("Name and address of this node.")]
+    /// <summary>Name and address of this node.</summary>
     [Required, RestartOnly]
     public NodeOptions Node { get; set; } = new();
 
-    [Description(
-        "How connections are handled. linux: io_uring (epoll where the system does not allow it), splice and OpenSSL. epoll: the same "
-        + "without io_uring. portable: .NET's sockets and TLS. auto: linux where it works, otherwise portable.")]
+    /// <summary>
+    /// How connections are handled. linux: io_uring (epoll where the system does not allow it), splice and OpenSSL. epoll: the same without io_uring. portable:
+    /// .NET's sockets and TLS. auto: linux where it works, otherwise portable.
+    /// </summary>
     [RestartOnly]
     public TransportKind Transport { get; set; } = TransportKind.Auto;
 
-    // Without test sessions before the start, a login in the first seconds costs several times as much CPU time as a later one (docs/performance.md). On an
-    // idle machine the test sessions take some seconds, so a limit above 5 minutes would be a mistake.
-    [Description("Before the node listens, it runs test sessions with itself until its code is compiled, but at most for this time. 0: no test sessions.")]
+    /// <summary>
+    /// Before the node listens, it runs test sessions with itself until its code is compiled, but at most for this time. 0: no test sessions.
+    /// </summary>
+    /// <remarks>
+    /// Without test sessions before the start, a login in the first seconds costs several times as much CPU time as a later one (docs/performance.md). On an
+    /// idle machine the test sessions take some seconds, so a limit above 5 minutes would be a mistake.
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:05:00"), RestartOnly]
     public TimeSpan Rehearsal { get; set; } = TimeSpan.FromSeconds(10);
 
-    [Description("Addresses at which clients and other mail servers connect. At least one.")]
+    /// <summary>Addresses at which clients and other mail servers connect. At least one.</summary>
     [Required]
     public List<ListenerOptions> Listeners { get; set; } = [];
 
-    [Description(
-        "Certificates that the proxy shows to clients. Needed if a listener uses TLS. A node that started without a certificate must be restarted to use "
-        + "one.")]
+    /// <summary>
+    /// Certificates that the proxy shows to clients. Needed if a listener uses TLS. A node that started without a certificate must be restarted to use one.
+    /// </summary>
     public TlsOptions Tls { get; set; } = new();
 
-    [Description("Gets the proxy's certificate from a CA such as Let's Encrypt, and renews it.")]
+    /// <summary>Gets the proxy's certificate from a CA such as Let's Encrypt, and renews it.</summary>
     [RestartOnly]
     public AcmeOptions Acme { get; set; } = new();
 
-    [Description("How clients may log in.")]
+    /// <summary>How clients may log in.</summary>
     public AuthenticationOptions Authentication { get; set; } = new();
 
-    [Description("Where users are looked up.")]
+    /// <summary>Where users are looked up.</summary>
     [Required]
     public DirectoryOptions Directory { get; set; } = new();
 
-    [Description("A Redis server at which all proxies count wrong passwords and sessions together. Without it each proxy counts by itself.")]
+    /// <summary>A Redis server at which all proxies count wrong passwords and sessions together. Without it each proxy counts by itself.</summary>
     [RestartOnly]
     public RedisOptions Shared { get; set; } = new();
 
-    [Description("Where stores and routes come from.")]
+    /// <summary>Where stores and routes come from.</summary>
     public RoutingOptions Routing { get; set; } = new();
 
-    [Description("Connection to Consul. Settings that are left empty come from Consul's own environment variables.")]
+    /// <summary>Connection to Consul. Settings that are left empty come from Consul's own environment variables.</summary>
     [RestartOnly]
     public ConsulOptions Consul { get; set; } = new();
 
-    [Description(
-        "How the proxy connects to stores and logs in there. The stores themselves, with their "
-        + "ports and TLS mode, come from Consul or from Routing:Stores.")]
+    /// <summary>
+    /// How the proxy connects to stores and logs in there. The stores themselves, with their ports and TLS mode, come from Consul or from Routing:Stores.
+    /// </summary>
     public StoresOptions Stores { get; set; } = new();
 
-    [Description("How messages are passed on, and where mail for other domains goes.")]
+    /// <summary>How messages are passed on, and where mail for other domains goes.</summary>
     public RelayOptions Relay { get; set; } = new();
 
-    [Description("How users' outgoing mail is handled, and what users may send.")]
+    /// <summary>How users' outgoing mail is handled, and what users may send.</summary>
     public SubmissionOptions Submission { get; set; } = new();
 
-    [Description("Filters that check and change messages on MX and submission listeners.")]
+    /// <summary>Filters that check and change messages on MX and submission listeners.</summary>
     public MilterOptions Milter { get; set; } = new();
 
-    [Description("Limits of time, size and number.")]
+    /// <summary>Limits of time, size and number.</summary>
     public LimitOptions Limits { get; set; } = new();
 
-    [Description("Users' HTTP traffic, health checks and HAProxy's agent-check.")]
+    /// <summary>Users' HTTP traffic, health checks and HAProxy's agent-check.</summary>
     [RestartOnly]
     public HttpOptions Http { get; set; } = new();
 
-    [Description("The admin API of this node, and how operators' commands (sessions, proxies, stores) reach every node.")]
+    /// <summary>The admin API of this node, and how operators' commands (sessions, proxies, stores) reach every node.</summary>
     [RestartOnly]
     public AdminOptions Admin { get; set; } = new();
 
-    [Description(
-        "How sessions end when the node stops or is drained: first it is not ready, then it "
-        + "takes no new sessions, then it ends its sessions at an even pace.")]
+    /// <summary>
+    /// How sessions end when the node stops or is drained: first it is not ready, then it takes no new sessions, then it ends its sessions at an even pace.
+    /// </summary>
     public DrainOptions Drain { get; set; } = new();
 
-    [Description("Sends metrics and traces to an OpenTelemetry collector. Prometheus can also read the metrics at Http:Admin.")]
+    /// <summary>Sends metrics and traces to an OpenTelemetry collector. Prometheus can also read the metrics at Http:Admin.</summary>
     [RestartOnly]
     public TelemetryOptions Telemetry { get; set; } = new();
 
-    [Description("One JSON line for each session, beside the log.")]
+    /// <summary>One JSON line for each session, beside the log.</summary>
     [RestartOnly]
     public AccessLogOptions AccessLog { get; set; } = new();
 
-    [Description("What is logged. The log always goes to standard output.")]
+    /// <summary>What is logged. The log always goes to standard output.</summary>
     public LogOptions Log { get; set; } = new();
 
     IList<string> INodeConfig.Warnings { get; } = [];

@@ -8,57 +8,60 @@ namespace MailProxy.Configuration;
 /// <summary>The configuration of a reference store. The file config/store.json shows every section.</summary>
 public sealed class StoreConfig : INodeConfig
 {
-    [Description("Name and address of this node.")]
+    /// <summary>Name and address of this node.</summary>
     [Required, RestartOnly]
     public NodeOptions Node { get; set; } = new();
 
-    [Description(
-        "How LMTP and POP3 connections are handled. linux: io_uring (epoll where the system does not allow it) and OpenSSL. epoll: the same without "
-        + "io_uring. portable: .NET's sockets and TLS. auto: linux where it works, otherwise portable. Other protocols always use portable.")]
+    /// <summary>
+    /// How LMTP and POP3 connections are handled. linux: io_uring (epoll where the system does not allow it) and OpenSSL. epoll: the same without io_uring.
+    /// portable: .NET's sockets and TLS. auto: linux where it works, otherwise portable. Other protocols always use portable.
+    /// </summary>
     [RestartOnly]
     public TransportKind Transport { get; set; } = TransportKind.Auto;
 
-    // Without test sessions, the first few thousand messages cost twice as much CPU time as later ones (docs/performance.md).
-    [Description(
-        "After its start, while there are few clients, the node runs test sessions with itself until its code is compiled, but at most for this time. 0: "
-        + "no test sessions.")]
+    /// <summary>
+    /// After its start, while there are few clients, the node runs test sessions with itself until its code is compiled, but at most for this time. 0: no test
+    /// sessions.
+    /// </summary>
+    /// <remarks>Without test sessions, the first few thousand messages cost twice as much CPU time as later ones (docs/performance.md).</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:05:00"), RestartOnly]
     public TimeSpan Rehearsal { get; set; } = TimeSpan.FromSeconds(10);
 
-    [Description("Where the mail is kept, and the limits for messages and mailboxes.")]
+    /// <summary>Where the mail is kept, and the limits for messages and mailboxes.</summary>
     [Required, RestartOnly]
     public StoreOptions Store { get; set; } = new();
 
-    [Description("Addresses at which proxies connect. At least one.")]
+    /// <summary>Addresses at which proxies connect. At least one.</summary>
     [Required, RestartOnly]
     public List<StoreListenerOptions> Listeners { get; set; } = [];
 
-    [Description(
-        "Certificate of this store, and the CAs of the proxies' certificates. Needed if a listener uses TLS. A node that started without a certificate "
-        + "must be restarted to use one.")]
+    /// <summary>
+    /// Certificate of this store, and the CAs of the proxies' certificates. Needed if a listener uses TLS. A node that started without a certificate must be
+    /// restarted to use one.
+    /// </summary>
     public TlsOptions Tls { get; set; } = new();
 
-    [Description("How the store recognises proxies: by certificate, by token or by a master account. A proxy can log in as any user.")]
+    /// <summary>How the store recognises proxies: by certificate, by token or by a master account. A proxy can log in as any user.</summary>
     [Required, RestartOnly]
     public AccessOptions Access { get; set; } = new();
 
-    [Description("How often users may look for mail by POP3.")]
+    /// <summary>How often users may look for mail by POP3.</summary>
     [RestartOnly]
     public Pop3Options Pop3 { get; set; } = new();
 
-    [Description("How this store copies users from other stores.")]
+    /// <summary>How this store copies users from other stores.</summary>
     [RestartOnly]
     public MoveOptions Moves { get; set; } = new();
 
-    [Description("A second node that has a copy of all mail, and takes over by itself.")]
+    /// <summary>A second node that has a copy of all mail, and takes over by itself.</summary>
     [RestartOnly]
     public PairOptions Pair { get; set; } = new();
 
-    [Description("Connection to Consul, where this store registers itself. Settings that are left empty come from Consul's own environment variables.")]
+    /// <summary>Connection to Consul, where this store registers itself. Settings that are left empty come from Consul's own environment variables.</summary>
     [RestartOnly]
     public ConsulOptions Consul { get; set; } = new();
 
-    [Description("What is logged. The log always goes to standard output.")]
+    /// <summary>What is logged. The log always goes to standard output.</summary>
     public LogOptions Log { get; set; } = new();
 
     internal bool UsesTls => Listeners.Exists(listener => listener.Tls != ListenerTlsMode.None);

@@ -2,18 +2,18 @@ namespace MailProxy.Configuration;
 
 public sealed class StoreListenerOptions
 {
-    [Description("Protocol of this listener.")]
+    /// <summary>Protocol of this listener.</summary>
     [Required]
     public StoreProtocol? Protocol { get; set; }
 
-    [Description("IP address to listen on. Use 0.0.0.0 for all IPv4 addresses, :: for all addresses.")]
+    /// <summary>IP address to listen on. Use 0.0.0.0 for all IPv4 addresses, :: for all addresses.</summary>
     public string Address { get; set; } = "0.0.0.0";
 
-    [Description("TCP port. 0: any free port.")]
+    /// <summary>TCP port. 0: any free port.</summary>
     [Required, Range(0, 65535)]
     public int Port { get; set; } = -1;
 
-    [Description("none: no TLS. starttls: proxies start TLS by STARTTLS or STLS; not for http. implicit: TLS from the first byte.")]
+    /// <summary>none: no TLS. starttls: proxies start TLS by STARTTLS or STLS; not for http. implicit: TLS from the first byte.</summary>
     public ListenerTlsMode Tls { get; set; } = ListenerTlsMode.Implicit;
 
     public IPEndPoint EndPoint => new(IPAddress.Parse(Address), Port);

@@ -2,13 +2,15 @@ namespace MailProxy.Configuration;
 
 public sealed class StoreTlsOptions
 {
-    [Description("PEM file with the CAs that sign the stores' certificates. Empty: the system's CAs.")]
+    /// <summary>PEM file with the CAs that sign the stores' certificates. Empty: the system's CAs.</summary>
     public string Authorities { get; set; } = "";
 
-    [Description("PEM file with the proxy's client certificate. Needed if the proxy logs in at stores by the method external (Stores:Login). Empty: none.")]
+    /// <summary>
+    /// PEM file with the proxy's client certificate. Needed if the proxy logs in at stores by the method external (Stores:Login). Empty: none.
+    /// </summary>
     public string ClientCertificate { get; set; } = "";
 
-    [Description("PEM file with the private key of ClientCertificate.")]
+    /// <summary>PEM file with the private key of ClientCertificate.</summary>
     public string ClientKey { get; set; } = "";
 
     public IEnumerable<string> Validate(string path)

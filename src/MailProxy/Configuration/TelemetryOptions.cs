@@ -3,24 +3,26 @@ namespace MailProxy.Configuration;
 /// <summary>The section <c>Telemetry</c> of the configuration: metrics and traces for an OpenTelemetry collector.</summary>
 public sealed class TelemetryOptions
 {
-    [Description("URL of an OpenTelemetry collector that gets metrics and traces, e.g. http://192.0.2.9:4317. Empty: nothing is sent.")]
+    /// <summary>URL of an OpenTelemetry collector that gets metrics and traces, e.g. http://192.0.2.9:4317. Empty: nothing is sent.</summary>
     public string Collector { get; set; } = "";
 
-    [Description("How data is sent to the collector. grpc: usually port 4317. http: usually port 4318.")]
+    /// <summary>How data is sent to the collector. grpc: usually port 4317. http: usually port 4318.</summary>
     public CollectorProtocol Protocol { get; set; } = CollectorProtocol.Grpc;
 
-    [Description("Request headers for the collector, e.g. Authorization: Bearer ${COLLECTOR_TOKEN}.")]
+    /// <summary>Request headers for the collector, e.g. Authorization: Bearer ${COLLECTOR_TOKEN}.</summary>
     public List<string> Headers { get; set; } = [];
 
-    // A trace of a login has about ten spans of 200 octets. At 1,000 logins a second, one of a hundred makes 20 kB/s.
-    [Description("Share of the logins that are traced. 0: none. 1: all.")]
+    /// <summary>Share of the logins that are traced. 0: none. 1: all.</summary>
+    /// <remarks>A trace of a login has about ten spans of 200 octets. At 1,000 logins a second, one of a hundred makes 20 kB/s.</remarks>
     [Range(0.0, 1.0)]
     public double TracedLogins { get; set; } = 0.01;
 
-    [Description("Send metrics to the collector. Set this to false if Prometheus reads them from Http:Admin, because sending them costs CPU time for each login.")]
+    /// <summary>
+    /// Send metrics to the collector. Set this to false if Prometheus reads them from Http:Admin, because sending them costs CPU time for each login.
+    /// </summary>
     public bool Metrics { get; set; } = true;
 
-    [Description("Time between two reports of the metrics.")]
+    /// <summary>Time between two reports of the metrics.</summary>
     [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
     public TimeSpan Interval { get; set; } = TimeSpan.FromMinutes(1);
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using System.Reflection;
 using MailProxy.Configuration;
@@ -28,8 +27,7 @@ internal sealed record Setting(
             select new Setting(
                 property.Name,
                 type,
-                property.GetCustomAttribute<DescriptionAttribute>()?.Description
-                    ?? throw new InvalidOperationException($"{section}.{property.Name} has no [Description]"),
+                Summaries.Of(property),
                 // A default out of range stands for "must be set".
                 SettingNames.IsValue(type) && range?.IsValid(value) != false ? value : null,
                 range,

@@ -17,7 +17,7 @@ internal sealed partial class SettingsPage
     {
         var page = new SettingsPage();
         page.Add($"""
-            <!-- Written from the option types in src/. Change their [Description], then run: {SettingsFilesTests.Command} -->
+            <!-- Written from the option types in src/. Change their summary comments, then run: {SettingsFilesTests.Command} -->
             # Settings
 
             Every setting of a node's configuration file. `Section:Name` is the setting `Name` in the section `Section`; in the environment it is

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Reflection;
 using System.Text.Json.Nodes;
@@ -76,7 +75,7 @@ internal sealed class SettingsSchema
             schema["additionalProperties"] = false;
             schema["properties"] = new JsonObject(key.GetFields(BindingFlags.Public | BindingFlags.Static).Select(name => KeyValuePair.Create(
                 name.Name.ToLowerInvariant(),
-                (JsonNode?)AddValue(new JsonObject { ["description"] = name.GetCustomAttribute<DescriptionAttribute>()!.Description }, typeof(int), setting))));
+                (JsonNode?)AddValue(new JsonObject { ["description"] = Summaries.Of(name) }, typeof(int), setting))));
         }
         else if (SettingNames.ElementType(setting.Type) is { } element)
         {

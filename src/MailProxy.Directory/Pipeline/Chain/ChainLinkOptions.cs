@@ -3,14 +3,15 @@ namespace MailProxy.Directory.Pipeline.Chain;
 /// <summary>The settings of one provider in the section <c>Directory:Chain</c>.</summary>
 public sealed class ChainLinkOptions : ProviderOptions
 {
-    [Description("Name of this provider in the log and in 'mailproxy user test'. Empty: the value of Provider.")]
+    /// <summary>Name of this provider in the log and in 'mailproxy user test'. Empty: the value of Provider.</summary>
     public string Name { get; set; } = "";
 
     internal string EffectiveName => Name.Length > 0 ? Name : Provider;
 
-    [Description(
-        "Domains of this provider; *.example.org means all subdomains. Only the providers that list a domain are asked about it. If "
-        + "empty, the provider is asked about all domains that no provider lists, and about names without a domain.")]
+    /// <summary>
+    /// Domains of this provider; *.example.org means all subdomains. Only the providers that list a domain are asked about it. If empty, the provider is asked
+    /// about all domains that no provider lists, and about names without a domain.
+    /// </summary>
     public List<string> Domains { get; set; } = [];
 
     public override IEnumerable<string> Validate(string path)

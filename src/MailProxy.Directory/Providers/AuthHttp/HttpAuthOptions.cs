@@ -6,73 +6,76 @@ public sealed class HttpAuthOptions
     // The proxy sets these headers itself, so they cannot be configured.
     private static readonly string[] Reserved = ["Host", "Connection", "Content-Length", "Transfer-Encoding", "Traceparent"];
 
-    [Description(
-        "URLs of the service, http or https, e.g. http://127.0.0.1:9000/auth. The first URL that works gets the requests, so put "
-        + "the preferred URL first.")]
+    /// <summary>
+    /// URLs of the service, http or https, e.g. http://127.0.0.1:9000/auth. The first URL that works gets the requests, so put the preferred URL first.
+    /// </summary>
     [Required]
     public List<string> Urls { get; set; } = [];
 
-    // The default is much shorter than the 60 s of nginx. Users give up earlier, and there must be time to ask a second URL.
-    [Description("Timeout of one request to one URL, including the connection.")]
+    /// <summary>Timeout of one request to one URL, including the connection.</summary>
+    /// <remarks>The default is much shorter than the 60 s of nginx. Users give up earlier, and there must be time to ask a second URL.</remarks>
     [Range(typeof(TimeSpan), "00:00:00.05", "00:01:00")]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    // If an answer takes 20 ms, 32 connections carry 1,600 logins per second.
-    [Description("Maximum number of connections to each URL. The connections are kept open.")]
+    /// <summary>Maximum number of connections to each URL. The connections are kept open.</summary>
+    /// <remarks>If an answer takes 20 ms, 32 connections carry 1,600 logins per second.</remarks>
     [Range(1, 10_000)]
     public int Connections { get; set; } = 32;
 
-    // Each waiting login keeps a session open and takes about 1 KB of memory.
-    [Description("Maximum number of logins that wait for a connection to a URL.")]
+    /// <summary>Maximum number of logins that wait for a connection to a URL.</summary>
+    /// <remarks>Each waiting login keeps a session open and takes about 1 KB of memory.</remarks>
     [Range(0, 1_000_000)]
     public int Waiting { get; set; } = 4096;
 
-    // The default is low, because clients that have to wait for long give up and connect again.
-    [Description("Longest delay that the service can demand with Auth-Wait. A longer delay is shortened to this value.")]
+    /// <summary>Longest delay that the service can demand with Auth-Wait. A longer delay is shortened to this value.</summary>
+    /// <remarks>The default is low, because clients that have to wait for long give up and connect again.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:02:00")]
     public TimeSpan LongestWait { get; set; } = TimeSpan.FromSeconds(30);
 
-    // nginx has no such limit.
-    [Description("Maximum number of times that a request for one login is repeated while the service answers Auth-Status: WAIT.")]
+    /// <summary>Maximum number of times that a request for one login is repeated while the service answers Auth-Status: WAIT.</summary>
+    /// <remarks>nginx has no such limit.</remarks>
     [Range(0, 100)]
     public int Repeats { get; set; } = 5;
 
-    // The default is a second, because a restart of the service takes about that long. The actual pause is random: between half of this setting and all of it.
-    [Description("First pause before a failed URL is tried again. Each failure doubles it.")]
+    /// <summary>First pause before a failed URL is tried again. Each failure doubles it.</summary>
+    /// <remarks>
+    /// The default is a second, because a restart of the service takes about that long. The actual pause is random: between half of this setting and all of it.
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00.01", "00:01:00")]
     public TimeSpan ShortestPause { get; set; } = TimeSpan.FromSeconds(1);
 
-    [Description("Longest pause before a failed URL is tried again. At least ShortestPause.")]
+    /// <summary>Longest pause before a failed URL is tried again. At least ShortestPause.</summary>
     [Range(typeof(TimeSpan), "00:00:00.01", "01:00:00")]
     public TimeSpan LongestPause { get; set; } = TimeSpan.FromMinutes(1);
 
-    [Description("Further request headers, e.g. X-Auth-Key: secret. Like nginx's auth_http_header.")]
+    /// <summary>Further request headers, e.g. X-Auth-Key: secret. Like nginx's auth_http_header.</summary>
     public List<string> Headers { get; set; } = [];
 
-    [Description("PEM file with the CAs that sign the service's certificate. Empty: the system's CAs.")]
+    /// <summary>PEM file with the CAs that sign the service's certificate. Empty: the system's CAs.</summary>
     public string Authorities { get; set; } = "";
 
-    [Description("PEM file with the proxy's client certificate for the service. Empty: none.")]
+    /// <summary>PEM file with the proxy's client certificate for the service. Empty: none.</summary>
     public string ClientCertificate { get; set; } = "";
 
-    [Description("PEM file with the private key of ClientCertificate.")]
+    /// <summary>PEM file with the private key of ClientCertificate.</summary>
     public string ClientKey { get; set; } = "";
 
-    [Description("Send the client's verified certificate to the service (Auth-SSL-Cert). Like nginx's auth_http_pass_client_cert.")]
+    /// <summary>Send the client's verified certificate to the service (Auth-SSL-Cert). Like nginx's auth_http_pass_client_cert.</summary>
     public bool PassClientCertificate { get; set; }
 
-    [Description(
-        "Facts about the connection that can change the service's answer: clientAddress, listener, serverName, attempt, tls, or "
-        + "none. A cached answer is used again only if these facts, the name, the password, the protocol and the use of TLS are "
-        + "the same. Empty: all facts that the proxy sends to the service.")]
+    /// <summary>
+    /// Facts about the connection that can change the service's answer: clientAddress, listener, serverName, attempt, tls, or none. A cached answer is used
+    /// again only if these facts, the name, the password, the protocol and the use of TLS are the same. Empty: all facts that the proxy sends to the service.
+    /// </summary>
     public List<string> DecidesBy { get; set; } = [];
 
-    [Description("Local domains, for MX and LMTP. Empty: if LookUp is none, no domain is local; if LookUp is auth, the service decides.")]
+    /// <summary>Local domains, for MX and LMTP. Empty: if LookUp is none, no domain is local; if LookUp is auth, the service decides.</summary>
     public List<string> Domains { get; set; } = [];
 
-    [Description(
-        "How addresses are looked up, for MX and LMTP. none: every address in Domains is accepted, and the "
-        + "store decides at RCPT. auth: the proxy asks the service about each address, with the header Auth-Method: none.")]
+    /// <summary>
+    /// How addresses are looked up, for MX and LMTP. none: every address in Domains is accepted, and the store decides at RCPT. auth: the proxy asks the
+    /// service about each address, with the header Auth-Method: none.
+    /// </summary>
     public HttpLookUp LookUp { get; set; } = HttpLookUp.None;
 
     // The service gets all facts about the connection except the proxy's own address.

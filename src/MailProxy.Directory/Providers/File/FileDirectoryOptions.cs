@@ -7,13 +7,13 @@ public sealed class FileDirectoryOptions
     // memory of the users, perhaps 100 MB, is freed.
     private WeakReference<UserFile>? _read;
 
-    [Description("The users' file (JSON). It is read again when it changes.")]
+    /// <summary>The users' file (JSON). It is read again when it changes.</summary>
     [Required]
     public string Path { get; set; } = "";
 
-    [Description(
-        "Domain that is added to user names without a domain. Empty: the file's only domain. If the file has several domains, "
-        + "every user name must have a domain.")]
+    /// <summary>
+    /// Domain that is added to user names without a domain. Empty: the file's only domain. If the file has several domains, every user name must have a domain.
+    /// </summary>
     public string DefaultDomain { get; set; } = "";
 
     /// <summary>The first alias in the file that leads to another domain, or null if there is none. <see cref="Validate"/> must be called first.</summary>

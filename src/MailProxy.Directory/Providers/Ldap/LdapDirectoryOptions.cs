@@ -3,143 +3,151 @@ namespace MailProxy.Directory.Providers.Ldap;
 /// <summary>The settings in the section <c>Directory:Ldap</c>: the LDAP servers and the attributes of their entries.</summary>
 public sealed class LdapDirectoryOptions
 {
-    [Description("LDAP servers: ldap://host[:port] or ldaps://host[:port]. Requests go to the first server in this list that works.")]
+    /// <summary>LDAP servers: ldap://host[:port] or ldaps://host[:port]. Requests go to the first server in this list that works.</summary>
     [Required]
     public List<string> Servers { get; set; } = [];
 
-    // The proxy begins TLS before it sends anything else (RFC 4511 4.14).
-    [Description("Use StartTLS on ldap:// connections.")]
+    /// <summary>Use StartTLS on ldap:// connections.</summary>
+    /// <remarks>The proxy begins TLS before it sends anything else (RFC 4511 4.14).</remarks>
     public bool StartTls { get; set; }
 
-    [Description("PEM file with the CAs that sign the servers' certificates. Host names are always verified. Empty: the CAs of the system's ldap.conf.")]
+    /// <summary>PEM file with the CAs that sign the servers' certificates. Host names are always verified. Empty: the CAs of the system's ldap.conf.</summary>
     public string Authorities { get; set; } = "";
 
-    [Description("DN of the service account that searches. Empty: anonymous.")]
+    /// <summary>DN of the service account that searches. Empty: anonymous.</summary>
     public string BindDn { get; set; } = "";
 
-    [Description("File with the service account's password on its first line. It is read whenever a connection is opened.")]
+    /// <summary>File with the service account's password on its first line. It is read whenever a connection is opened.</summary>
     public string BindPasswordFile { get; set; } = "";
 
-    [Description("DN below which users and aliases are searched.")]
+    /// <summary>DN below which users and aliases are searched.</summary>
     [Required]
     public string Base { get; set; } = "";
 
-    [Description("subtree: search all levels below Base. onelevel: only the first.")]
+    /// <summary>subtree: search all levels below Base. onelevel: only the first.</summary>
     public LdapScope Scope { get; set; }
 
-    [Description("Who checks passwords. bind: the LDAP server. hash: the proxy, with password hashes that the service account can read.")]
+    /// <summary>Who checks passwords. bind: the LDAP server. hash: the proxy, with password hashes that the service account can read.</summary>
     public LdapMode Mode { get; set; }
 
-    [Description("Domain that is added to user names without a domain. Empty: such names are searched as they are.")]
+    /// <summary>Domain that is added to user names without a domain. Empty: such names are searched as they are.</summary>
     public string DefaultDomain { get; set; } = "";
 
-    [Description("Filter that finds the user who logs in. {user}, {local} and {domain} stand for the whole name and its parts, escaped.")]
+    /// <summary>Filter that finds the user who logs in. {user}, {local} and {domain} stand for the whole name and its parts, escaped.</summary>
     public string UserFilter { get; set; } = "(mail={user})";
 
-    [Description("Filter that finds the user or alias of a mail address. Placeholders as in UserFilter.")]
+    /// <summary>Filter that finds the user or alias of a mail address. Placeholders as in UserFilter.</summary>
     public string AddressFilter { get; set; } = "(mail={user})";
 
-    [Description("Local domains. Empty: DomainFilter finds them.")]
+    /// <summary>Local domains. Empty: DomainFilter finds them.</summary>
     public List<string> Domains { get; set; } = [];
 
-    [Description("DN below which domains are searched. Empty: Base.")]
+    /// <summary>DN below which domains are searched. Empty: Base.</summary>
     public string DomainBase { get; set; } = "";
 
-    [Description("Filter that finds a local domain, with the placeholder {domain}. It is used for domains that are not listed in Domains.")]
+    /// <summary>Filter that finds a local domain, with the placeholder {domain}. It is used for domains that are not listed in Domains.</summary>
     public string DomainFilter { get; set; } = "";
 
-    [Description("Attribute with the user's name. If it has several values, the first in alphabetical order is used.")]
+    /// <summary>Attribute with the user's name. If it has several values, the first in alphabetical order is used.</summary>
     public string Name { get; set; } = "mail";
 
-    [Description("Attribute with the id of the user's store. Empty: none.")]
+    /// <summary>Attribute with the id of the user's store. Empty: none.</summary>
     public string Home { get; set; } = "";
 
-    [Description("Attribute that makes an entry an alias. Its values are addresses or the DNs of users. Empty: none.")]
+    /// <summary>Attribute that makes an entry an alias. Its values are addresses or the DNs of users. Empty: none.</summary>
     public string Member { get; set; } = "";
 
-    [Description("Attribute that tells whether an account is disabled. Empty: none.")]
+    /// <summary>Attribute that tells whether an account is disabled. Empty: none.</summary>
     public string Disabled { get; set; } = "mailProxyDisabled";
 
-    [Description(
-        "Values of the attribute Disabled that mean that the account is disabled. Upper and lower case make no difference. &2 "
-        + "means any number in which the bit with the value 2 is set. Empty: TRUE, yes and 1.")]
+    /// <summary>
+    /// Values of the attribute Disabled that mean that the account is disabled. Upper and lower case make no difference. &amp;2 means any number in which the
+    /// bit with the value 2 is set. Empty: TRUE, yes and 1.
+    /// </summary>
     public List<string> DisabledValues { get; set; } = [];
 
-    [Description("Attribute that tells whether a password has expired. Empty: none.")]
+    /// <summary>Attribute that tells whether a password has expired. Empty: none.</summary>
     public string Expired { get; set; } = "mailProxyExpired";
 
-    [Description("Values of the attribute Expired that mean that the password has expired, in the same form as DisabledValues.")]
+    /// <summary>Values of the attribute Expired that mean that the password has expired, in the same form as DisabledValues.</summary>
     public List<string> ExpiredValues { get; set; } = [];
 
-    [Description("Attribute with the user's quota. Empty: none.")]
+    /// <summary>Attribute with the user's quota. Empty: none.</summary>
     public string Quota { get; set; } = "";
 
-    [Description("For mode hash: attributes with password hashes. One matching hash is enough. Empty: userPassword.")]
+    /// <summary>For mode hash: attributes with password hashes. One matching hash is enough. Empty: userPassword.</summary>
     public List<string> Passwords { get; set; } = [];
 
-    [Description("For mode hash: attribute with application passwords, each as label:protocols:{SCHEME}hash. Empty: none.")]
+    /// <summary>For mode hash: attribute with application passwords, each as label:protocols:{SCHEME}hash. Empty: none.</summary>
     public string AppPasswords { get; set; } = "";
 
-    [Description("Attribute with the names of the users on whose behalf this user may log in. Empty: none.")]
+    /// <summary>Attribute with the names of the users on whose behalf this user may log in. Empty: none.</summary>
     public string MayActAs { get; set; } = "";
 
-    [Description("Attribute with the networks from which the user may log in. Empty: none.")]
+    /// <summary>Attribute with the networks from which the user may log in. Empty: none.</summary>
     public string AllowNets { get; set; } = "mailProxyAllowNets";
 
-    [Description("Attribute with the protocols that the user may use. Empty: none.")]
+    /// <summary>Attribute with the protocols that the user may use. Empty: none.</summary>
     public string Protocols { get; set; } = "mailProxyProtocols";
 
-    [Description("Further attributes to keep for each user, under their lower-case names. Several values are joined by commas.")]
+    /// <summary>Further attributes to keep for each user, under their lower-case names. Several values are joined by commas.</summary>
     public List<string> Attributes { get; set; } = [];
 
-    // One thread sends about 8,000 searches a second to OpenLDAP. A check of a password takes longer than a search, because the LDAP server must compute a
-    // hash.
-    [Description(
-        "Number of threads for searches. Each thread has one connection to a server. In mode bind, the same number of further "
-        + "connections is used to check passwords.")]
+    /// <summary>
+    /// Number of threads for searches. Each thread has one connection to a server. In mode bind, the same number of further connections is used to check
+    /// passwords.
+    /// </summary>
+    /// <remarks>
+    /// One thread sends about 8,000 searches a second to OpenLDAP. A check of a password takes longer than a search, because the LDAP server must compute a
+    /// hash.
+    /// </remarks>
     [Range(1, 256)]
     public int Connections { get; set; } = 8;
 
-    // Each waiting lookup takes about 1 KB of memory.
-    [Description("Maximum number of lookups that wait for a thread. Any further lookup fails with a temporary error.")]
+    /// <summary>Maximum number of lookups that wait for a thread. Any further lookup fails with a temporary error.</summary>
+    /// <remarks>Each waiting lookup takes about 1 KB of memory.</remarks>
     [Range(1, 100_000)]
     public int Waiting { get; set; } = 1024;
 
-    // The timeout is rounded up, because the LDAP library counts in whole seconds. A search with an index takes a millisecond.
-    [Description("Timeout of one answer from one server, rounded up to full seconds.")]
+    /// <summary>Timeout of one answer from one server, rounded up to full seconds.</summary>
+    /// <remarks>The timeout is rounded up, because the LDAP library counts in whole seconds. A search with an index takes a millisecond.</remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "01:00:00")]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(3);
 
-    // If the first packet of a connection is lost, it is sent again after a second (RFC 6298). The default timeout leaves enough time for one lost packet.
-    [Description("Timeout of the TCP connection. The TLS handshake has the same timeout.")]
+    /// <summary>Timeout of the TCP connection. The TLS handshake has the same timeout.</summary>
+    /// <remarks>
+    /// If the first packet of a connection is lost, it is sent again after a second (RFC 6298). The default timeout leaves enough time for one lost packet.
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "01:00:00")]
     public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(2);
 
-    // The default is shorter than the time after which mail programs give up: 10 to 30 s.
-    [Description("Timeout of a whole lookup, including the wait for a thread and the requests to all servers.")]
+    /// <summary>Timeout of a whole lookup, including the wait for a thread and the requests to all servers.</summary>
+    /// <remarks>The default is shorter than the time after which mail programs give up: 10 to 30 s.</remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "01:00:00")]
     public TimeSpan Budget { get; set; } = TimeSpan.FromSeconds(8);
 
-    // Many firewalls forget idle connections after 5 min, so the proxy must close them earlier.
-    [Description("Connections that were idle for longer than this time are not used again.")]
+    /// <summary>Connections that were idle for longer than this time are not used again.</summary>
+    /// <remarks>Many firewalls forget idle connections after 5 min, so the proxy must close them earlier.</remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "01:00:00")]
     public TimeSpan IdleLimit { get; set; } = TimeSpan.FromMinutes(1);
 
-    // The actual pause is random: between half of this setting and all of it. So the nodes do not all try the server at the same time.
-    [Description("Longest pause before a failed server is tried again. The first pause is half a second, and each failure doubles it.")]
+    /// <summary>Longest pause before a failed server is tried again. The first pause is half a second, and each failure doubles it.</summary>
+    /// <remarks>The actual pause is random: between half of this setting and all of it. So the nodes do not all try the server at the same time.</remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "01:00:00")]
     public TimeSpan LongestPause { get; set; } = TimeSpan.FromSeconds(30);
 
-    // Each member costs one search of the directory. 5,000 searches take a second or two, which is within the setting Budget.
-    [Description("Maximum number of members of one alias, including the members of nested aliases. The same limit applies to the values of one attribute.")]
+    /// <summary>
+    /// Maximum number of members of one alias, including the members of nested aliases. The same limit applies to the values of one attribute.
+    /// </summary>
+    /// <remarks>Each member costs one search of the directory. 5,000 searches take a second or two, which is within the setting Budget.</remarks>
     [Range(1, 100_000)]
     public int Members { get; set; } = 5000;
 
-    // The pause after the first wrong password is 10 min. Each later pause is six times as long as the pause before it, up to this setting.
-    [Description(
-        "For mode bind: longest pause before the LDAP server is asked again about the same wrong password of a user. Servers "
-        + "lock an account after a few wrong passwords, and the pauses prevent this. If the user's entry changes, the server is "
-        + "asked at once. 0: ask each time.")]
+    /// <summary>
+    /// For mode bind: longest pause before the LDAP server is asked again about the same wrong password of a user. Servers lock an account after a few wrong
+    /// passwords, and the pauses prevent this. If the user's entry changes, the server is asked at once. 0: ask each time.
+    /// </summary>
+    /// <remarks>The pause after the first wrong password is 10 min. Each later pause is six times as long as the pause before it, up to this setting.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "7.00:00:00")]
     public TimeSpan WrongPasswords { get; set; } = TimeSpan.FromDays(1);
 

@@ -6,85 +6,96 @@ namespace MailProxy.Directory.Providers.OAuth;
 /// </summary>
 public sealed class OAuthOptions
 {
-    [Description("Issuer whose tokens are accepted, written exactly as in the iss claim of the tokens. It may be empty only if Introspection is used.")]
+    /// <summary>Issuer whose tokens are accepted, written exactly as in the iss claim of the tokens. It may be empty only if Introspection is used.</summary>
     public string Issuer { get; set; } = "";
 
-    // The accepted tenants must be listed, because anybody can create a tenant.
-    [Description("For Entra ID, if Issuer contains {tenantid}: ids of the tenants whose users may log in.")]
+    /// <summary>For Entra ID, if Issuer contains {tenantid}: ids of the tenants whose users may log in.</summary>
+    /// <remarks>The accepted tenants must be listed, because anybody can create a tenant.</remarks>
     public List<string> Tenants { get; set; } = [];
 
-    // The default is the URL that OpenID Connect Discovery 1.0 defines in section 4.
-    [Description("URL of the issuer's configuration. Empty: Issuer/.well-known/openid-configuration. Not used if JwksUrl, KeyFile or Introspection is set.")]
+    /// <summary>
+    /// URL of the issuer's configuration. Empty: Issuer/.well-known/openid-configuration. Not used if JwksUrl, KeyFile or Introspection is set.
+    /// </summary>
+    /// <remarks>The default is the URL that OpenID Connect Discovery 1.0 defines in section 4.</remarks>
     public string DiscoveryUrl { get; set; } = "";
 
-    // The keys have the format of RFC 7517 5.
-    [Description("URL of the issuer's keys. Empty: the URL is taken from the issuer's configuration.")]
+    /// <summary>URL of the issuer's keys. Empty: the URL is taken from the issuer's configuration.</summary>
+    /// <remarks>The keys have the format of RFC 7517 5.</remarks>
     public string JwksUrl { get; set; } = "";
 
-    [Description(
-        "File with the issuer's keys (a JSON Web Key Set), for proxies that cannot reach the issuer. The file is read again "
-        + "regularly (see Refresh), and when a token names an unknown key.")]
+    /// <summary>
+    /// File with the issuer's keys (a JSON Web Key Set), for proxies that cannot reach the issuer. The file is read again regularly (see Refresh), and when a
+    /// token names an unknown key.
+    /// </summary>
     public string KeyFile { get; set; } = "";
 
-    [Description("Ask the issuer about each token (RFC 7662) instead of verifying its signature.")]
+    /// <summary>Ask the issuer about each token (RFC 7662) instead of verifying its signature.</summary>
     public IntrospectionOptions Introspection { get; set; } = new();
 
-    // Without a check of the audience, a token that the user gave to any other service would open the mailbox.
-    [Description(
-        "Accepted audiences: a token's aud claim must name one of them, e.g. the client id or URL under which the issuer knows the "
-        + "mail service. Required if tokens are verified by their signature, or if Introspection has a /tokeninfo URL.")]
+    /// <summary>
+    /// Accepted audiences: a token's aud claim must name one of them, e.g. the client id or URL under which the issuer knows the mail service. Required if
+    /// tokens are verified by their signature, or if Introspection has a /tokeninfo URL.
+    /// </summary>
+    /// <remarks>Without a check of the audience, a token that the user gave to any other service would open the mailbox.</remarks>
     public List<string> Audiences { get; set; } = [];
 
-    // A token has its scopes in the claim "scope" or "scp".
-    [Description("Scopes that each token must have, e.g. imap. If several scopes are listed, a token needs all of them. Empty: none.")]
+    /// <summary>Scopes that each token must have, e.g. imap. If several scopes are listed, a token needs all of them. Empty: none.</summary>
+    /// <remarks>A token has its scopes in the claim "scope" or "scp".</remarks>
     public List<string> Scopes { get; set; } = [];
 
-    [Description("Accepted signature algorithms (RFC 7518). Empty: all supported algorithms.")]
+    /// <summary>Accepted signature algorithms (RFC 7518). Empty: all supported algorithms.</summary>
     [KnownAlgorithms]
     public List<string> Algorithms { get; set; } = [];
 
-    // If all machines use NTP, their clocks differ by a few seconds at most. Tokens are valid for many minutes, so a difference of a minute does no harm.
-    [Description("Allowed difference between the issuer's clock and the proxy's.")]
+    /// <summary>Allowed difference between the issuer's clock and the proxy's.</summary>
+    /// <remarks>
+    /// If all machines use NTP, their clocks differ by a few seconds at most. Tokens are valid for many minutes, so a difference of a minute does no harm.
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:05:00")]
     public TimeSpan ClockSkew { get; set; } = TimeSpan.FromMinutes(1);
 
-    [Description("Claim with the user's name: email, preferred_username, upn, username, sub or another.")]
+    /// <summary>Claim with the user's name: email, preferred_username, upn, username, sub or another.</summary>
     public string UserClaim { get; set; } = "email";
 
-    [Description("Domain that is added to user names without a domain. Empty: tokens with such a name are refused.")]
+    /// <summary>Domain that is added to user names without a domain. Empty: tokens with such a name are refused.</summary>
     public string Domain { get; set; } = "";
 
-    [Description("Claim with the id of the user's store. Empty: none.")]
+    /// <summary>Claim with the id of the user's store. Empty: none.</summary>
     public string HomeClaim { get; set; } = "";
 
-    [Description(
-        "In a chain: name of the provider that knows the users. This provider decides whether a user may log in, and where the "
-        + "user's mail is. Empty: everybody with a valid token is a user.")]
+    /// <summary>
+    /// In a chain: name of the provider that knows the users. This provider decides whether a user may log in, and where the user's mail is. Empty: everybody
+    /// with a valid token is a user.
+    /// </summary>
     public string Users { get; set; } = "";
 
-    [Description("Without Users: local domains, for MX and LMTP. The proxy accepts every address in them; the store refuses unknown users at RCPT.")]
+    /// <summary>Without Users: local domains, for MX and LMTP. The proxy accepts every address in them; the store refuses unknown users at RCPT.</summary>
     public List<string> Domains { get; set; } = [];
 
-    // It is enough to fetch the keys once an hour, because issuers publish new keys days before they use them. If a token names an unknown key, the keys are
-    // fetched at once.
-    [Description("How often the issuer's keys are fetched again.")]
+    /// <summary>How often the issuer's keys are fetched again.</summary>
+    /// <remarks>
+    /// It is enough to fetch the keys once an hour, because issuers publish new keys days before they use them. If a token names an unknown key, the keys are
+    /// fetched at once.
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:01:00", "1.00:00:00")]
     public TimeSpan Refresh { get; set; } = TimeSpan.FromHours(1);
 
-    // The default is a day, so that users can log in while the issuer is down. A longer time would be dangerous, because the issuer may have to withdraw a
-    // stolen key.
-    [Description("How long the last keys are used while the issuer cannot be reached. At least Refresh.")]
+    /// <summary>How long the last keys are used while the issuer cannot be reached. At least Refresh.</summary>
+    /// <remarks>
+    /// The default is a day, so that users can log in while the issuer is down. A longer time would be dangerous, because the issuer may have to withdraw a
+    /// stolen key.
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:01:00", "7.00:00:00")]
     public TimeSpan KeepKeys { get; set; } = TimeSpan.FromDays(1);
 
-    [Description("Timeout of one request to one URL, including the time to connect.")]
+    /// <summary>Timeout of one request to one URL, including the time to connect.</summary>
     [Range(typeof(TimeSpan), "00:00:00.05", "00:01:00")]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    [Description("PEM file with the CAs that sign the issuer's certificate. Empty: the system's CAs.")]
+    /// <summary>PEM file with the CAs that sign the issuer's certificate. Empty: the system's CAs.</summary>
     public string Authorities { get; set; } = "";
 
-    [Description("Allow http URLs of other machines. An attacker in the network can then forge tokens for every user.")]
+    /// <summary>Allow http URLs of other machines. An attacker in the network can then forge tokens for every user.</summary>
     public bool AllowHttp { get; set; }
 
     internal bool Introspects => Introspection.Urls.Count > 0;

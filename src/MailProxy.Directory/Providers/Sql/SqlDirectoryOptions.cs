@@ -3,54 +3,58 @@ namespace MailProxy.Directory.Providers.Sql;
 /// <summary>The settings in the section <c>Directory:Sql</c>: a PostgreSQL, MySQL or SQLite database with users.</summary>
 public sealed class SqlDirectoryOptions
 {
-    [Description(
-        "PostgreSQL and MySQL: connection string as Npgsql or MySqlConnector reads it, e.g. Host=db1,db2;Database=mail;Username=mailproxy;SSL Mode=VerifyFull. "
-        + "Hosts are tried in this order. Keep the password in PasswordFile, or in an environment variable as ${NAME}.")]
+    /// <summary>
+    /// PostgreSQL and MySQL: connection string as Npgsql or MySqlConnector reads it, e.g. Host=db1,db2;Database=mail;Username=mailproxy;SSL Mode=VerifyFull.
+    /// Hosts are tried in this order. Keep the password in PasswordFile, or in an environment variable as ${NAME}.
+    /// </summary>
     public string ConnectionString { get; set; } = "";
 
-    [Description("PostgreSQL and MySQL: file with the password on its first line. It is read whenever a connection is opened.")]
+    /// <summary>PostgreSQL and MySQL: file with the password on its first line. It is read whenever a connection is opened.</summary>
     public string PasswordFile { get; set; } = "";
 
-    [Description("SQLite: the database file. It is opened only for reading. If the file is replaced, the new file is opened.")]
+    /// <summary>SQLite: the database file. It is opened only for reading. If the file is replaced, the new file is opened.</summary>
     public string Path { get; set; } = "";
 
-    [Description("Domain that is added to user names without a domain. Empty: every user name must have a domain.")]
+    /// <summary>Domain that is added to user names without a domain. Empty: every user name must have a domain.</summary>
     public string DefaultDomain { get; set; } = "";
 
-    // A query takes less than a millisecond, so eight connections serve thousands of logins per second. The default of 100 connections in PostgreSQL is enough
-    // for a dozen proxies.
-    [Description("Maximum number of connections to each server, or number of threads for SQLite.")]
+    /// <summary>Maximum number of connections to each server, or number of threads for SQLite.</summary>
+    /// <remarks>
+    /// A query takes less than a millisecond, so eight connections serve thousands of logins per second. The default of 100 connections in PostgreSQL is enough
+    /// for a dozen proxies.
+    /// </remarks>
     [Range(1, 1000)]
     public int Connections { get; set; } = 8;
 
-    // The default is shorter than the time after which mail programs give up: 10 to 30 s.
-    [Description("Timeout of one lookup, including the wait for a connection.")]
+    /// <summary>Timeout of one lookup, including the wait for a connection.</summary>
+    /// <remarks>The default is shorter than the time after which mail programs give up: 10 to 30 s.</remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "00:01:00")]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    // Each waiting lookup takes about 1 KB of memory.
-    [Description("Maximum number of lookups that wait for a connection. Any further lookup fails with a temporary error.")]
+    /// <summary>Maximum number of lookups that wait for a connection. Any further lookup fails with a temporary error.</summary>
+    /// <remarks>Each waiting lookup takes about 1 KB of memory.</remarks>
     [Range(0, 1_000_000)]
     public int Waiting { get; set; } = 4096;
 
-    [Description("PostgreSQL and MySQL: use prepared statements. Behind a pooler for PostgreSQL, such as pgbouncer, prepared statements are never used.")]
+    /// <summary>PostgreSQL and MySQL: use prepared statements. Behind a pooler for PostgreSQL, such as pgbouncer, prepared statements are never used.</summary>
     public bool Prepare { get; set; } = true;
 
-    [Description("Whose tables the database has. This chooses the built-in queries. All values but mailproxy are for MySQL and MariaDB only.")]
+    /// <summary>Whose tables the database has. This chooses the built-in queries. All values but mailproxy are for MySQL and MariaDB only.</summary>
     [AllowedValues(SqlSchema.Own, "postfixadmin", "mailcow", "iredmail", "ispconfig")]
     public string Schema { get; set; } = SqlSchema.Own;
 
-    [Description(
-        "Query that finds the user who logs in, by @user. It may also use @local, @domain, @protocol, @client and @password. If empty, "
-        + "the proxy uses its built-in query for Schema.")]
+    /// <summary>
+    /// Query that finds the user who logs in, by @user. It may also use @local, @domain, @protocol, @client and @password. If empty, the proxy uses its
+    /// built-in query for Schema.
+    /// </summary>
     public string UserQuery { get; set; } = "";
 
-    [Description(
-        "Query that finds who gets the mail for the address @user. It may also use @local and @domain. If empty, the proxy uses its "
-        + "built-in query for Schema.")]
+    /// <summary>
+    /// Query that finds who gets the mail for the address @user. It may also use @local and @domain. If empty, the proxy uses its built-in query for Schema.
+    /// </summary>
     public string AddressQuery { get; set; } = "";
 
-    [Description("Query that tells whether @domain is a local domain. If empty, the proxy uses its built-in query for Schema.")]
+    /// <summary>Query that tells whether @domain is a local domain. If empty, the proxy uses its built-in query for Schema.</summary>
     public string DomainQuery { get; set; } = "";
 
     internal IEnumerable<string> Validate(string path, SqlDialect dialect) =>

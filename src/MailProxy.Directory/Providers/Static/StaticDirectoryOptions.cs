@@ -5,10 +5,10 @@ namespace MailProxy.Directory.Providers.Static;
 /// </summary>
 public sealed class StaticDirectoryOptions
 {
-    [Description("Password of all users, with its scheme: {PLAIN}secret.")]
+    /// <summary>Password of all users, with its scheme: {PLAIN}secret.</summary>
     public string Password { get; set; } = "";
 
-    [Description("Local domains. Empty: every domain is local.")]
+    /// <summary>Local domains. Empty: every domain is local.</summary>
     public List<string> Domains { get; set; } = [];
 
     public IEnumerable<string> Validate(string path) =>

@@ -2,44 +2,51 @@ namespace MailProxy.Proxy.Login.Connect;
 
 public class StoreLegOptions
 {
-    [Description(
-        "How the proxy logs in at a store. The meta key login of the store's Consul service has precedence. external: with its client certificate (SASL "
-        + "EXTERNAL). token: with a token that it signs for this login (OAUTHBEARER). master: with its own account (SASL PLAIN). password: with the "
-        + "client's password. bearer: with the client's OAuth token.")]
+    /// <summary>
+    /// How the proxy logs in at a store. The meta key login of the store's Consul service has precedence. external: with its client certificate (SASL
+    /// EXTERNAL). token: with a token that it signs for this login (OAUTHBEARER). master: with its own account (SASL PLAIN). password: with the client's
+    /// password. bearer: with the client's OAuth token.
+    /// </summary>
     public StoreLoginMethod Login { get; set; } = StoreLoginMethod.External;
 
-    [Description(
-        "Encryption of the connection if the directory names a user's store by an address that belongs to no known store: none, starttls or implicit.")]
+    /// <summary>
+    /// Encryption of the connection if the directory names a user's store by an address that belongs to no known store: none, starttls or implicit.
+    /// </summary>
     public StoreTlsMode AddressTls { get; set; } = StoreTlsMode.StartTls;
 
-    [Description("For the login method master: the proxy's account at the stores.")]
+    /// <summary>For the login method master: the proxy's account at the stores.</summary>
     public string? MasterUser { get; set; }
 
-    [Description("For the login method master: file with the password of MasterUser on its first line.")]
+    /// <summary>For the login method master: file with the password of MasterUser on its first line.</summary>
     public string? MasterPasswordFile { get; set; }
 
-    [Description(
-        "For the login method token: PEM file with the private key that signs the tokens, for the curve P-256 (openssl genpkey -algorithm EC -pkeyopt "
-        + "ec_paramgen_curve:P-256). If the file changes, the proxy reads it again.")]
+    /// <summary>
+    /// For the login method token: PEM file with the private key that signs the tokens, for the curve P-256 (openssl genpkey -algorithm EC -pkeyopt
+    /// ec_paramgen_curve:P-256). If the file changes, the proxy reads it again.
+    /// </summary>
     [RestartOnly]
     public string? TokenKeyFile { get; set; }
 
-    [Description("For the login method token: the issuer that the tokens name. At the stores, Access:TokenIssuer must have the same value.")]
+    /// <summary>For the login method token: the issuer that the tokens name. At the stores, Access:TokenIssuer must have the same value.</summary>
     [RestartOnly]
     public string TokenIssuer { get; set; } = "mailproxy";
 
-    [Description(
-        "Tell stores the client's address and the session id by IMAP ID or XCLIENT, if the stores accept them. They are sent only over TLS, except in a "
-        + "PROXY header.")]
+    /// <summary>
+    /// Tell stores the client's address and the session id by IMAP ID or XCLIENT, if the stores accept them. They are sent only over TLS, except in a PROXY
+    /// header.
+    /// </summary>
     public bool TellClientAddress { get; set; } = true;
 
-    // Some mail programs cannot edit Sieve scripts if the server lists no extensions. By default, clients see the extensions that both Dovecot and Cyrus know.
-    [Description(
-        "Sieve extensions that ManageSieve clients see before login, separated by spaces. When a store has listed its own extensions, clients see those.")]
+    /// <summary>
+    /// Sieve extensions that ManageSieve clients see before login, separated by spaces. When a store has listed its own extensions, clients see those.
+    /// </summary>
+    /// <remarks>
+    /// Some mail programs cannot edit Sieve scripts if the server lists no extensions. By default, clients see the extensions that both Dovecot and Cyrus know.
+    /// </remarks>
     public string SieveExtensions { get; set; } =
         "body comparator-i;ascii-numeric copy date envelope fileinto imap4flags index mailbox reject relational subaddress vacation variables";
 
-    [Description("Settings for stores that fail: when an address counts as down, how the proxy tests it, and how fast users return to it.")]
+    /// <summary>Settings for stores that fail: when an address counts as down, how the proxy tests it, and how fast users return to it.</summary>
     [RestartOnly]
     public StoreHealthOptions Health { get; set; } = new();
 

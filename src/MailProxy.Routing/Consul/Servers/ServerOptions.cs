@@ -3,21 +3,23 @@ namespace MailProxy.Routing.Consul.Servers;
 /// <summary>The settings for stores with several servers that share their mailboxes.</summary>
 public sealed class ServerOptions
 {
-    [Description(
-        "Program that prevents a server from writing, for example by revoking the server's NFS export or switching the server off. Its arguments are "
-        + "fence (or lift, to let the server write again), the store, the server and a number. It must end with exit code 0 when that is done. If empty, a "
-        + "server that does not answer counts as dead.")]
+    /// <summary>
+    /// Program that prevents a server from writing, for example by revoking the server's NFS export or switching the server off. Its arguments are fence (or
+    /// lift, to let the server write again), the store, the server and a number. It must end with exit code 0 when that is done. If empty, a server that does
+    /// not answer counts as dead.
+    /// </summary>
     public string Fence { get; set; } = "";
 
-    // The fence command may need to switch a machine off, which takes seconds.
-    [Description("Time limit for one call of Fence. A program that takes longer is ended and called again.")]
+    /// <summary>Time limit for one call of Fence. A program that takes longer is ended and called again.</summary>
+    /// <remarks>The fence command may need to switch a machine off, which takes seconds.</remarks>
     [Range(typeof(TimeSpan), "00:00:01", "00:10:00")]
     public TimeSpan FenceTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
-    // At 80 places (groups of users) a second, it takes 52 s to empty a server that has all 4,096 places.
-    [Description(
-        "Maximum number of places that move to another server in a second, when a server is drained, added or used again. Places are groups of users, 4096 for "
-        + "each store.")]
+    /// <summary>
+    /// Maximum number of places that move to another server in a second, when a server is drained, added or used again. Places are groups of users, 4096 for
+    /// each store.
+    /// </summary>
+    /// <remarks>At 80 places (groups of users) a second, it takes 52 s to empty a server that has all 4,096 places.</remarks>
     [Range(1, 4096)]
     public int PlacesPerSecond { get; set; } = 80;
 

@@ -3,19 +3,22 @@ namespace MailProxy.Routing.Consul.Snapshot;
 /// <summary>The settings for the copy of the routes on disk, with which a proxy can start while Consul is down.</summary>
 public sealed class RoutingSnapshotOptions
 {
-    [Description(
-        "File in which the proxy saves the last routing data from Consul, so that it can start while Consul is down. The file contains user names. "
-        + "If empty, nothing is saved.")]
+    /// <summary>
+    /// File in which the proxy saves the last routing data from Consul, so that it can start while Consul is down. The file contains user names. If empty,
+    /// nothing is saved.
+    /// </summary>
     public string File { get; set; } = "";
 
-    // A healthy Consul agent answers within milliseconds, so a longer wait would only delay the start.
-    [Description("How long a proxy waits for Consul at its start before it uses File.")]
+    /// <summary>How long a proxy waits for Consul at its start before it uses File.</summary>
+    /// <remarks>A healthy Consul agent answers within milliseconds, so a longer wait would only delay the start.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:10:00")]
     public TimeSpan After { get; set; } = TimeSpan.FromSeconds(3);
 
-    // If a user has moved since the routes were saved, the saved routes name the wrong store. The default is a week, because hardly any outage of Consul lasts
-    // longer.
-    [Description("Maximum age of the data in File. Older data is not used. The value must be above 0.")]
+    /// <summary>Maximum age of the data in File. Older data is not used. The value must be above 0.</summary>
+    /// <remarks>
+    /// If a user has moved since the routes were saved, the saved routes name the wrong store. The default is a week, because hardly any outage of Consul lasts
+    /// longer.
+    /// </remarks>
     public TimeSpan Limit { get; set; } = TimeSpan.FromDays(7);
 
     public IEnumerable<string> Validate(string path)

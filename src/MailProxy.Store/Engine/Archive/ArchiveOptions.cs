@@ -6,23 +6,23 @@ namespace MailProxy.Store.Engine.Archive;
 /// <summary>Settings of the archive (docs/store-care.md).</summary>
 public sealed class ArchiveOptions
 {
-    [Description("Where new messages are archived. none: nowhere. store: beside the mail, without a second copy on the disk. s3: in the Bucket.")]
+    /// <summary>Where new messages are archived. none: nowhere. store: beside the mail, without a second copy on the disk. s3: in the Bucket.</summary>
     public ArchiveTarget Target { get; set; }
 
-    [Description("Archived messages are deleted when they are this old, e.g. 365.00:00:00 for a year. 0: never.")]
+    /// <summary>Archived messages are deleted when they are this old, e.g. 365.00:00:00 for a year. 0: never.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "36500.00:00:00")]
     public TimeSpan Keep { get; set; }
 
-    [Description("s3: address of the service, e.g. https://s3.eu-central-1.amazonaws.com. http is allowed only on loopback.")]
+    /// <summary>s3: address of the service, e.g. https://s3.eu-central-1.amazonaws.com. http is allowed only on loopback.</summary>
     public string Url { get; set; } = "";
 
-    [Description("s3: region of the bucket.")]
+    /// <summary>s3: region of the bucket.</summary>
     public string Region { get; set; } = "us-east-1";
 
-    [Description("s3: name of the bucket, which must exist.")]
+    /// <summary>s3: name of the bucket, which must exist.</summary>
     public string Bucket { get; set; } = "";
 
-    [Description("s3: file with the id of the access key on its first line, and the secret key on its second line.")]
+    /// <summary>s3: file with the id of the access key on its first line, and the secret key on its second line.</summary>
     public string CredentialsFile { get; set; } = "";
 
     internal IEnumerable<string> Validate(string path)

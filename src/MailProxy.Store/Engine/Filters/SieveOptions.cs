@@ -6,16 +6,17 @@ namespace MailProxy.Store.Engine.Filters;
 /// <summary>Settings of Sieve (docs/store-sieve.md).</summary>
 public sealed class SieveOptions
 {
-    [Description(
-        "Name or address of the SMTP server that takes redirected mail and vacation replies, without TLS and login. "
-        + "If empty, scripts with redirect or vacation are refused.")]
+    /// <summary>
+    /// Name or address of the SMTP server that takes redirected mail and vacation replies, without TLS and login. If empty, scripts with redirect or vacation
+    /// are refused.
+    /// </summary>
     public string RelayHost { get; set; } = "";
 
-    [Description("Port of the relay.")]
+    /// <summary>Port of the relay.</summary>
     [Range(1, 65_535)]
     public int RelayPort { get; set; } = 25;
 
-    [Description("Time limit for all redirects of one message, and again for its vacation replies. The delivery waits for them.")]
+    /// <summary>Time limit for all redirects of one message, and again for its vacation replies. The delivery waits for them.</summary>
     [Range(typeof(TimeSpan), "00:00:01", "00:05:00")]
     public TimeSpan RelayTimeout { get; set; } = TimeSpan.FromSeconds(10);
 

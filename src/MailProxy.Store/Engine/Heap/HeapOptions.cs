@@ -5,16 +5,18 @@ namespace MailProxy.Store.Engine.Heap;
 /// <summary>Settings of the engine <c>heap</c>.</summary>
 public sealed class HeapOptions
 {
-    [Description("Time of day (local time) at which the quiet hours begin. During them, the store wins back the space of deleted mail.")]
+    /// <summary>Time of day (local time) at which the quiet hours begin. During them, the store wins back the space of deleted mail.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "23:59:59")]
     public TimeSpan QuietFrom { get; set; } = TimeSpan.FromHours(1);
 
-    [Description("Time of day at which the quiet hours end. If it equals QuietFrom, all hours are quiet.")]
+    /// <summary>Time of day at which the quiet hours end. If it equals QuietFrom, all hours are quiet.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "23:59:59")]
     public TimeSpan QuietUntil { get; set; } = TimeSpan.FromHours(5);
 
-    // At 20, the heap takes at most 1.25 times the size of its mail, and at most 4 octets are copied for each octet that becomes free.
-    [Description("During the quiet hours, a segment is rewritten if more than this percentage of it is deleted mail. 0: no deleted message stays on the disk.")]
+    /// <summary>
+    /// During the quiet hours, a segment is rewritten if more than this percentage of it is deleted mail. 0: no deleted message stays on the disk.
+    /// </summary>
+    /// <remarks>At 20, the heap takes at most 1.25 times the size of its mail, and at most 4 octets are copied for each octet that becomes free.</remarks>
     [Range(0, 90)]
     public int DeletedPercent { get; set; } = 20;
 

@@ -8,15 +8,16 @@ public sealed class PostgresOptions
     // Each full buffer costs a system call, and wakes the server.
     private const int WriteBufferOctets = 64 * 1024;
 
-    [Description(
-        "Connection string as Npgsql reads it, e.g. Host=db1,db2;Database=mail;Username=store;SSL Mode=VerifyFull. Of several hosts, the store uses the "
-        + "primary. Keep the password in PasswordFile, or in an environment variable as ${NAME}. Do not connect through a pooler.")]
+    /// <summary>
+    /// Connection string as Npgsql reads it, e.g. Host=db1,db2;Database=mail;Username=store;SSL Mode=VerifyFull. Of several hosts, the store uses the primary.
+    /// Keep the password in PasswordFile, or in an environment variable as ${NAME}. Do not connect through a pooler.
+    /// </summary>
     public string ConnectionString { get; set; } = "";
 
-    [Description("File with the password on its first line. It is read at the start.")]
+    /// <summary>File with the password on its first line. It is read at the start.</summary>
     public string PasswordFile { get; set; } = "";
 
-    [Description("Schema of the store's tables. The store creates it and them. Each store needs a schema of its own.")]
+    /// <summary>Schema of the store's tables. The store creates it and them. Each store needs a schema of its own.</summary>
     public string Schema { get; set; } = "mailproxy_store";
 
     /// <summary>Returns the wrong setting and what to do, or null. The text never repeats the connection string, which may have a password.</summary>

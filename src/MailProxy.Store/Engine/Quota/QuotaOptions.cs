@@ -6,19 +6,19 @@ namespace MailProxy.Store.Engine.Quota;
 /// <summary>How much mail each user may keep.</summary>
 public sealed class QuotaOptions
 {
-    [Description("Maximum size of all mail of a user, in bytes. 0: no limit.")]
+    /// <summary>Maximum size of all mail of a user, in bytes. 0: no limit.</summary>
     [Range(0, double.PositiveInfinity)]
     public long Octets { get; set; }
 
-    [Description("Maximum number of messages of a user. 0: no limit.")]
+    /// <summary>Maximum number of messages of a user. 0: no limit.</summary>
     [Range(0, double.PositiveInfinity)]
     public long Messages { get; set; }
 
-    [Description("A user gets a message from the store when new mail brings the user to this percentage of a limit. 0: no warning.")]
+    /// <summary>A user gets a message from the store when new mail brings the user to this percentage of a limit. 0: no warning.</summary>
     [Range(0, 100)]
     public int WarnPercent { get; set; } = 90;
 
-    [Description("Other limits for some users and domains. A user's own entry wins over the domain's.")]
+    /// <summary>Other limits for some users and domains. A user's own entry wins over the domain's.</summary>
     public List<QuotaRule> Rules { get; set; } = [];
 
     internal IEnumerable<string> Validate(string path) => SettingRanges.Validate(this, path).Concat(Rules.Index().SelectMany(rule =>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace MailProxy.Configuration.Reading;
 
 /// <summary>People and template tools write values in many forms. This class converts each value to the form that .NET's configuration reads.</summary>
