@@ -5,12 +5,12 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 
 namespace MailProxy.Http;
 
-/// <summary>The port at which a CA checks that a host name is ours, before it issues a certificate (ACME).</summary>
+/// <summary>Answers ACME challenges, with which a CA checks that we control a host name before it issues a certificate.</summary>
 public sealed class ChallengeListener : IAsyncDisposable
 {
     private const string Purpose = "ACME";
 
-    // A CA checks from a few places at once. Everybody can reach the port, so it must not use up the node's descriptors.
+    // A CA connects from only a few locations at once. The port is public, so a limit keeps strangers from using up the node's file descriptors.
     private const int MostConnections = 200;
 
     private static readonly SslApplicationProtocol AcmeTls = new("acme-tls/1");
@@ -19,8 +19,8 @@ public sealed class ChallengeListener : IAsyncDisposable
 
     private ChallengeListener(KestrelHost host) => _host = host;
 
-    /// <summary>For the challenge http-01 (RFC 8555 8.3).</summary>
-    /// <param name="answerFor">Gets a token, and returns its answer, or null if no order has this token.</param>
+    /// <summary>Creates a listener for the challenge http-01 (RFC 8555 8.3).</summary>
+    /// <param name="answerFor">Returns the response for a challenge token, or null if no ACME order has this token.</param>
     public static ChallengeListener ForHttp(IPEndPoint endPoint, Func<string, Task<string?>> answerFor, ILoggerFactory loggers) => new(new KestrelHost(
         Purpose, endPoint, null, null,
         application => application.MapGet("/.well-known/acme-challenge/{token}", async context =>
@@ -32,8 +32,8 @@ public sealed class ChallengeListener : IAsyncDisposable
         }),
         kestrel => kestrel.Limits.MaxConcurrentConnections = MostConnections, loggers));
 
-    /// <summary>For the challenge tls-alpn-01 (RFC 8737). The connection ends after the handshake.</summary>
-    /// <param name="certificateFor">Gets a host name, and returns the certificate that answers its challenge, or null if it has none.</param>
+    /// <summary>Creates a listener for the challenge tls-alpn-01 (RFC 8737). The connection ends after the handshake.</summary>
+    /// <param name="certificateFor">Returns the challenge certificate for a host name, or null if there is no challenge for this name.</param>
     public static ChallengeListener ForTls(IPEndPoint endPoint, Func<string, Task<SslStreamCertificateContext?>> certificateFor, ILoggerFactory loggers) =>
         new(new KestrelHost(
             Purpose, endPoint,

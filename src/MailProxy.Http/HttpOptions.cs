@@ -20,7 +20,7 @@ public sealed class HttpOptions
     public bool Tls { get; set; }
 
     /// <summary>
-    /// Networks (192.0.2.0/24) or addresses of balancers in front of users' traffic. Only their X-Forwarded-For and X-Forwarded-Proto headers are believed.
+    /// Networks (192.0.2.0/24) or addresses of balancers in front of users' traffic. Only their X-Forwarded-For and X-Forwarded-Proto headers are trusted.
     /// </summary>
     public List<string> TrustedPeers { get; set; } = [];
 

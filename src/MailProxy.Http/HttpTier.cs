@@ -62,7 +62,7 @@ public sealed class HttpTier : IAsyncDisposable
 
         if (EndPointOf(options.Admin) is { } admin)
         {
-            // Created only with the listener, because counting costs CPU time.
+            // Metrics are collected only if this listener exists to serve them, because collecting costs CPU time.
             _metrics = new MetricsCollector();
             _admin = CreateAdmin(admin, checks, _metrics, directory, loggers);
         }
@@ -92,7 +92,9 @@ public sealed class HttpTier : IAsyncDisposable
     /// <summary>Ends the request with this id. Returns 0 if there is no such request, otherwise 1.</summary>
     public int KickRequest(string id) => _running.Kick(id);
 
-    /// <summary>Accepts no more requests of users, and waits for the running ones until the token is cancelled. Health checks go on.</summary>
+    /// <summary>
+    /// Stops accepting users' requests. Waits until the running requests have ended, or until the token is cancelled. Health checks are still answered.
+    /// </summary>
     public Task StopUsersAsync(CancellationToken cancellationToken) => _users?.StopAsync(cancellationToken) ?? Task.CompletedTask;
 
     /// <summary>Opens all listeners, beginning with the one for health checks.</summary>
@@ -137,7 +139,7 @@ public sealed class HttpTier : IAsyncDisposable
         _connections?.Dispose();
     }
 
-    // These two are not a part of the constructor, so that a node without HTTP does not load Kestrel.
+    // CreateAdmin and CreateAgentCheck are kept out of the constructor, so that a node without HTTP does not load Kestrel.
     private static KestrelHost CreateAdmin(
         IPEndPoint endPoint, IReadOnlyList<IReadinessCheck> checks, MetricsCollector metrics, IUserDirectory directory, ILoggerFactory loggers) =>
         new("admin", endPoint, null, null,
@@ -158,8 +160,10 @@ public sealed class HttpTier : IAsyncDisposable
 }
 
 /// <summary>TLS and tokens for HTTP connections to stores.</summary>
-/// <param name="Tls">Returns the present CAs and client certificate for a store's host name. The certificate proves to stores that a request comes from a proxy,
-/// so that they trust the header <c>X-MailProxy-User</c>.</param>
+/// <param name="Tls">
+/// Returns the current CAs and client certificate for a store's host name. The certificate proves to stores that a request comes from a proxy, so that they
+/// trust the header <c>X-MailProxy-User</c>.
+/// </param>
 /// <param name="Tokens">Signs tokens for stores that need a token instead of a certificate; null if no store needs one.</param>
 public sealed record StoreHttpClientSettings(Func<string, TlsClientSettings> Tls, StoreTokenSource? Tokens = null)
 {

@@ -25,7 +25,7 @@ internal sealed class MoveContext(MoveConnections connections, TimeProvider time
 
     public IRouter Router => _routing.Router;
 
-    /// <exception cref="MoveException">Consul gave no routes.</exception>
+    /// <exception cref="MoveException">The routes could not be loaded from Consul.</exception>
     public async Task StartAsync(CancellationToken stop)
     {
         _routing.Start();
@@ -95,7 +95,7 @@ internal sealed class MoveContext(MoveConnections connections, TimeProvider time
 }
 
 /// <summary>The settings for the connections to Consul, the directory and the stores.</summary>
-/// <param name="ClientCertificate">The certificate that MailProxy shows to the stores, or null if the settings name none.</param>
+/// <param name="ClientCertificate">The certificate that MailProxy presents to the stores, or null if the settings name none.</param>
 /// <param name="Authorities">The certificate authorities to trust for the stores' certificates, or null to trust the system's list.</param>
 internal sealed record MoveConnections(
     ConsulOptions Consul, DirectoryOptions Directory, X509Certificate2? ClientCertificate, X509Certificate2Collection? Authorities);

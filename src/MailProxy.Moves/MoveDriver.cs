@@ -107,8 +107,8 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
         return false;
     }
 
-    // From the step Fencing on, the old store may already refuse the user for good. It is then no safer to undo the move than to continue it. So the command
-    // repeats failed requests instead of undoing the move.
+    // From the step Fencing on, the old store may already refuse the user permanently. Undoing the move is then no safer than continuing it, so failed requests
+    // are retried instead.
     private async Task RunWithRetriesAsync(IReadOnlyList<MoveAction> actions, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
@@ -133,7 +133,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
 
                 await Task.Delay(times.Retry, time, cancellationToken);
 
-                // The old store refuses the user only for a limited time. That time may be over, so the step starts again.
+                // The old store's hold (its temporary refusal of the user) may have expired in the meantime, so the step starts again from its first action.
                 actions = MoveMachine.ResumeActions(handle.Move.Step);
                 next = -1;
             }
@@ -246,7 +246,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
         Report("every proxy has confirmed");
     }
 
-    // Copies the rest of the mail, and meanwhile keeps asking the old store to refuse the user.
+    // Copies the rest of the mail, and meanwhile renews the old store's hold (its temporary refusal of the user).
     private async Task CopyRestAsync(CancellationToken cancellationToken)
     {
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -277,7 +277,8 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
     private Task CopyAsync(bool isLast, CancellationToken cancellationToken) =>
         stores.CopyAsync(handle.Move, isLast, copied => progress(new MoveProgress(handle.Move.Step, Elapsed, "copied", copied)), cancellationToken);
 
-    // One transaction writes the move's record and the user's pin. At the last step the pin names the new store, so the user's logins need not wait any longer.
+    // One transaction writes the move's record and the user's pin (per-user route). At the last step the pin names the new store, so the user's logins need not
+    // wait any longer.
     private async Task WriteAsync(MoveRecord next, CancellationToken cancellationToken)
     {
         await handle.WriteAsync(next, cancellationToken);

@@ -1,10 +1,10 @@
 namespace MailProxy.Moves;
 
 /// <summary>
-/// The steps of a move in their order, as pure functions. Three rules hold even if a command dies at any point. Rule 1: the old store refuses the user for good
-/// (it is "fenced") before the new store serves the user. Two stores therefore never serve the same user. Rule 2: the user's route changes only when the new
-/// store serves the user. Rule 3: a move can be undone only while the new store does not serve the user. To undo a move, the copy at the new store is deleted
-/// first, so that the new store can never serve the copy.
+/// The steps of a move in their order, as pure functions. Three rules hold even if a command dies at any point. Rule 1: the old store refuses the user
+/// permanently (the user is "fenced") before the new store serves the user. Two stores therefore never serve the same user. Rule 2: the user's route changes
+/// only when the new store serves the user. Rule 3: a move can be undone only while the new store does not serve the user. To undo a move, the copy at the new
+/// store is deleted first, so that the new store can never serve the copy.
 /// </summary>
 internal static class MoveMachine
 {
@@ -27,8 +27,8 @@ internal static class MoveMachine
 
     /// <summary>
     /// The actions that undo a move, in their order. First, the copy is deleted, because without a copy the new store can never serve the user. Second, the old
-    /// store ends its hold (a temporary refusal of the user). From then on, the old store also refuses a dead command's late request to set the fence (a
-    /// lasting refusal of the user). Third, the old store removes the fence, if an earlier request has set it.
+    /// store ends its hold (a temporary refusal of the user). Without the hold, the old store does not accept a delayed request from a crashed command to set
+    /// the fence (a permanent refusal of the user). Third, the old store removes the fence, if an earlier request has set it.
     /// </summary>
     public static IReadOnlyList<MoveAction> UndoActions(MoveStep step) => step switch
     {
@@ -41,16 +41,15 @@ internal static class MoveMachine
         step != MoveStep.Finishing ? step + 1 : throw new ArgumentOutOfRangeException(nameof(step), step, "this is the last step");
 
     /// <summary>
-    /// True if a move can be undone at this step. At <see cref="MoveStep.Activating"/> the new store is asked first, because it perhaps serves the user
-    /// already.
+    /// True if a move can be undone at this step. At <see cref="MoveStep.Activating"/> the new store is asked first, because it may already serve the user.
     /// </summary>
     public static bool MayUndo(MoveStep step) => step != MoveStep.Finishing;
 
     /// <summary>
-    /// True if a move can be undone although this action fails. Before <see cref="MoveStep.Activating"/>, it does no harm if the copy cannot be deleted,
-    /// because it only takes disk space. Before <see cref="MoveStep.Fencing"/>, it does no harm if the old store's hold cannot be ended, because the hold ends
-    /// by itself. From <see cref="MoveStep.Fencing"/> on, the hold must be ended. During a hold, a dead command's late request could still make the old store
-    /// refuse the user for good, and nobody would undo that.
+    /// True if undoing a move may continue after this action has failed. Before <see cref="MoveStep.Activating"/>, it does no harm if the copy cannot be
+    /// deleted, because the copy only takes disk space. Before <see cref="MoveStep.Fencing"/>, it does no harm if the old store's hold (a temporary refusal of
+    /// the user) cannot be ended, because the hold expires. From <see cref="MoveStep.Fencing"/> on, the hold must be ended. During a hold, a delayed request
+    /// from a crashed command could still make the old store refuse the user permanently, and nobody would undo that.
     /// </summary>
     public static bool MayFailInUndo(MoveAction action, MoveStep step) => action switch
     {
@@ -73,7 +72,7 @@ internal enum MoveStep
     Finishing, // The new store serves the user and the route names it. Only cleaning up is left.
 }
 
-/// <summary>An action at a store, at the proxies or in Consul. Repeating an action does no harm.</summary>
+/// <summary>An action at a store, at the proxies or in Consul. Every action is idempotent.</summary>
 internal enum MoveAction
 {
     CopyAhead, // The new store copies mail while the old store serves the user.

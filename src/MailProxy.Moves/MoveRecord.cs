@@ -18,11 +18,14 @@ internal sealed record MoveRecord(string Id, string User, string From, string To
     /// </summary>
     public string? Via { get; init; }
 
-    /// <summary>True if the user had a pin before the move. If there was no pin, undoing the move deletes the pin that the move wrote.</summary>
+    /// <summary>
+    /// True if the user had a pin (per-user route) before the move. If there was no pin, undoing the move deletes the pin that the move wrote.
+    /// </summary>
     public bool Pinned { get; init; }
 
     /// <summary>
-    /// True if a bulk move had written the user's pin before this move began. Undoing the move restores the pin of the bulk move, which can then try again.
+    /// True if a bulk move had written the user's pin (per-user route) before this move began. Undoing the move restores the pin of the bulk move, which can
+    /// then try again.
     /// </summary>
     public bool Planned { get; init; }
 
@@ -32,10 +35,10 @@ internal sealed record MoveRecord(string Id, string User, string From, string To
     /// <summary>The user's new server, if the user moves between two servers of one store. Null if the user moves to another store.</summary>
     public string? Server { get; init; }
 
-    /// <summary>The server that the user's pin named before the move, or null if the pin named no server.</summary>
+    /// <summary>The server that the user's pin (per-user route) named before the move, or null if the pin named no server.</summary>
     public string? FromServer { get; init; }
 
-    /// <summary>The value of the user's pin during the current step.</summary>
+    /// <summary>The value of the user's pin (per-user route) during the current step.</summary>
     public Pin Pin => Step switch
     {
         MoveStep.Finishing => new Pin(To) { Server = Server },
@@ -47,5 +50,5 @@ internal sealed record MoveRecord(string Id, string User, string From, string To
 }
 
 /// <summary>A move, and whether a command is working on it.</summary>
-/// <param name="IsDriven">True if a command is working on the move. A command that has died still counts as running for up to 30 s.</param>
+/// <param name="IsDriven">True if a command is working on the move. After a command has crashed, this stays true for up to 30 s.</param>
 internal sealed record MoveListing(MoveRecord Move, bool IsDriven);

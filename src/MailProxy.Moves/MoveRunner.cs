@@ -7,7 +7,7 @@ namespace MailProxy.Moves;
 internal sealed class MoveRunner(MoveContext context, MoveSettings settings, TextWriter copierOutput)
 {
     /// <param name="user">The user's canonical name.</param>
-    /// <param name="isPinned">True if the user has a pin already.</param>
+    /// <param name="isPinned">True if the user already has a pin (per-user route).</param>
     /// <param name="isPlanned">True if a bulk move wrote the user's pin.</param>
     /// <param name="stop">Cancel this to stop the move immediately. A stopped move can be resumed later.</param>
     /// <exception cref="MoveException">The move cannot begin, or cannot continue.</exception>

@@ -12,10 +12,10 @@ internal static class Terminal
 
     public static TextWriter Error => Remote.Value?.Error ?? Console.Error;
 
-    /// <summary>True if a node runs the command for a client.</summary>
+    /// <summary>True if a proxy runs the command for a client of its admin API.</summary>
     public static bool IsRemote => Remote.Value is not null;
 
-    /// <summary>The input if it is a pipe, a file or a client's; null if a person types at the keyboard.</summary>
+    /// <summary>The command's input if it comes from a pipe, a file or a client of the admin API; null if it comes from the keyboard.</summary>
     public static TextReader? Input => Remote.Value?.Input ?? (Console.IsInputRedirected ? Console.In : null);
 
     /// <summary>The person who runs the command, as <c>name@machine</c>.</summary>
@@ -28,9 +28,9 @@ internal static class Terminal
         }
     }
 
-    /// <summary>Uses a client's terminal in this method and in all methods that it calls from now on.</summary>
+    /// <summary>Redirects input and output to a client of the admin API, for the rest of the current async flow.</summary>
     public static void Use(RemoteTerminal remote) => Remote.Value = remote;
 }
 
-/// <param name="Operator">The client, for the locks and records of moves.</param>
+/// <param name="Operator">The name of the remote operator, which is written into the locks and records of moves.</param>
 internal sealed record RemoteTerminal(TextWriter Out, TextWriter Error, TextReader Input, string Operator);

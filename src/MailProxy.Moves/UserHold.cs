@@ -62,7 +62,7 @@ internal sealed class UserHold(MoveContext context)
                 $"{user.Name} is on hold because of a move. Finish it with 'mailproxy user move {user.Name} --resume', or undo it with --abort.");
         }
 
-        // Without the pin, the user would be on the store that the next rule names. If that is the same store, the pin is not needed any more.
+        // Find the store that the other routing rules would choose without the user's pin (per-user route). If it is the same store, the pin can be deleted.
         var next = context.Router.Explain(user.Name, user.Home).FirstOrDefault(look => look.Rule != RouteReason.Pin && look.Store is not null);
         return (next?.Store == pin.Store && pin.Server is null ? null : pin with { State = PinState.Active }, pin.Store);
     }

@@ -109,7 +109,7 @@ internal sealed class UserMove(MoveContext context, MoveReport report)
 
     private MoveRunner Runner(MoveRequest request) => new(context, request.Settings, report.CopierOutput);
 
-    // The user's pin names the move. If somebody has changed the pin, the move is looked up in the list of all moves.
+    // The user's pin (per-user route) normally has the id of the move. If somebody has changed the pin, the move is looked up in the list of all moves.
     private async Task<MoveListing?> FindMoveAsync(string user, CancellationToken stop)
     {
         var pin = await context.Moves.PinAsync(user, stop);

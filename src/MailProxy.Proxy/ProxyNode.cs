@@ -81,15 +81,15 @@ public sealed class ProxyNode : IDisposable
     public LoginTranscripts Transcripts => _services.Transcripts;
 
     /// <summary>
-    /// Returns the name of the user whose password the client must send. This is the name that the client sent, or if it sent a <see cref="MasterName"/>, the
-    /// name of the master user in it.
+    /// Returns the name of the user whose password the client must send. Normally this is the name that the client sent. For a name such as
+    /// <c>alice@example.org*admin</c> (see <see cref="MasterName"/>), it is the master user, <c>admin</c>.
     /// </summary>
     public string LoginOf(string typedName) => MasterName.Of(typedName, _services.Settings.MasterSeparator)?.Master ?? typedName;
 
     /// <summary>The number of sessions that are connected to a store.</summary>
     public int LinkedSessions => _services.Registry.Count;
 
-    /// <summary>The number of session counters that are not zero. Without sessions, or without limits per user, there are no counters.</summary>
+    /// <summary>The number of per-user session counters that are not zero. It is 0 if there are no sessions, or if no per-user limit is set.</summary>
     public int CountedUsers => _services.UserSessions.Entries;
 
     public ConnectionLimits Limits { get; }
@@ -126,10 +126,10 @@ public sealed class ProxyNode : IDisposable
     /// <summary>Sets a method that gets the record of each ended session, for the access log. It must not block. Call this before the first session.</summary>
     public void RecordSessions(Action<SessionRecord> record) => _services = _services with { Record = record };
 
-    /// <summary>Sets the share of the logins that are traced: 1 for all. Call this before the first session.</summary>
+    /// <summary>Sets the fraction of logins that are traced, from 0 (none) to 1 (all). Call this before the first session.</summary>
     public void TraceLogins(double share) => _services = _services with { TracedLogins = share };
 
-    /// <summary>Sets the addresses on which this node listens, so that it never takes one of them for a store and connects to itself.</summary>
+    /// <summary>Sets the addresses on which this node listens, so that it never mistakes one of them for a store and connects to itself.</summary>
     public void SetOwnListeners(IReadOnlyList<System.Net.EndPoint> bound) => _own.Set(bound);
 
     public ConnectionServerOptions ServerOptions(ListenerOptions listener) => new()

@@ -3,5 +3,5 @@ namespace MailProxy.Http.Admin;
 /// <summary>The body of <c>POST /api/v1/commands</c>: an operator's command that the node runs.</summary>
 /// <param name="Arguments">The command line without the program's name.</param>
 /// <param name="Input">The lines that the command reads, such as a new password.</param>
-/// <param name="Operator">The person who runs the command, as <c>name@machine</c>. The node cannot verify this, and logs it.</param>
+/// <param name="Operator">The person who runs the command, as <c>name@machine</c>. The node logs this name, but cannot verify it.</param>
 public sealed record AdminCommand(IReadOnlyList<string> Arguments, string Input = "", string Operator = "");

@@ -135,7 +135,7 @@ internal static class AdminEndpoints
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested)
         {
-            // The time is over, or the operator has seen enough.
+            // The requested time has passed, or the operator has disconnected.
         }
     }
 

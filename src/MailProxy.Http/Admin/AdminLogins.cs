@@ -3,6 +3,6 @@ namespace MailProxy.Http.Admin;
 /// <summary>The answer to <c>GET /v1/logins</c>: the logins of the last hour. Minutes without a login are left out.</summary>
 public sealed record AdminLogins(string Node, IReadOnlyList<AdminLoginMinute> Minutes);
 
-/// <param name="Served">Logins that were successful.</param>
-/// <param name="Failed">Logins that were not, by the reason (<c>error.type</c> in logs and metrics).</param>
+/// <param name="Served">The number of successful logins.</param>
+/// <param name="Failed">The number of failed logins for each reason (<c>error.type</c> in logs and metrics).</param>
 public sealed record AdminLoginMinute(DateTimeOffset Minute, int Served, IReadOnlyDictionary<string, int> Failed);

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace MailProxy.Http.Admin;
 
 /// <summary>An error of the API below <c>/api/v1</c> (RFC 9457).</summary>
-/// <param name="Title">The kind of the error, which is the same for all errors with this status.</param>
+/// <param name="Title">The kind of error. All errors with the same status have the same title.</param>
 /// <param name="Detail">What went wrong, or how to correct the request.</param>
 /// <param name="ExitCode">The exit code of the command that the request ran; null if it ran none.</param>
 public sealed record AdminProblem(int Status, string Title, string Detail,

@@ -3,7 +3,7 @@ namespace MailProxy.Http.Admin;
 /// <summary>What a client of the admin API may do.</summary>
 public enum AdminRole
 {
-    /// <summary>Look at everything, and change nothing.</summary>
+    /// <summary>Read-only access to everything.</summary>
     Reader,
 
     Operator,

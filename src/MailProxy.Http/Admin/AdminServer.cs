@@ -10,7 +10,7 @@ public sealed class AdminServer : IAsyncDisposable
     // 64 connections are enough for operators and their scripts. More connections could use up the node's file descriptors.
     private const int MaxConnections = 64;
 
-    // A command line with a new password is much shorter.
+    // The maximum size of a request body. Even a command line with a new password is much shorter than this.
     private const int MaxBodyBytes = 16 * 1024;
 
     private readonly KestrelHost _host;
@@ -20,7 +20,7 @@ public sealed class AdminServer : IAsyncDisposable
     /// <param name="token">Called for each request. Returns the token that clients must send, or null if they need none because the TLS handshake has checked
     /// their certificates.</param>
     /// <param name="tls">Returns the TLS options for each handshake; null to listen without TLS.</param>
-    /// <param name="extension">Runs operators' commands below <c>/api/v1</c>; null if this node does not.</param>
+    /// <param name="extension">Runs operators' commands below <c>/api/v1</c>; null if this node runs no commands.</param>
     public AdminServer(
         IPEndPoint endPoint, Func<AdminToken?> token, Func<SslServerAuthenticationOptions>? tls, IAdminNode node, ILoggerFactory loggers,
         AdminExtension? extension = null)
@@ -59,7 +59,7 @@ public sealed class AdminServer : IAsyncDisposable
     /// <exception cref="HttpListenException">The address cannot be used.</exception>
     public Task StartAsync(CancellationToken cancellationToken) => _host.StartAsync(cancellationToken);
 
-    /// <summary>Accepts no more requests, and waits for the running requests until the token is cancelled.</summary>
+    /// <summary>Stops accepting requests. Waits until the running requests have ended, or until the token is cancelled.</summary>
     public Task StopAsync(CancellationToken cancellationToken) => _host.StopAsync(cancellationToken);
 
     public ValueTask DisposeAsync() => _host.DisposeAsync();

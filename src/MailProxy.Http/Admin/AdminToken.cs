@@ -16,7 +16,7 @@ public sealed class AdminToken
 
     private AdminToken(string text) => (_text, _digest) = (text, SHA256.HashData(Encoding.ASCII.GetBytes(text)));
 
-    /// <summary>Returns the reason why a text is no valid token; null if it is valid. The message does not quote the text, which may be a secret.</summary>
+    /// <summary>Returns the reason why a text is not a valid token; null if it is valid. The message does not quote the text, which may be a secret.</summary>
     public static string? Problem(string text) => text switch
     {
         { Length: < LeastLength } => $"the token is shorter than {LeastLength} characters; make one: openssl rand -base64 24",
@@ -26,7 +26,7 @@ public sealed class AdminToken
         _ => null,
     };
 
-    /// <exception cref="ArgumentException">The text is no valid token.</exception>
+    /// <exception cref="ArgumentException">The text is not a valid token.</exception>
     public static AdminToken Of(string text) => Problem(text) is { } problem ? throw new ArgumentException(problem, nameof(text)) : new AdminToken(text);
 
     /// <summary>A new token with 192 random bits.</summary>
@@ -37,7 +37,7 @@ public sealed class AdminToken
     /// </summary>
     public bool Is(string text) => CryptographicOperations.FixedTimeEquals(SHA256.HashData(Encoding.UTF8.GetBytes(text)), _digest);
 
-    /// <summary>Returns a text's signature by this token, for the cookie of the web console.</summary>
+    /// <summary>Signs a text with this token (HMAC-SHA256). The signature is used in the cookie of the web console.</summary>
     internal string Sign(string text) => Convert.ToHexString(HMACSHA256.HashData(_digest, Encoding.UTF8.GetBytes("console " + text)));
 
     internal bool IsSigned(string text, string signature) =>

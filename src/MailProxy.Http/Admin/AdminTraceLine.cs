@@ -1,14 +1,16 @@
 namespace MailProxy.Http.Admin;
 
-/// <summary>A line of the answer to <c>GET /v1/trace</c>: what was said or done in a login that somebody watches. It holds no password.</summary>
+/// <summary>
+/// A line of the answer to <c>GET /v1/trace</c>: one protocol line or event of a login that an operator is tracing. The line contains no password.
+/// </summary>
 /// <param name="Milliseconds">The time since the client connected.</param>
 /// <param name="Session">The session's id, as in the log.</param>
-/// <param name="From"><c>client</c>, <c>proxy</c> or <c>store</c>; <c>note</c> for what happened without a word.</param>
-/// <param name="To">Whom the proxy told it, <c>client</c> or <c>store</c>; empty otherwise.</param>
+/// <param name="From">The sender: <c>client</c>, <c>proxy</c> or <c>store</c>. The value <c>note</c> marks an event in which nothing was sent.</param>
+/// <param name="To">The receiver of a line that the proxy sent: <c>client</c> or <c>store</c>. Empty for all other lines.</param>
 public sealed record AdminTraceLine(DateTimeOffset Time, double Milliseconds, string Session, string From, string To, string Text);
 
-/// <summary>Which logins to watch. At least one of both is there.</summary>
-/// <param name="User">The user's name as for a login.</param>
+/// <summary>Selects the logins to trace, by user, by client network, or by both. At least one of the two is set.</summary>
+/// <param name="User">The user's name, as a client would send it at login.</param>
 public sealed record AdminTraceFilter(string? User, IPNetwork? Client)
 {
     /// <summary>Reads an address, or a network such as <c>192.0.2.0/24</c>. Returns null if the text is neither.</summary>

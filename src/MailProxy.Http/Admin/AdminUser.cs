@@ -36,7 +36,7 @@ public sealed record AdminAccount(string State, string Detail, IReadOnlyList<str
 /// <param name="Client">The client's address, or the network of an IPv6 client.</param>
 /// <param name="Since">The time at which a login was first delayed or refused.</param>
 /// <param name="Last">The time at which a login was last delayed or refused.</param>
-/// <param name="WaitSeconds">The seconds by which the last login was delayed; 0 if it was refused.</param>
+/// <param name="WaitSeconds">The delay of the last login in seconds; 0 if it was refused.</param>
 public sealed record AdminHeldBack(string User, string Client, DateTimeOffset Since, DateTimeOffset Last, double WaitSeconds, string Reason);
 
 /// <param name="Address">Host and port.</param>

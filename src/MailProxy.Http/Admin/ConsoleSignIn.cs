@@ -5,16 +5,16 @@ using System.Security.Cryptography.X509Certificates;
 namespace MailProxy.Http.Admin;
 
 /// <summary>
-/// Signs people in to the web console. A browser cannot send the token with each request, so it gets a cookie, which is signed with the token. No proxy needs
-/// to remember the cookie, and a new token signs everybody out.
+/// Signs people in to the web console. A browser cannot send the token with each request, so it gets a cookie that is signed with the token. Proxies therefore
+/// need not store the cookie, and changing the token signs everybody out.
 /// </summary>
-/// <param name="token">Returns the token with which people may change things; null if the TLS handshake checks their certificates instead.</param>
-/// <param name="readToken">Returns the token with which people may only look; null if there is none.</param>
+/// <param name="token">Returns the token for read-write access; null if clients authenticate with TLS certificates instead.</param>
+/// <param name="readToken">Returns the read-only token; null if there is none.</param>
 public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> readToken, TimeProvider time)
 {
     public const string Page = "/console/sign-in";
 
-    // The page itself would take the form, too, if it were sent to the same path.
+    // The form is posted to a separate path. At the path of the sign-in page, the page's own endpoint would match the POST request too.
     private const string Form = Page + "/form";
     private const string Root = "/console";
     private const string CookieName = "mailproxy-console";
@@ -22,10 +22,10 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
     private const string AddressClaim = "address";
     private const int MostNameLetters = 64;
 
-    // A working day.
+    // A sign-in lasts for one working day.
     private static readonly TimeSpan Lasts = TimeSpan.FromHours(12);
 
-    /// <summary>Returns the role of a person who has an open page, or null if the sign-in has ended.</summary>
+    /// <summary>Returns the current role of a person who has a console page open, or null if the person's sign-in is no longer valid.</summary>
     public AdminRole? RoleOf(ClaimsPrincipal person) =>
         person.FindFirst(CookieClaim) is { } cookie ? Read(cookie.Value)?.Role
         : Enum.TryParse<AdminRole>(person.FindFirst(ClaimTypes.Role)?.Value, out var role) ? role : null;
@@ -40,7 +40,7 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
         context.Request.Path == "/" || context.Request.Path.StartsWithSegments(Root, StringComparison.Ordinal)
         || context.Request.Path.StartsWithSegments("/_blazor", StringComparison.Ordinal);
 
-    /// <summary>True for what people may get before they have signed in.</summary>
+    /// <summary>True for requests that need no sign-in: the sign-in page and the console's assets.</summary>
     internal static bool IsPublic(HttpContext context) =>
         context.Request.Path.StartsWithSegments(Page, StringComparison.Ordinal)
         || context.Request.Path.StartsWithSegments(Root + "/assets", StringComparison.Ordinal);
@@ -51,7 +51,7 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
     internal ClaimsPrincipal? PersonOf(HttpContext context) =>
         context.Request.Cookies[CookieName] is { } cookie && Read(cookie) is var (role, name) ? Person(context, role, name, cookie) : null;
 
-    /// <summary>Returns a person who needs no cookie here, with the name in the client certificate if there is one.</summary>
+    /// <summary>Creates the principal for a request that needs no sign-in cookie. The name comes from the client certificate, if there is one.</summary>
     internal static ClaimsPrincipal PersonWithoutCookie(HttpContext context, AdminRole role) =>
         Person(context, role, context.Connection.ClientCertificate?.GetNameInfo(X509NameType.SimpleName, forIssuer: false) ?? "someone", cookie: null);
 

@@ -35,7 +35,7 @@ public interface IAdminNode
     AdminLogins Logins();
 
     /// <summary>Returns the lines of the watched logins, until the token is cancelled.</summary>
-    /// <param name="whenWatching">Is called when no later login can be missed.</param>
+    /// <param name="whenWatching">Called as soon as tracing is active. Every matching login that begins after this call is traced.</param>
     IAsyncEnumerable<AdminTraceLine> TraceAsync(AdminTraceFilter filter, Func<Task> whenWatching, CancellationToken cancellationToken);
 
     /// <summary>Begins to drain the node, and returns at once. If the node is already draining, the drain gets the new deadline.</summary>

@@ -6,7 +6,9 @@ namespace MailProxy.Http.Autoconfig;
 /// <summary>The section <c>Http:Autoconfig</c>: the settings that mail programs get.</summary>
 public sealed class AutoconfigOptions
 {
-    /// <summary>Name under which programs reach the mail server, e.g. mail.example.org. Empty: programs get no settings from this proxy.</summary>
+    /// <summary>
+    /// Host name of the mail server that mail programs connect to, e.g. mail.example.org. Empty: mail programs get no settings from this proxy.
+    /// </summary>
     public string Host { get; set; } = "";
 
     /// <summary>Name of the mail service, which mail programs show. If empty, they show the domain of the user's address.</summary>
@@ -68,7 +70,7 @@ public sealed class AutoconfigOptions
 /// <param name="IsImplicitTls">True for TLS from the first byte, false for STARTTLS or STLS.</param>
 public sealed record OfferedService(OfferedProtocol Protocol, int Port, bool IsImplicitTls);
 
-/// <summary>The protocols that mail programs ask for.</summary>
+/// <summary>The protocols for which mail programs can get settings.</summary>
 public enum OfferedProtocol
 {
     Imap,

@@ -30,7 +30,7 @@ internal sealed class SettingsDocuments(string host, string name, IReadOnlyList<
                     new XElement("authentication", "password-cleartext"),
                     new XElement("username", "%EMAILADDRESS%"))))));
 
-    /// <summary>Outlook's Autodiscover ([MS-OXDSCLI], section 2.2.4).</summary>
+    /// <summary>The response to Outlook's Autodiscover request ([MS-OXDSCLI], section 2.2.4).</summary>
     public XDocument Outlook(string address) => new(
         new XElement(Response + "Autodiscover",
             new XElement(Settings + "Response",

@@ -17,7 +17,7 @@ public readonly record struct AgentReport(AgentState State, int WeightPercent = 
 {
     /// <summary>
     /// The line to send, without its LF (HAProxy Configuration Manual, "agent-check"). A weight alone would not end an earlier <c>drain</c>, <c>maint</c> or
-    /// <c>down</c>, so "up ready" follows.
+    /// <c>down</c>, so the weight is followed by "up ready".
     /// </summary>
     public string Line => State switch
     {

@@ -45,7 +45,7 @@ internal sealed class KestrelHost : IAsyncDisposable
         builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
         builder.Services.AddRoutingCore();
 
-        // Requests wait without blocking a thread, so they need not change to another thread after each read and write.
+        // Requests wait without blocking a thread, so they can continue inline after each read and write, without a thread switch.
         builder.Services.Configure<SocketTransportOptions>(static sockets => sockets.UnsafePreferInlineScheduling = true);
         builder.WebHost.UseKestrel(kestrel =>
         {
@@ -91,7 +91,7 @@ internal sealed class KestrelHost : IAsyncDisposable
         }
     }
 
-    /// <summary>Accepts no more requests, and waits for the running requests until the token is cancelled.</summary>
+    /// <summary>Stops accepting requests. Waits until the running requests have ended, or until the token is cancelled.</summary>
     public Task StopAsync(CancellationToken cancellationToken) => _application.StopAsync(cancellationToken);
 
     public ValueTask DisposeAsync() => _application.DisposeAsync();

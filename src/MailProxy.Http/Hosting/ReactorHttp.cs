@@ -6,11 +6,11 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 namespace MailProxy.Http.Hosting;
 
 /// <summary>
-/// Lets Kestrel serve connections of the proxy's own transport. Each connection belongs to one thread, so a request needs no change of threads.
+/// Lets Kestrel serve connections of the proxy's own socket transport. The transport binds each connection to one thread, so a request needs no thread switch.
 /// </summary>
 internal static class ReactorHttp
 {
-    /// <summary>Adapts each connection to what Kestrel expects, and begins to serve it on its own thread.</summary>
+    /// <summary>Adapts each connection to what Kestrel expects, and starts serving it on the thread to which the transport has bound it.</summary>
     public static void UseHomeThread(this ListenOptions listen) => listen.Use(next => async connection =>
     {
         var ended = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed);

@@ -4,10 +4,10 @@ using System.Runtime.CompilerServices;
 namespace MailProxy.Http.Hosting;
 
 /// <summary>
-/// The input of a connection as Kestrel expects it. When the client ends its sending direction, Kestrel ends the running request or WebSocket. The mail
-/// protocols would still send their answer.
+/// Adapts a connection's input to Kestrel. When the client half-closes the connection, Kestrel must end the running request or WebSocket. The transport alone
+/// does not signal this as a closed connection, because the mail protocols still send their answer after a half-close.
 /// </summary>
-/// <param name="ended">Cancelled when the client has ended its sending direction.</param>
+/// <param name="ended">Cancelled when the client has half-closed the connection.</param>
 internal sealed class RequestReader(PipeReader input, CancellationTokenSource ended) : PipeReader
 {
     public override void AdvanceTo(SequencePosition consumed) => input.AdvanceTo(consumed);
@@ -39,7 +39,8 @@ internal sealed class RequestReader(PipeReader input, CancellationTokenSource en
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ReadResult> WaitAsync(ValueTask<ReadResult> reading) => Seen(await reading);
 
-    // YARP uses its cancellation tokens again for later requests. The transport would take such a token for the one that it knows already.
+    // YARP reuses its cancellation tokens for later requests. The transport stays registered with the token of its last read, and would not register with a
+    // reused token again. So each read gets a new, linked token.
     private async ValueTask<ReadResult> ReadCancellableAsync(CancellationToken cancellationToken)
     {
         using var own = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -50,7 +51,7 @@ internal sealed class RequestReader(PipeReader input, CancellationTokenSource en
     {
         if (result.IsCompleted && !ended.IsCancellationRequested)
         {
-            // The callbacks are Kestrel's and YARP's, and may take a while.
+            // Cancel on the thread pool, because the cancellation callbacks of Kestrel and YARP may be slow.
             ThreadPool.UnsafeQueueUserWorkItem(static source => source.Cancel(), ended, preferLocal: false);
         }
 

@@ -3,8 +3,8 @@ using System.IO.Pipelines;
 namespace MailProxy.Http.Hosting;
 
 /// <summary>
-/// The output of a connection as Kestrel expects it. If the client is gone, the transport's flush throws an exception, but Kestrel wants a flush that is
-/// completed, and would log the exception as an error.
+/// Adapts a connection's output to Kestrel. If the client is gone, the transport's flush throws an exception, which Kestrel would log as an error. This class
+/// returns a flush result with <c>IsCompleted</c> set instead.
 /// </summary>
 internal sealed class ResponseWriter(PipeWriter output) : PipeWriter
 {
@@ -43,7 +43,7 @@ internal sealed class ResponseWriter(PipeWriter output) : PipeWriter
         return flushing.IsCompletedSuccessfully ? flushing : WaitAsync(flushing);
     }
 
-    // In the middle of a large download, a large buffer at once saves copies into larger and larger ones.
+    // After a large flush, a large download is probably running. Ask for a large buffer right away, so that the buffer need not be grown and copied repeatedly.
     private int Room(int sizeHint) => _written == 0 && _lastFlush > LargeBuffer / 4 ? Math.Max(sizeHint, LargeBuffer) : sizeHint;
 
     private static async ValueTask<FlushResult> WaitAsync(ValueTask<FlushResult> flushing)

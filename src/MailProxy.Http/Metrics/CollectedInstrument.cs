@@ -6,21 +6,23 @@ namespace MailProxy.Http.Metrics;
 /// <summary>The values of one metric, for each combination of its tags.</summary>
 internal sealed class CollectedInstrument
 {
-    // The most values in the text for Prometheus. More would fill Prometheus and this process. 3,000 stores with three values each still fit.
+    // The maximum number of values that one metric exports. The limit protects the memory of Prometheus and of this process. It is enough for 3,000 stores with
+    // three values each.
     private const int MostValues = 10_000;
 
     private static readonly double[] Seconds = [.. TimeBuckets.Seconds];
 
-    // A histogram also has a sum, a count and a bucket without a bound.
+    // Each histogram exports one value per bucket bound, and three more: the sum, the count and the +Inf bucket.
     private static readonly int MostHistograms = MostValues / (Seconds.Length + 3);
 
     private readonly Lock _gate = new();
     private readonly bool _isTotal;
 
-    // In the order of their creation, so that the text has the same order each time.
+    // The series in the order of their creation, so that /metrics always lists them in the same order.
     private readonly List<CollectedSeries> _series = [];
 
-    // By the hash code of the tags' values. Each login looks for its series, and there are thousands of them in a cluster with many stores.
+    // The series by the hash code of their tag values. Look-ups must be fast: every login updates metrics, and a cluster with many stores has thousands of
+    // series.
     private readonly ConcurrentDictionary<int, CollectedSeries[]> _byHash = new();
 
     public CollectedInstrument(Instrument instrument)
@@ -32,21 +34,21 @@ internal sealed class CollectedInstrument
             : kind.StartsWith("Counter", StringComparison.Ordinal) || kind.StartsWith("ObservableCounter", StringComparison.Ordinal) ? MetricKind.Counter
             : MetricKind.Gauge;
 
-        // These instruments report their present value. All others report changes.
+        // Observable instruments and gauges report their current value. All other instruments report changes.
         _isTotal = IsObservable || kind.StartsWith("Gauge", StringComparison.Ordinal);
     }
 
     /// <summary>The name in the code, such as <c>mailproxy.splice.io</c>.</summary>
     public string Name { get; }
 
-    /// <summary>The unit by UCUM, such as <c>s</c>, <c>By</c> or <c>{session}</c>.</summary>
+    /// <summary>The unit in UCUM notation, such as <c>s</c>, <c>By</c> or <c>{session}</c>.</summary>
     public string Unit { get; }
 
     public string Help { get; }
 
     /// <summary>
-    /// True if the values stay after the end of the part of the program that measured them, such as a directory before a change of the settings. A counter must
-    /// never fall, because Prometheus would take that for a restart.
+    /// True if the values are kept after their meter is disposed, for example when a reload of the settings replaces the user directory. A counter must never
+    /// decrease, because Prometheus would interpret that as a restart.
     /// </summary>
     public bool IsKept => !IsObservable && Kind != MetricKind.Gauge;
 
@@ -65,7 +67,7 @@ internal sealed class CollectedInstrument
         }
     }
 
-    /// <summary>Forgets the values that are measured again now, because some of them may not exist any more.</summary>
+    /// <summary>Clears the series of an observable instrument before it is read again, because some of the series may no longer exist.</summary>
     public void BeginCollection()
     {
         if (IsObservable)
@@ -84,7 +86,8 @@ internal sealed class CollectedInstrument
         (Find(hash, tags) ?? Add(hash, tags))?.Record(value, _isTotal);
     }
 
-    // Each login looks for a dozen series. The names of listeners, phases and stores differ in their length or in their last letters, so that these are enough.
+    // This hash must be cheap, because each login looks up a dozen series. It uses only the length, the first letter and the last three letters of a string.
+    // That is enough to tell the names of listeners, login phases and stores apart.
     private static int HashOf(ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         var hash = 0;
@@ -113,7 +116,7 @@ internal sealed class CollectedInstrument
         return null;
     }
 
-    // Returns null if there are too many combinations already.
+    // Adds the series for these tags. Returns null if the metric already has the maximum number of series.
     private CollectedSeries? Add(int hash, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         lock (_gate)

@@ -1,10 +1,11 @@
 namespace MailProxy.Http.Metrics;
 
 /// <summary>The values of a metric for one combination of tags.</summary>
-/// <param name="bounds">The upper bounds of a histogram's buckets, or null if the metric is no histogram.</param>
+/// <param name="bounds">The upper bounds of a histogram's buckets, or null if the metric is not a histogram.</param>
 internal sealed class CollectedSeries(KeyValuePair<string, object?>[] tags, double[]? bounds)
 {
-    // Threads that add to one number wait for each other's processor, a dozen times in each login. So each thread adds to a part of its own.
+    // The value is split into parts, and each thread picks a part by its thread id. With one shared number, the CPU cores would contend for it a dozen times in
+    // each login.
     private readonly Part?[] _parts = new Part?[8];
 
     public IReadOnlyList<KeyValuePair<string, object?>> Tags => tags;
@@ -27,7 +28,7 @@ internal sealed class CollectedSeries(KeyValuePair<string, object?>[] tags, doub
         return true;
     }
 
-    /// <param name="isTotal">True if the value replaces the last one, and false if it is added.</param>
+    /// <param name="isTotal">True to replace the stored value, false to add to it.</param>
     public void Record(double value, bool isTotal)
     {
         var index = isTotal ? 0 : Environment.CurrentManagedThreadId % _parts.Length;
@@ -35,7 +36,7 @@ internal sealed class CollectedSeries(KeyValuePair<string, object?>[] tags, doub
         part.Record(value, isTotal);
     }
 
-    /// <summary>Returns the value, or the sum of a histogram's values, and the count of values in each bucket.</summary>
+    /// <summary>Returns the current value. For a histogram, returns the sum of its values and the count in each bucket.</summary>
     public CollectedValue Read()
     {
         var sum = 0.0;

@@ -27,7 +27,7 @@ internal sealed class MetricsCollector : IDisposable
         _listener.Start();
     }
 
-    /// <summary>Passes all metrics with their present values to a function, and returns its result.</summary>
+    /// <summary>Passes all metrics with their current values to a function, and returns its result.</summary>
     public T Read<T>(Func<IReadOnlyList<CollectedInstrument>, T> read)
     {
         List<CollectedInstrument> all;
@@ -36,7 +36,7 @@ internal sealed class MetricsCollector : IDisposable
             all = [.. _instruments];
         }
 
-        // Two Prometheus servers may ask at the same time. Each reading measures some metrics anew, so the second one has to wait.
+        // Two Prometheus servers may scrape at the same time. Each scrape clears and reads the observable instruments again, so scrapes must not overlap.
         lock (_reading)
         {
             all.ForEach(instrument => instrument.BeginCollection());
@@ -49,7 +49,7 @@ internal sealed class MetricsCollector : IDisposable
 
     private void Add(Instrument instrument, MeterListener listener)
     {
-        // Prometheus reserves names with the suffix _count for histograms.
+        // Runtime metrics whose names end in ".count" are left out, because Prometheus reserves the suffix _count for histograms.
         var isWanted = instrument.Meter.Name == RuntimeMeter
             ? !instrument.Name.EndsWith(".count", StringComparison.Ordinal) : instrument.Meter.Name.StartsWith(OwnMeters, StringComparison.Ordinal);
         if (!isWanted)

@@ -48,7 +48,7 @@ internal static partial class PrometheusText
         var (bounds, count) = (values[0].Bounds, 0L);
         for (var i = 0; i <= bounds.Length; i++)
         {
-            // Each bucket also has the values of all smaller ones.
+            // Prometheus buckets are cumulative: each count includes the counts of all lower buckets.
             count += values.Sum(value => value.Buckets[i]);
             var bound = i < bounds.Length ? bounds[i].ToString(CultureInfo.InvariantCulture) : "+Inf";
             WriteLine(text, name + "_bucket", $"{labels}{(labels.Length == 0 ? "" : ",")}le=\"{bound}\"", count);

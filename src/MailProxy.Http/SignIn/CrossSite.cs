@@ -19,8 +19,8 @@ internal static class CrossSite
             return false;
         }
 
-        // All browsers send the header Origin with such requests. A program that sends neither Origin nor Sec-Fetch-Site is no browser, so no website can make
-        // it send the user's cookie.
+        // All browsers send the header Origin with cross-site requests that could change something. A program that sends neither Origin nor Sec-Fetch-Site is
+        // not a browser, so no website can make it send the user's cookie.
         string? origin = request.Headers.Origin;
         return request.Headers["Sec-Fetch-Site"].ToString() switch
         {

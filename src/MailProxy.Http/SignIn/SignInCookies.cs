@@ -22,10 +22,10 @@ internal sealed class SignInCookies(byte[] key)
     // Browsers allow 4,096 octets for the name, the value and the attributes together.
     private const int LongestText = 3_900;
 
-    // Each cookie is encrypted with its own key, so the nonce can always be the same.
+    // Each cookie is encrypted with a different key, derived from a random salt, so the nonce can always be the same.
     private static readonly byte[] Nonce = new byte[12];
 
-    /// <summary>Returns the value of a cookie.</summary>
+    /// <summary>Creates the encrypted cookie value for a sign-in that expires at <paramref name="end"/>.</summary>
     public string Write(string user, DateTimeOffset end)
     {
         byte[] text = [.. new byte[EndOctets], .. Encoding.UTF8.GetBytes(user)];
@@ -78,5 +78,5 @@ internal sealed class SignInCookies(byte[] key)
 
 /// <summary>A user who signed in on the page.</summary>
 /// <param name="User">The user's name in the directory.</param>
-/// <param name="Id">A text that no other sign-in has.</param>
+/// <param name="Id">The unique id of this sign-in.</param>
 internal sealed record SignedIn(string User, DateTimeOffset End, string Id);

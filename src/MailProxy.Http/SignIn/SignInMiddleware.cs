@@ -29,7 +29,8 @@ internal sealed class SignInMiddleware(
         _ => next(context),
     };
 
-    // A browser would follow //example.net and /\example.net to another website.
+    // Only local paths are accepted as redirect targets. A leading slash is not enough: a browser would follow //example.net and /\example.net to another
+    // website.
     private string TargetOf(string? text) =>
         text is ['/', ..] and not ['/', '/' or '\\', ..] && text.All(c => c is > ' ' and <= '~') && !text.StartsWith("/.mailproxy/", StringComparison.Ordinal)
             ? text : home;

@@ -25,7 +25,7 @@ internal sealed class SignInPage(string title, string home)
     /// the browser keep the part after <c>#</c> in the address that the user wanted to open.
     /// </summary>
     /// <param name="target">The path and query that the user wanted to open.</param>
-    /// <param name="user">The name that the user wrote before, or an empty text.</param>
+    /// <param name="user">The user name from the previous attempt, or an empty string.</param>
     /// <param name="problem">Why the user was not signed in, or an empty text.</param>
     public Task AskAsync(HttpContext context, int status, string target, string user = "", string problem = "") => WriteAsync(context, status, $"""
         {(problem.Length == 0 ? "" : $"<p role=\"alert\">{HtmlEncoder.Default.Encode(problem)}</p>")}

@@ -16,7 +16,7 @@ internal sealed class SignInSessions(SignInCookies cookies, CrossOrigin origins,
     /// <param name="user">The user's name in the directory.</param>
     public void Begin(HttpContext context, string user, DateTimeOffset end)
     {
-        // The application's cookies may belong to another user, who used this browser before.
+        // The web application's cookies are deleted if they may belong to another user, who used this browser before.
         if (cookies.Read(context.Request.Cookies[SignInCookies.Name])?.User != user)
         {
             DeleteCookies(context);
@@ -47,8 +47,8 @@ internal sealed class SignInSessions(SignInCookies cookies, CrossOrigin origins,
     public bool IsForged(HttpRequest request) => CrossSite.IsForged(request, origins.Allows);
 
     /// <summary>
-    /// Sends a browser to the sign-in page. Requests of a page's scripts get 401 instead, without the challenge that would make the browser show its own window
-    /// for the password. Returns false for programs that are no browsers. The caller must send them a challenge.
+    /// Redirects a browser to the sign-in page. Requests from a page's scripts get 401 instead, but no Basic challenge, which would open the browser's password
+    /// dialog. Returns false if the client is not a browser. The caller must then send the usual authentication challenge.
     /// </summary>
     public static bool TrySendToPage(HttpContext context)
     {
@@ -61,7 +61,8 @@ internal sealed class SignInSessions(SignInCookies cookies, CrossOrigin origins,
             return true;
         }
 
-        // The user has sent a form of the application, but is signed out. The sign-in page tells the user to sign in, go back in the browser and send it again.
+        // The user has sent a form of the application, but is signed out. The sign-in page tells the user to sign in, go back in the browser and send the form
+        // again.
         if (headers["Sec-Fetch-Mode"] == "navigate")
         {
             SendTo(context, $"{SignInMiddleware.SignInPath}?{SignInMiddleware.LateForm}");

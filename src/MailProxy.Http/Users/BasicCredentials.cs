@@ -15,7 +15,7 @@ internal sealed record BasicCredentials(string User, Secret Password)
     private const string Scheme = "Basic";
     private const string Blanks = " \t";
 
-    // SASL also limits base64 credentials to this length (RFC 4954 4).
+    // The maximum length of the base64 credentials in octets. SASL has the same limit (RFC 4954 4).
     private const int MaxTokenLength = 12_288;
 
     /// <summary>Returns null if the header has no well-formed Basic credentials.</summary>

@@ -5,7 +5,7 @@ namespace MailProxy.Http.Users;
 /// <summary>Reads the token of an Authorization header, <c>"Bearer" 1*SP b64token</c> (RFC 6750 2.1).</summary>
 internal static class BearerCredentials
 {
-    // The mail protocols also limit tokens to this length.
+    // The maximum length of a token in octets. The proxy's mail protocols have the same limit.
     private const int MaxTokenLength = 8_192;
 
     private static readonly SearchValues<char> Alphabet = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~+/");

@@ -12,7 +12,9 @@ internal sealed class ClosingServers
 
     public bool Contains(string server) => _servers.ContainsKey(server);
 
-    /// <summary>Call this before the client gets the response, because the client may then send its next request.</summary>
+    /// <summary>
+    /// Records whether the server answered with HTTP/1.0. Call this before the client gets the response, because the client may then send its next request.
+    /// </summary>
     public void Note(string server, HttpResponseMessage response)
     {
         if (response.Version == HttpVersion.Version10)

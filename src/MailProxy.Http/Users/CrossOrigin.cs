@@ -3,12 +3,12 @@ using Microsoft.Net.Http.Headers;
 namespace MailProxy.Http.Users;
 
 /// <summary>
-/// Lets web applications of other origins use the stores (CORS). Before a browser sends a request with credentials, it asks for permission with an OPTIONS
-/// request. That request has no credentials, so the proxy cannot know the user's store, and answers the request itself.
+/// Lets web applications of other origins use the stores (CORS). Before a browser sends a request with credentials, it sends a preflight request (OPTIONS). The
+/// preflight has no credentials, so the proxy cannot find the user's store, and answers the preflight itself.
 /// </summary>
 internal sealed class CrossOrigin(IReadOnlyCollection<string> origins)
 {
-    // Chromium remembers an answer for at most this time.
+    // The number of seconds for which browsers may cache a preflight response. This is the maximum that Chromium accepts.
     private const string MaxAge = "7200";
 
     private readonly HashSet<string> _origins = new(origins, StringComparer.OrdinalIgnoreCase);
@@ -17,12 +17,12 @@ internal sealed class CrossOrigin(IReadOnlyCollection<string> origins)
     public static bool IsOrigin(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https" && text == uri.GetLeftPart(UriPartial.Authority);
 
-    /// <summary>Returns true if the operator named this web application.</summary>
+    /// <summary>Returns true if this origin is listed in <c>Http:Origins</c>.</summary>
     public bool Allows(string origin) => _origins.Contains(origin);
 
     /// <summary>
-    /// Answers the OPTIONS request with which a browser asks for permission, and returns true. Returns false for all other requests, but adds the CORS headers
-    /// to their responses if the origin is allowed.
+    /// Answers a CORS preflight request (OPTIONS), and returns true. Returns false for all other requests, but adds the CORS headers to their responses if the
+    /// origin is allowed.
     /// </summary>
     public bool Answer(HttpContext context)
     {

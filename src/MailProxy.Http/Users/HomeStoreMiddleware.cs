@@ -68,8 +68,8 @@ internal sealed class HomeStoreMiddleware(
                 return;
             }
 
-            // First count the request, then read the route again. If a move of this user begins after the request was counted, the move waits for the request.
-            // If the move has begun earlier, the route has changed.
+            // Mark the user as busy first, and then read the route again. This order avoids a race with a move of the user to another store. A move that begins
+            // later waits for this request. A move that began earlier has already changed the route.
             using var busy = stores.Busy(user.Name);
             var use = decision.BeginUse();
             try
@@ -110,7 +110,7 @@ internal sealed class HomeStoreMiddleware(
             return;
         }
 
-        // The directory or a waiting move may have continued on another thread.
+        // After waiting for the directory or for a move of the user, this method may be running on another thread than the connection's.
         var home = (IHomeThreadFeature?)context.Features[typeof(IHomeThreadFeature)];
         await (home?.ReturnAsync() ?? ValueTask.CompletedTask);
         var transformer = new StoreTransformer(options, user.Name, login, target);

@@ -11,7 +11,7 @@ internal sealed class RunningRequest(HttpContext context, DirectoryUser user, Ro
 
     public string User => user.Name;
 
-    /// <summary>Cuts the request.</summary>
+    /// <summary>Aborts the request.</summary>
     public void End() => context.Abort();
 
     /// <summary>Returns true if a change of the routes has moved the user away from the store or server that serves this request.</summary>

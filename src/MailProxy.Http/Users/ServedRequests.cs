@@ -19,8 +19,8 @@ internal sealed class ServedRequests(HttpOptions options)
         && Array.Exists(_paths, path => request.Path.StartsWithSegments(path, StringComparison.Ordinal));
 
     /// <summary>
-    /// True if the path has a part <c>.</c> or <c>..</c>, also in an encoded form. The store gets the path as the client wrote it, so such a part could lead to
-    /// a path that the proxy must not serve.
+    /// True if the path has a segment <c>.</c> or <c>..</c>, even a percent-encoded one. The store gets the path as the client wrote it, so such a segment
+    /// could lead to a path that the proxy must not serve.
     /// </summary>
     /// <param name="target">The request's path and query, not decoded.</param>
     public static bool HasDots(string target)

@@ -12,7 +12,7 @@ namespace MailProxy.Http.Users;
 
 /// <summary>
 /// Connects to stores, and keeps connections for later requests. TLS is done here and not by <see cref="SocketsHttpHandler"/>, which would compare the store's
-/// certificate with the header Host. That header has the name for which the client asked.
+/// certificate with the header Host. That header has the host name that the client requested, not the store's name.
 /// </summary>
 internal sealed class StoreConnections : IDisposable
 {
@@ -29,7 +29,8 @@ internal sealed class StoreConnections : IDisposable
     private readonly HttpMessageInvoker _encryptedOnce;
     private readonly ConditionalWeakTable<TlsClientSettings, SslClientAuthenticationOptions> _options = [];
 
-    // By the thread to which the clients' connections belong. Connections to stores belong to the same thread, so a request needs no change of threads.
+    // One connection pool for each transport thread. A request uses a store connection on the same thread as the client's connection, so it needs no thread
+    // switch.
     private readonly ConcurrentDictionary<SynchronizationContext, HttpMessageInvoker> _byThread = new();
 
     /// <param name="transport">Opens the connections without TLS; null to use .NET's sockets for them.</param>
@@ -47,10 +48,10 @@ internal sealed class StoreConnections : IDisposable
 
     private delegate ValueTask<Stream> Connect(DnsEndPoint address, CancellationToken stop);
 
-    /// <summary>Gives each request a connection of its own.</summary>
+    /// <summary>Returns an HTTP client that opens a new connection for each request.</summary>
     public HttpMessageInvoker Once(StoreNode store) => store.Tls != StoreTlsMode.None ? _encryptedOnce : _clearOnce;
 
-    /// <param name="home">The thread of the client's connection, if it has one.</param>
+    /// <param name="home">The thread to which the client's connection is bound, or null if it is not bound to a thread.</param>
     public HttpMessageInvoker For(StoreNode store, IHomeThreadFeature? home) => store.Tls != StoreTlsMode.None ? _encrypted
         : _transport is null || home is null ? _clear
         : _byThread.GetOrAdd(
@@ -76,7 +77,7 @@ internal sealed class StoreConnections : IDisposable
         ConnectTimeout = ConnectTimeout,
         Expect100ContinueTimeout = ContinueTimeout,
 
-        // Every octet passes as it is, whatever its encoding.
+        // With Latin-1, every octet of a header is forwarded unchanged, whatever the header's real encoding.
         RequestHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
         ResponseHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
         ConnectCallback = (connection, cancellationToken) => connect(connection.DnsEndPoint, cancellationToken),

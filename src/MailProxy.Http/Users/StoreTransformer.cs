@@ -15,7 +15,7 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
     /// <summary>The header with the user's name in the directory, in UTF-8.</summary>
     public const string UserHeader = "X-MailProxy-User";
 
-    // The size in octets from which the proxy asks the store before it sends a body. Smaller bodies usually fit into the buffers of the TCP connection.
+    // For bodies of at least this many octets, the proxy sends "Expect: 100-continue" first. Smaller bodies usually fit into the buffers of the TCP connection.
     private const int LargeBody = 256 * 1024;
 
     private static readonly string[] Names = ["forwarded", "remote-user", "x-remote-user", "x-real-ip"];
@@ -24,7 +24,7 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
     /// <summary>The store's WWW-Authenticate if it answered 401 to the proxy's own credentials; otherwise null.</summary>
     public string? Refusal { get; private set; }
 
-    /// <summary>Gets the store's response before the client does.</summary>
+    /// <summary>Called with the store's response before the response is sent to the client.</summary>
     public Action<HttpResponseMessage>? Answered { get; set; }
 
     public override async ValueTask TransformRequestAsync(
@@ -43,7 +43,7 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
         headers.TryAddWithoutValidation("X-Forwarded-Host", host.Value);
         headers.TryAddWithoutValidation("X-Forwarded-Port", (host.Port ?? (request.IsHttps ? 443 : 80)).ToString(CultureInfo.InvariantCulture));
 
-        // Headers are written as Latin-1, which makes one octet of each character. So each character here must be one octet of the UTF-8 text.
+        // Headers are written as Latin-1, one octet per character. To send the name in UTF-8, each of its UTF-8 octets is turned into one character.
         var name = Ascii.IsValid(user) ? user : Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(user));
         headers.TryAddWithoutValidation(UserHeader, name);
         if (options.UserHeader.Length > 0)
@@ -146,7 +146,7 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
         found?.ForEach(name => headers.Remove(name));
     }
 
-    // Some servers treat '_' in names of headers like '-'.
+    // Returns true for headers that only the proxy may set. An underscore in the name counts as '-', because some servers treat the two alike.
     private bool IsOurs(string name)
     {
         var written = name.Contains('_', StringComparison.Ordinal) ? name.Replace('_', '-') : name;

@@ -39,7 +39,7 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
         return null;
     }
 
-    /// <summary>Returns false if the client could send a password in clear. The client has then already got the error response.</summary>
+    /// <summary>Returns false if the request uses plain HTTP and does not come from this machine. The client has then already got the error response.</summary>
     public async Task<bool> IsSafeAsync(HttpContext context)
     {
         var client = context.Connection.RemoteIpAddress;
@@ -138,7 +138,8 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
         }
         else if (!request.IsVouched && _refusals.Takes(request.Client))
         {
-            // fail2ban blocks addresses that appear in this log line. Users with a valid cookie of the sign-in page are not guessing, so they get no line.
+            // fail2ban blocks addresses that appear in this log line. The line is not written for users with a valid sign-in cookie, because they are not
+            // guessing passwords.
             logger.LogInformation(
                 "HTTP: login from {Client} failed: {Outcome} (user <{User}>, {Detail})", request.Client?.Address, result.Outcome, user, result.Detail);
         }

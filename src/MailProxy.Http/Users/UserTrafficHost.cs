@@ -18,7 +18,7 @@ namespace MailProxy.Http.Users;
 /// <summary>Creates the listener for users' HTTP requests. <see cref="HomeStoreMiddleware"/> forwards the requests to the users' stores with YARP.</summary>
 internal static class UserTrafficHost
 {
-    // While a telephone changes from one network to another, it may stop sending for some time. nginx also waits a minute.
+    // While a mobile phone switches networks, it may stop sending for some time. nginx also waits a minute.
     private static readonly MinDataRate SlowestBody = new(bytesPerSecond: 1, gracePeriod: TimeSpan.FromMinutes(1));
 
     /// <param name="connections">The connections to stores, which the caller disposes.</param>
@@ -126,8 +126,8 @@ internal static class UserTrafficHost
 }
 
 /// <summary>
-/// Leaves out the lines of YARP and ASP.NET about each request, because <see cref="HomeStoreMiddleware"/> logs each request in one line. Without a logger, ASP.NET
-/// also makes no log scope for each request.
+/// Suppresses the per-request log lines of YARP and ASP.NET, because <see cref="HomeStoreMiddleware"/> already logs each request in one line. Without a logger,
+/// ASP.NET also does not create a log scope for each request.
 /// </summary>
 file sealed class LoggersForRequests(ILoggerFactory loggers) : ILoggerFactory
 {
@@ -139,6 +139,6 @@ file sealed class LoggersForRequests(ILoggerFactory loggers) : ILoggerFactory
 
     public void Dispose()
     {
-        // The node disposes its loggers.
+        // Nothing to do: the node owns the wrapped logger factory, and disposes it.
     }
 }

@@ -3,7 +3,7 @@ namespace MailProxy.Moves.Bulk;
 /// <summary>Moves the users of a plan. The commands that drain a store or move slots (groups of users) use this class.</summary>
 internal sealed class BulkMove : IDisposable
 {
-    // Slots move in batches. A batch has at most this many users, because each of these users needs a pin (a key in Consul).
+    // Slots (groups of users) are moved in batches. A batch has at most this many users, because each of these users needs a pin (a per-user route in Consul).
     private const int BatchUsers = 500;
 
     private readonly MoveContext _context;
@@ -107,7 +107,8 @@ internal sealed class BulkMove : IDisposable
         }
     }
 
-    // Deletes the pin of each moved user whose slot names the same store as the pin. Keeps the pins that an operator wrote.
+    // Deletes the pins (per-user routes) that are no longer needed, because the moved user's slot (group of users) is routed to the same store. Keeps the pins
+    // that an operator wrote.
     private async Task DeletePinsAsync(CancellationToken stop)
     {
         var moved = Queue.Done.Where(user => user is { IsBySlot: true, HasHome: false } && _checkedPins.Add(user.User)).ToList();

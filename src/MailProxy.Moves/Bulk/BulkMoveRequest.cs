@@ -14,7 +14,7 @@ internal sealed record BulkMoveRequest
     /// <summary>The number of users to move at the same time.</summary>
     public int Parallel { get; init; } = 8;
 
-    /// <summary>The highest number of moves that begin in a minute, or 0 for no limit.</summary>
+    /// <summary>The maximum number of moves started per minute, or 0 for no limit.</summary>
     public int Rate { get; init; }
 
     /// <summary>A file with one user on each line, for a store that cannot list its users itself. Null if the store lists its users.</summary>

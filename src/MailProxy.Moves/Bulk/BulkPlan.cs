@@ -16,13 +16,13 @@ internal sealed record BulkPlan(string Title)
     /// <summary>The stores' new weights in the slot table, or null if the weights do not change.</summary>
     public IReadOnlyDictionary<string, int>? Weights { get; init; }
 
-    /// <summary>Users who live at an old store because their slot names it.</summary>
+    /// <summary>Users who are at an old store because their slot (group of users) is assigned to that store.</summary>
     public IReadOnlyList<Resident> SlotResidents { get; init; } = [];
 
     /// <summary>Moves that an earlier command planned or began, but did not finish.</summary>
     public IReadOnlyList<Relocation> Interrupted { get; init; } = [];
 
-    /// <summary>Users who live at the old store because a pin, the directory or their domain's key names that store.</summary>
+    /// <summary>Users who are routed to the old store by a pin (per-user route), by the directory, or by the route of their domain.</summary>
     public IReadOnlyList<Relocation> Others { get; init; } = [];
 
     public IReadOnlyList<Resident> Refused { get; init; } = [];

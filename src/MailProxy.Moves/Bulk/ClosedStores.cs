@@ -1,8 +1,8 @@
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>
-/// Prevents stores from taking new users until this object is disposed. The users of a slot are listed before the slot moves. If a new user came to the old
-/// store after that, nobody would move this user.
+/// Prevents stores from taking new users until this object is disposed. Before a slot (group of users) is moved, its users are listed. If a new user came to
+/// the old store after that, nobody would move this user.
 /// </summary>
 internal sealed class ClosedStores : IAsyncDisposable
 {
@@ -37,7 +37,7 @@ internal sealed class ClosedStores : IAsyncDisposable
         }
     }
 
-    /// <exception cref="MoveException">A store has not answered for so long that it has perhaps accepted new users again.</exception>
+    /// <exception cref="MoveException">A store has not answered for so long that it may have accepted new users again.</exception>
     public void RequireClosed()
     {
         if (_context.Time.GetElapsedTime(Volatile.Read(ref _renewed)) >= Lease)
@@ -59,7 +59,7 @@ internal sealed class ClosedStores : IAsyncDisposable
             }
             catch (Exception exception) when (exception is MoveException or OperationCanceledException)
             {
-                // The store takes new users again by itself when its lease ends.
+                // The error can be ignored: the store is closed only for a limited time (the lease), and then takes new users again by itself.
                 continue;
             }
         }
@@ -86,7 +86,7 @@ internal sealed class ClosedStores : IAsyncDisposable
             await Task.Delay(Renewal, _context.Time, _stop.Token);
             try
             {
-                // An expired lease is not renewed, because the store has perhaps accepted new users since then.
+                // An expired lease is not renewed, because the store may have accepted new users since then.
                 RequireClosed();
                 await CloseAllAsync(_stop.Token);
             }

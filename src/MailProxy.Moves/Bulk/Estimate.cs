@@ -5,7 +5,7 @@ namespace MailProxy.Moves.Bulk;
 /// <param name="Elapsed">The time since the first move began.</param>
 internal readonly record struct Estimate(int Users, long Octets, int Done, int Failed, long OctetsDone, TimeSpan Elapsed)
 {
-    // Even the move of a user without mail takes about 0.4 s. In this time, a store copies 10 MB (25 MB/s, docs/performance.md). So each user counts as if they
+    // Moving a user who has no mail still takes about 0.4 s. In this time, a store copies 10 MB (25 MB/s, docs/performance.md). So each user counts as if they
     // had 10 MB more mail.
     private const double OctetsOfUser = 10_000_000;
 

@@ -1,7 +1,7 @@
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>Limits the number of moves that begin in a minute, and spaces the moves evenly.</summary>
-/// <param name="perMinute">The highest number of moves that begin in a minute, or 0 for no limit.</param>
+/// <param name="perMinute">The maximum number of moves started per minute, or 0 for no limit.</param>
 internal sealed class Pace(int perMinute, TimeProvider time)
 {
     private readonly Lock _gate = new();

@@ -10,10 +10,12 @@ internal sealed record Relocation(string User, string From, string To)
     /// <summary>The size of the user's mail, or 0 if the store did not report it.</summary>
     public long Octets { get; init; }
 
-    /// <summary>True if the user's slot names the new store, so that the user's pin can be deleted after the move.</summary>
+    /// <summary>
+    /// True if the user's slot (group of users) is assigned to the new store. The user's pin (per-user route) can then be deleted after the move.
+    /// </summary>
     public bool IsBySlot { get; init; }
 
-    /// <summary>True if the directory names a store for this user. After the move, the user's pin overrides the directory.</summary>
+    /// <summary>True if the directory names a store for this user. After the move, the user's pin (per-user route) overrides the directory.</summary>
     public bool HasHome { get; init; }
 
     /// <summary>The id of the user's interrupted move, or null if no move of the user was interrupted.</summary>

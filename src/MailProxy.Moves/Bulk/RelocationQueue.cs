@@ -58,7 +58,7 @@ internal sealed class RelocationQueue(
         }
     }
 
-    // Takes one user for each new store in turn, so that a slow store does not keep the other stores waiting.
+    // Orders the users round-robin by their new store, so that a slow store does not keep the other stores waiting.
     private static IEnumerable<Relocation> Interleaved(IReadOnlyCollection<Relocation> users) => users
         .GroupBy(user => user.To, StringComparer.Ordinal)
         .SelectMany(group => group.Select((user, place) => (user, place)))

@@ -4,7 +4,8 @@ using MailProxy.Directory;
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>
-/// Lists the users whose mail is at a store. A reference store lists its users itself. For any other store, the operator gives a file with the users.
+/// Lists the users whose mail is at a store. MailProxy's own reference store lists its users itself. For any other store, the operator gives a file with the
+/// users.
 /// </summary>
 internal sealed class ResidentList(MoveContext context, string? file)
 {
@@ -13,7 +14,7 @@ internal sealed class ResidentList(MoveContext context, string? file)
     // Sixteen simultaneous look-ups are fast enough for a slow directory, and do not overload it.
     private const int LookUpsAtOnce = 16;
 
-    // The directory's answers are kept, because a command lists the same users many times.
+    // The directory's answers are cached, because a command lists the same users many times.
     private readonly ConcurrentDictionary<string, (string? Home, string? Problem)> _known = new(StringComparer.Ordinal);
 
     /// <summary>True if the stores list their users, false if the operator gave a file.</summary>

@@ -1,12 +1,12 @@
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>
-/// Makes batches of the slots (groups of users) that get another store. The number of users in a batch is limited, because each of them needs a pin (a route
-/// for a single user) in Consul.
+/// Splits the slots (groups of users) that move to another store into batches. The number of users in a batch is limited, because each of them needs a pin (a
+/// route for a single user) in Consul.
 /// </summary>
 internal static class SlotBatches
 {
-    /// <summary>Returns the batches in the order of the slots. A slot with more users than the limit is a batch of its own.</summary>
+    /// <summary>Returns the batches in the order of the slots. A slot with more users than the limit gets a separate batch.</summary>
     public static IEnumerable<IReadOnlyList<SlotMove>> Of(IReadOnlyList<SlotMove> moves, Func<int, int> usersOf, int mostUsers)
     {
         var batch = new List<SlotMove>();

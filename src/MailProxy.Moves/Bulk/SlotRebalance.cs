@@ -2,7 +2,7 @@ namespace MailProxy.Moves.Bulk;
 
 /// <summary>
 /// Runs <c>mailproxy slots rebalance</c> and <c>mailproxy slots assign</c>, which move slots (groups of users) and their users to other stores. A user stays at
-/// the old store if a pin, the directory or the key of the user's domain names that store.
+/// the old store if a pin (per-user route), the directory or the route of the user's domain names that store.
 /// </summary>
 internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, BulkMoveRequest request, BulkMoveReport report)
 {

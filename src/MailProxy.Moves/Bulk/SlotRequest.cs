@@ -1,6 +1,6 @@
 namespace MailProxy.Moves.Bulk;
 
-/// <summary>What the operator asked for: a share of the slots for each store, or one range of slots for one store.</summary>
+/// <summary>What the operator asked for: a share of the slots (groups of users) for each store, or one range of slots for one store.</summary>
 /// <param name="Weights">The weights that the operator gave to the stores.</param>
 /// <param name="Add">The stores that have no slots yet, but are to get some.</param>
 /// <param name="Range">A range of slots and the store that is to have the range, or null if the slots are shared by weight.</param>
@@ -9,7 +9,8 @@ internal sealed record SlotRequest(IReadOnlyDictionary<string, int> Weights, IRe
     private const int DefaultCount = 4_096;
 
     /// <summary>
-    /// The command that continues this request if the caller adds <c>--resume</c>. The command needs no weights, because it finds them in the plan in Consul.
+    /// The command line that resumes this request, without the option <c>--resume</c>, which the caller appends. The command needs no weights, because it finds
+    /// them in the plan in Consul.
     /// </summary>
     public string Command => Range is { } range ? $"mailproxy slots assign {range.From}-{range.To} {range.Store}" : "mailproxy slots rebalance";
 

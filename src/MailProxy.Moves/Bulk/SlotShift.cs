@@ -1,8 +1,9 @@
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>
-/// Gives slots (groups of users) to other stores before the mail of their users is moved. First, each user of the slots gets a pin to the old store. When every
-/// proxy uses these pins, the slot table changes, and new users of the slots appear at the new store. The users with a pin are then moved one by one.
+/// Gives slots (groups of users) to other stores before the mail of their users is moved. First, each user of the slots gets a pin (per-user route) to the old
+/// store. When every proxy uses these pins, the slot table changes, so that new users in these slots go to the new store. The users with a pin are then moved
+/// one by one.
 /// </summary>
 internal sealed class SlotShift(MoveContext context, ResidentList residents)
 {
@@ -20,7 +21,7 @@ internal sealed class SlotShift(MoveContext context, ResidentList residents)
         var table = RequireUnchanged(current, moves);
         var targets = moves.ToDictionary(move => move.Slot, move => move.To);
 
-        // Most pins are written before the stores are closed to new users, so that new users wait only for a moment.
+        // Most pins (per-user routes) are written before the stores are closed to new users, so that new users wait only for a moment.
         var users = known.Select(resident => resident.MoveWithSlot(targets, table.Count)).OfType<Relocation>()
             .ToDictionary(user => user.User, StringComparer.Ordinal);
         var pins = await PinAsync(users.Values, stop);
@@ -46,8 +47,8 @@ internal sealed class SlotShift(MoveContext context, ResidentList residents)
             ? table
             : throw new MoveException("Somebody else has changed the slot table since this was planned. Repeat the command to plan with the new table.");
 
-    // Writes the missing pins. Returns the Consul index of the newest pin. Call this even if the list of users is empty, because the newest pin may come from
-    // an interrupted command.
+    // Writes the missing pins (per-user routes). Returns the Consul index of the newest pin. Call this even if the list of users is empty, because the newest
+    // pin may come from an interrupted command.
     private Task<ulong> PinAsync(IReadOnlyCollection<Relocation> users, CancellationToken stop) =>
         context.Routes.Pins.PlanAsync([.. users.Select(user => new PlannedUser(user.User, user.From, user.To))], stop);
 }

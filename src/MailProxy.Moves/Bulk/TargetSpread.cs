@@ -1,6 +1,8 @@
 namespace MailProxy.Moves.Bulk;
 
-/// <summary>Spreads users over stores by weight. Users with much mail are placed first, each at the store that has the least mail for its weight.</summary>
+/// <summary>
+/// Spreads users over stores by weight. The largest mailboxes are placed first. Each goes to the store that has the least mail relative to its weight.
+/// </summary>
 internal static class TargetSpread
 {
     // Each user counts as if they had 10 MB more mail, because even a user without mail has sessions and will get mail.

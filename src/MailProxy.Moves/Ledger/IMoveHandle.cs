@@ -9,15 +9,15 @@ internal interface IMoveHandle : IAsyncDisposable
     /// <summary>Cancelled when this command loses its lock. After that, another command can take over the move.</summary>
     CancellationToken Lost { get; }
 
-    /// <summary>Writes the move's record and the user's pin to Consul in one transaction.</summary>
+    /// <summary>Writes the move's record and the user's pin (per-user route) to Consul in one transaction.</summary>
     Task WriteAsync(MoveRecord next, CancellationToken cancellationToken);
 
     /// <summary>Lists the running proxies that have not confirmed yet that the user is on hold.</summary>
     Task<IReadOnlyList<string>> UnconfirmedAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Deletes the move's record and the proxies' confirmations. If <paramref name="restore"/> is true, the user's pin gets back the value that it had before
-    /// the move.
+    /// Deletes the move's record and the proxies' confirmations. If <paramref name="restore"/> is true, the user's pin (per-user route) is reset to its value
+    /// from before the move.
     /// </summary>
     Task ForgetAsync(bool restore, CancellationToken cancellationToken);
 }

@@ -27,14 +27,14 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
     public async Task<MoveListing?> FindAsync(string id, CancellationToken cancellationToken) =>
         ConsulKeys.IdProblem(id) is null && await consul.GetAsync(_keys.Move(id), cancellationToken) is { } pair ? Listing(pair) : null;
 
-    // Lists the moves, except those whose record cannot be read. Keys below the key of a move are not moves, but confirmations from the proxies.
+    // Lists the moves, except those whose record cannot be read. Sub-keys of a move's key are skipped, because they are the proxies' confirmations.
     public async Task<IReadOnlyList<MoveListing>> ListAsync(CancellationToken cancellationToken) =>
     [
         .. (await consul.ListAsync(_keys.Moves, cancellationToken)).Where(pair => !pair.Key[_keys.Moves.Length..].Contains('/'))
             .Select(pair => TryList(pair, out _)).OfType<MoveListing>(),
     ];
 
-    /// <summary>Writes the move's record, its lock and the user's pin in one transaction.</summary>
+    /// <summary>Writes the move's record, its lock and the user's pin (per-user route) in one transaction.</summary>
     /// <exception cref="MoveException">The user is being moved already, or is on hold.</exception>
     public async Task<IMoveHandle> BeginAsync(MoveRecord move, CancellationToken cancellationToken)
     {
@@ -159,7 +159,7 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
             }
             catch (ConsulException e) when (e.Fault is not (ConsulFault.Denied or ConsulFault.Permanent))
             {
-                // Perhaps Consul granted the lock, and only its reply was lost. When this method returns null, the Consul session ends, and so does the lock.
+                // Consul may have granted the lock, and only its reply was lost. Returning null is safe: it ends the Consul session, which releases the lock.
                 // The caller then reads the record again.
                 return null;
             }

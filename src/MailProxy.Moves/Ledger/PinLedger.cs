@@ -75,8 +75,8 @@ internal sealed class PinLedger(RetryingConsul consul)
         return deleted;
     }
 
-    /// <summary>Changes the pin of one user. If somebody else changes it at the same time, the change is made again from the new pin.</summary>
-    /// <param name="change">Gets the pin, or null if the user has none. Returns the new pin, or null to delete it.</param>
+    /// <summary>Changes the pin of one user. If somebody else changes the pin at the same time, this method reads the pin again and retries.</summary>
+    /// <param name="change">Receives the current pin, or null if the user has none. Returns the new pin, or null to delete it.</param>
     public async Task ChangeAsync(string user, Func<Pin?, Pin?> change, CancellationToken cancellationToken)
     {
         var isDone = false;

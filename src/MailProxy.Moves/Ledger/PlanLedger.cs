@@ -60,5 +60,5 @@ internal sealed class PlanLedger(RetryingConsul consul)
 }
 
 /// <summary>A plan, and whether a command is working on it.</summary>
-/// <param name="IsDriven">True if a command is carrying out the plan. A command that has died still counts as running for up to 30 s.</param>
+/// <param name="IsDriven">True if a command is carrying out the plan. After a command has crashed, this stays true for up to 30 s.</param>
 internal sealed record PlanListing(PlanRecord Plan, bool IsDriven);

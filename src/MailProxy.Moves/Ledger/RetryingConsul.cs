@@ -1,6 +1,6 @@
 namespace MailProxy.Moves.Ledger;
 
-/// <summary>Repeats requests for up to 30 s while Consul has no leader or does not answer. The election of a leader takes up to 17 s.</summary>
+/// <summary>Retries requests for up to 30 s while Consul has no leader or does not answer. The election of a leader takes up to 17 s.</summary>
 internal sealed class RetryingConsul(IConsulClient client, string prefix, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -12,7 +12,7 @@ internal sealed class RetryingConsul(IConsulClient client, string prefix, TimePr
     {
     }
 
-    /// <summary>The client that sends each request only once. Use this client inside <see cref="RunAsync{T}"/>, which repeats failed requests.</summary>
+    /// <summary>The client that sends each request only once. Use this client inside <see cref="RunAsync{T}"/>, which retries failed requests.</summary>
     public IConsulClient Client => client;
 
     public ConsulKeys Keys { get; } = new(prefix);
@@ -23,7 +23,7 @@ internal sealed class RetryingConsul(IConsulClient client, string prefix, TimePr
         ? new MoveException($"Consul does not permit this: {e.Message}. The rights that the token needs: docs/moving-users.md, Rights.", e)
         : new MoveException($"Consul: {e.Message}", e);
 
-    /// <summary>Sends a request, and repeats it until it succeeds. Consul perhaps gets the request twice, so the second one must do no harm.</summary>
+    /// <summary>Sends a request, and retries it after temporary errors. The request must be idempotent, because Consul may receive it twice.</summary>
     /// <exception cref="MoveException">Consul refused the request, or did not answer for half a minute.</exception>
     public async Task<T> RunAsync<T>(Func<Task<T>> ask, CancellationToken cancellationToken)
     {

@@ -15,7 +15,8 @@ internal sealed class ServingProxies(RetryingConsul consul)
         var serving = nodes.Where(pair => pair.Session is not null)
             .ToDictionary(pair => pair.Key[consul.Keys.Proxies.Length..], LiveProxies.Read, StringComparer.Ordinal);
 
-        // A proxy has no key if its version is old, or if its token lacks the right to write the key. Such a proxy is found by its service in Consul.
+        // A proxy has no key in mailproxy/proxies/ if its version is old, or if its Consul token may not write that key. Such a proxy is found by its service
+        // in Consul.
         var services = await consul.RunAsync(
             () => consul.Client.Health.ServiceAsync(ProxyRegistration.ServiceName, default, cancellationToken), cancellationToken);
         foreach (var instance in services.Value.Where(instance => instance.Checks.All(check => check.Status != HealthStatus.Critical)))
@@ -35,15 +36,15 @@ internal sealed class ServingProxies(RetryingConsul consul)
     }
 
     /// <summary>
-    /// Returns the sorted names of the proxies that are not ready. If Consul lists no proxy at all, the result is a text that says so, because the token may
-    /// lack the right to read the keys.
+    /// Returns the sorted names of the proxies that are not ready. If Consul lists no proxy at all, the result is not empty, but has a message that says so.
+    /// The reason is that proxies may be running, and the Consul token may only lack the right to read their keys.
     /// </summary>
     public static IReadOnlyList<string> NotReady(IReadOnlyDictionary<string, ProxyDocument?> serving, Func<string, bool> isReady) => serving.Count == 0
         ? ["(no live proxy is listed: does none run, or may this token not read them?)"]
         : [.. serving.Keys.Where(node => !isReady(node)).Order(StringComparer.Ordinal)];
 
-    /// <summary>Waits until every proxy uses the pins and slots that Consul had at these indexes, or newer ones.</summary>
-    /// <exception cref="MoveException">The time is over, but some proxies still use older routes. The message names these proxies.</exception>
+    /// <summary>Waits until every proxy has loaded the pins (per-user routes) and the slot table up to at least these Consul indexes.</summary>
+    /// <exception cref="MoveException">The wait timed out, and some proxies still use older routes. The message names these proxies.</exception>
     public async Task AwaitAsync(ulong pins, ulong slots, TimeSpan patience, CancellationToken cancellationToken)
     {
         var started = consul.Time.GetTimestamp();

@@ -2,7 +2,7 @@ namespace MailProxy.Moves.Ledger;
 
 /// <summary>
 /// Reads and writes the slot table (<c>mailproxy/slots</c>), which names a store for each group of users. If two commands change the table at the same time,
-/// the second is refused.
+/// the second change is refused.
 /// </summary>
 internal sealed class SlotLedger(RetryingConsul consul)
 {

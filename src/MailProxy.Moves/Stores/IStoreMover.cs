@@ -18,18 +18,18 @@ internal interface IStoreMover
     /// <summary>Ends the refusal that <see cref="HoldSourceAsync"/> began. Does not end a refusal that <see cref="FenceSourceAsync"/> began.</summary>
     Task ReleaseSourceAsync(MoveRecord move, CancellationToken cancellationToken);
 
-    /// <summary>Fences the user: the old store refuses the user for good and names the new store.</summary>
+    /// <summary>Fences the user: the old store refuses the user permanently, and refers to the new store.</summary>
     Task FenceSourceAsync(MoveRecord move, CancellationToken cancellationToken);
 
     /// <summary>Ends the refusal that <see cref="FenceSourceAsync"/> began, if it belongs to this move.</summary>
     Task UnfenceAsync(MoveRecord move, CancellationToken cancellationToken);
 
-    /// <summary>Turns the copy at the new store into the user's mail.</summary>
+    /// <summary>Makes the copy at the new store the user's live mailbox.</summary>
     Task ActivateAsync(MoveRecord move, CancellationToken cancellationToken);
 
     /// <summary>Deletes the copy at the new store, so that the new store can never serve it. Returns false if the new store serves the user already.</summary>
     Task<bool> DropCopyAsync(MoveRecord move, CancellationToken cancellationToken);
 
-    /// <summary>Deletes the user's mail at the old store. The old store already refuses the user for good.</summary>
+    /// <summary>Deletes the user's mail at the old store. The old store already refuses the user permanently.</summary>
     Task PurgeAsync(MoveRecord move, CancellationToken cancellationToken);
 }

@@ -4,14 +4,14 @@ using System.Security.Cryptography.X509Certificates;
 namespace MailProxy.Moves.Stores;
 
 /// <summary>Sends requests to the stores' move API over HTTPS.</summary>
-/// <param name="certificate">The certificate that MailProxy shows to the stores, or null if the settings name none.</param>
+/// <param name="certificate">The certificate that MailProxy presents to the stores, or null if the settings name none.</param>
 /// <param name="authorities">The certificate authorities to trust for the stores' certificates, or null to trust the system's list.</param>
 internal sealed class StoreApiClients(X509Certificate2? certificate, X509Certificate2Collection? authorities) : IDisposable
 {
-    // This time includes the TLS handshake. Users are often moved because their store is overloaded.
+    // The timeout for connecting, including the TLS handshake. It is long, because users are often moved away from an overloaded store.
     private static readonly TimeSpan Connect = TimeSpan.FromSeconds(15);
 
-    // The answer to a hold request takes the longest, because the store waits until the user's last session has ended.
+    // The timeout for a request. A request to put a user on hold takes the longest, because the store waits until the user's last session has ended.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly Dictionary<Uri, HttpClient> _clients = [];

@@ -26,7 +26,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
     {
         if (isLast && await IsFencedAsync(move, cancellationToken))
         {
-            // An earlier command has copied everything. The mail has not changed since then, because the old store refuses the user for good.
+            // An earlier command has copied everything. The mail has not changed since then, because the old store refuses the user permanently.
             return;
         }
 
@@ -108,7 +108,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         {
             await AskAsync(move.To, client => client.DropStagedAsync(move.User, move.Id, cancellationToken));
 
-            // Perhaps a command that died had already asked the new store to use this copy.
+            // Check again, because a request from a crashed command may have activated the copy in the meantime.
             return (await StateAsync(move.To, move, cancellationToken)).ActivatedMove != move.Id;
         }
 

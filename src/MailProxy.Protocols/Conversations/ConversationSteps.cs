@@ -48,8 +48,8 @@ internal static class ConversationSteps
     }
 
     /// <summary>
-    /// Returns true if the octets contain an LF. length: the number of octets up to and including the first LF. Without an LF, length is the number of all
-    /// octets.
+    /// Returns true if the octets contain an LF. <paramref name="length"/> is the number of octets up to and including the first LF, or the number of all
+    /// octets if there is no LF.
     /// </summary>
     public static bool HasLineEnd(ReadOnlySpan<byte> octets, out int length)
     {

@@ -1,8 +1,8 @@
 namespace MailProxy.Protocols.Conversations;
 
 /// <summary>
-/// Follows the conversation between a client and a store after login. From it, the proxy knows when it can end the session with a goodbye, such as IMAP's BYE.
-/// The conversation's text is not stored. Callers must pass all octets to this interface in the order received, and must do so before they send the octets on.
+/// Follows the conversation between a client and a store after login. This tells the proxy when it can end the session with a goodbye, such as IMAP's BYE. The
+/// conversation's text is not stored. Callers must pass all octets to this interface in the order received, and must do so before they send the octets on.
 /// Conversations are not thread-safe.
 /// </summary>
 public interface IConversation
@@ -25,12 +25,12 @@ public interface IConversation
     void End();
 
     /// <summary>
-    /// Reads octets from the client, and returns how many of them may be sent to the store. After <see cref="End"/>, drop the other octets.
+    /// Reads octets from the client, and returns how many of them may be sent to the store. After <see cref="End"/>, the caller must drop the remaining octets.
     /// </summary>
     int FromClient(ReadOnlySpan<byte> octets);
 
     /// <summary>
-    /// Reads octets from the store, and returns how many of them may be sent to the client. After <see cref="End"/>, drop the other octets.
+    /// Reads octets from the store, and returns how many of them may be sent to the client. After <see cref="End"/>, the caller must drop the remaining octets.
     /// </summary>
     int FromStore(ReadOnlySpan<byte> octets);
 

@@ -87,7 +87,7 @@ public struct ImapConversation : IConversation, IConversationSteps
 
         _state.Client = LinePlace.LineStart;
 
-        // Servers answer a line without a verb, but not an empty line.
+        // A line with only a tag counts as a command, because servers answer it. Servers do not answer an empty line.
         if (end > 1 || (end == 1 && octets[0] != '\r'))
         {
             _state.CountCommand();

@@ -138,7 +138,7 @@ public struct Pop3Conversation : IConversation, IConversationSteps
                 _state.Store = octets[0] == '+' && (_state.StoreNumber & 1) != 0 ? StorePlace.FirstOfMany : StorePlace.OneLine;
                 return ReadLine(octets);
             case StorePlace.Lines when _state.Unanswered == 1 && !_state.Has(ConversationFlags.IsEnding):
-                // The client waits for this answer only, so nothing follows it. The end of the answer can only be in the last octets.
+                // Only one command is unanswered, so no other answer can follow this one. It is therefore enough to check the last octets for the answer's end.
                 if (MessageEnd.ReadTail(octets, ref _state.StoreMark))
                 {
                     ReadAnswer();

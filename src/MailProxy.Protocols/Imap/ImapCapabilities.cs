@@ -16,7 +16,7 @@ public sealed class ImapCapabilities
     /// <summary>True if the server refuses the command LOGIN (RFC 9051 6.2.3).</summary>
     public bool IsLoginDisabled { get; }
 
-    /// <summary>True if the server takes literals without asking for them first (RFC 7888).</summary>
+    /// <summary>True if the server accepts non-synchronizing literals (RFC 7888).</summary>
     public bool HasLiteralPlus { get; }
 
     /// <summary>

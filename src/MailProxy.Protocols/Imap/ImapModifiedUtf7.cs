@@ -69,8 +69,8 @@ public static class ImapModifiedUtf7
     }
 
     /// <summary>
-    /// Decodes a mailbox name from a client that perhaps does not know this encoding. An ampersand that begins no valid <c>&amp;base64-</c> stands for itself.
-    /// 8-bit octets are read as UTF-8, or as Latin-1 if they are not valid UTF-8. For a correctly encoded name, the result is the same as that of
+    /// Decodes a mailbox name from a client that may not know this encoding. An ampersand that begins no valid <c>&amp;base64-</c> stands for itself. 8-bit
+    /// octets are read as UTF-8, or as Latin-1 if they are not valid UTF-8. For a correctly encoded name, the result is the same as that of
     /// <see cref="TryDecode"/>.
     /// </summary>
     public static string DecodeLoosely(ReadOnlySpan<byte> octets)
@@ -115,7 +115,7 @@ public static class ImapModifiedUtf7
 
         var decoded = Encoding.BigEndianUnicode.GetString(utf16, 0, length);
 
-        // Only the encoding that Encode writes is accepted. If a name had two encodings, a client's cache would take them for two mailboxes.
+        // Only the encoding that Encode writes is accepted. If a name had two encodings, a client's cache would treat them as two mailboxes.
         if (Encode(decoded) != $"&{Encoding.Latin1.GetString(base64)}-" || decoded.Any(char.IsControl))
         {
             return false;

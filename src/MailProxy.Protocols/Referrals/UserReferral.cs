@@ -26,7 +26,7 @@ public sealed record UserReferral(string User, string Host, int? Port)
     private const int LongestUser = 320;
     private const int LongestHost = 255;
 
-    /// <summary>Reads a referral from an IMAP response code without its brackets. Returns null if the code is no referral or names no host.</summary>
+    /// <summary>Reads a referral from an IMAP response code without its brackets. Returns null if the code is not a referral or names no host.</summary>
     public static UserReferral? OfImap(string? code)
     {
         if (code is null || !code.StartsWith(ImapCode, StringComparison.OrdinalIgnoreCase)
@@ -39,7 +39,7 @@ public sealed record UserReferral(string User, string Host, int? Port)
         return Parse(AuthorityOf(code[(ImapCode.Length + ImapScheme.Length)..]), isUrl: true);
     }
 
-    /// <summary>Reads a referral from the URL of ManageSieve's REFERRAL. Returns null if the URL is no referral or names no host.</summary>
+    /// <summary>Reads a referral from the URL of ManageSieve's REFERRAL. Returns null if the URL is not a referral or names no host.</summary>
     public static UserReferral? OfSieve(string? url)
     {
         if (url is null || !url.StartsWith(SieveScheme, StringComparison.OrdinalIgnoreCase))
@@ -53,11 +53,11 @@ public sealed record UserReferral(string User, string Host, int? Port)
             : null;
     }
 
-    /// <summary>Reads the text inside the brackets of a POP3 response code. Returns null if the code is no referral or names no host.</summary>
+    /// <summary>Reads the text inside the brackets of a POP3 response code. Returns null if the code is not a referral or names no host.</summary>
     public static UserReferral? OfPop3(string? code) =>
         code is not null && code.StartsWith(Pop3Code, StringComparison.OrdinalIgnoreCase) ? Parse(code[Pop3Code.Length..], isUrl: false) : null;
 
-    /// <summary>Reads a referral from the text after the code of an SMTP or LMTP reply. Returns null if the text is no referral or names no host.</summary>
+    /// <summary>Reads a referral from the text after the code of an SMTP or LMTP reply. Returns null if the text is not a referral or names no host.</summary>
     public static UserReferral? OfSmtp(string? text) =>
         text is not null && text.StartsWith(SmtpStatus, StringComparison.Ordinal) && text.IndexOf('>', StringComparison.Ordinal) is > 0 and var end
             ? Parse(text[SmtpStatus.Length..end], isUrl: false)

@@ -11,7 +11,7 @@ public static class SaslBase64
     /// </summary>
     /// <param name="initialResponse">True if the client sent the response together with the command.</param>
     /// <param name="limit">The maximum number of decoded octets; the result is TooLong if there are more.</param>
-    /// <param name="value">The decoded octets. The caller must clear the octets, because they may contain a password.</param>
+    /// <param name="value">The decoded octets. The caller must zero the octets after use, because they may contain a password.</param>
     public static ReadStatus TryDecode(in ReadOnlySequence<byte> text, bool initialResponse, int limit, out byte[] value)
     {
         value = [];

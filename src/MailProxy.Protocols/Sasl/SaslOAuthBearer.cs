@@ -11,7 +11,7 @@ namespace MailProxy.Protocols.Sasl;
 /// <param name="AuthorizationId">The user to act as; empty for the user to whom the token belongs.</param>
 /// <param name="Host">The server's name as the client knows it; it may be empty.</param>
 /// <param name="Port">The port from 1 to 65535; 0 if the client names none.</param>
-/// <param name="Token">A valid <see cref="BearerToken"/>. The caller must clear the token.</param>
+/// <param name="Token">A valid <see cref="BearerToken"/>. The caller must zero the token after use.</param>
 public sealed record SaslOAuthBearer(string AuthorizationId, string Host, int Port, byte[] Token)
 {
     private const byte Separator = 1;
@@ -77,8 +77,8 @@ public sealed record SaslOAuthBearer(string AuthorizationId, string Host, int Po
     }
 
     /// <summary>
-    /// Returns the message, which the caller must still encode in base64. The caller must clear the message. Pass only values that <see cref="TryParse"/> would
-    /// accept.
+    /// Returns the message, which the caller must still encode in base64. The caller must zero the message after use. Pass only values that
+    /// <see cref="TryParse"/> would accept.
     /// </summary>
     public byte[] ToMessage()
     {

@@ -3,7 +3,7 @@ namespace MailProxy.Protocols.Sasl;
 /// <summary>The message of SASL PLAIN (RFC 4616): <c>[authzid] NUL authcid NUL passwd</c>.</summary>
 /// <param name="AuthorizationId">The user to act as; empty if it is the same as <paramref name="AuthenticationId"/>.</param>
 /// <param name="AuthenticationId">The user to whom the password belongs.</param>
-/// <param name="Password">The password in UTF-8. The caller must clear the password.</param>
+/// <param name="Password">The password in UTF-8. The caller must zero the password after use.</param>
 public sealed record SaslPlain(string AuthorizationId, string AuthenticationId, byte[] Password)
 {
     // The maximum length of a password in octets. Some clients send OAuth tokens as passwords, so passwords may be as long as tokens.

@@ -7,7 +7,7 @@ namespace MailProxy.Protocols.Sasl;
 /// </code>
 /// </summary>
 /// <param name="User">The name of the user, 1 to 255 octets.</param>
-/// <param name="Token">A valid <see cref="BearerToken"/>. The caller must clear the token.</param>
+/// <param name="Token">A valid <see cref="BearerToken"/>. The caller must zero the token after use.</param>
 public sealed record SaslXOAuth2(string User, byte[] Token)
 {
     private const byte Separator = 1;
@@ -42,8 +42,8 @@ public sealed record SaslXOAuth2(string User, byte[] Token)
     }
 
     /// <summary>
-    /// Returns the message, which the caller must still encode in base64. The caller must clear the message. Pass only values that <see cref="TryParse"/> would
-    /// accept.
+    /// Returns the message, which the caller must still encode in base64. The caller must zero the message after use. Pass only values that
+    /// <see cref="TryParse"/> would accept.
     /// </summary>
     public byte[] ToMessage() => [.. UserKey, .. Encoding.UTF8.GetBytes(User), Separator, .. AuthKey, .. "Bearer "u8, .. Token, Separator, Separator];
 

@@ -104,8 +104,8 @@ public abstract class ContentReader
         }
     }
 
-    // Copies as many complete lines as possible with one write, because that is faster than a write for each line. Lines that need a change are not copied:
-    // those that begin with a dot, and those with a CR or LF alone.
+    // Copies as many complete lines as possible with one write, because that is faster than a write for each line. Stops where the content needs a change: at a
+    // line that begins with a dot, or at a bare CR or LF.
     private int ReadLines(ReadOnlySpan<byte> octets, IBufferWriter<byte>? output)
     {
         var length = CountPlain(octets);
@@ -129,7 +129,8 @@ public abstract class ContentReader
         return length;
     }
 
-    // Skips blocks that have no CR or LF alone and no line that begins with a dot. That is faster than a search for each line's end.
+    // Returns the number of leading octets that have no bare CR or LF and no line that begins with a dot. Checks whole SIMD vectors, which is faster than
+    // searching for each line's end.
     private static int CountPlain(ReadOnlySpan<byte> octets)
     {
         var count = 0;
@@ -144,7 +145,7 @@ public abstract class ContentReader
             }
         }
 
-        // A block may end between CR and LF.
+        // The last vector may have ended between CR and LF. In that case the CR is not counted.
         return count > 0 && octets[count] == Lf ? count - 1 : count;
     }
 }

@@ -8,7 +8,7 @@ namespace MailProxy.Protocols.Smtp;
 /// </summary>
 public sealed class CopyDigest : IDisposable
 {
-    // Making a hash object costs as much as hashing some kilobytes, so each thread keeps used ones.
+    // The size of each thread's pool of hash objects. They are reused, because creating one costs as much as hashing a few kilobytes.
     private const int MaxSpare = 32;
 
     [ThreadStatic]

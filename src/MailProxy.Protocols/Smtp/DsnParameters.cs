@@ -9,7 +9,7 @@ namespace MailProxy.Protocols.Smtp;
 /// </summary>
 public static class DsnParameters
 {
-    // Limits in octets, which senders must keep and servers may enforce (RFC 3461 4.2 and 4.4).
+    // Limits in octets, which senders must observe and servers may enforce (RFC 3461 4.2 and 4.4).
     private const int OriginalRecipientLimit = 500;
     private const int EnvelopeIdLimit = 100;
 

@@ -1,13 +1,14 @@
 namespace MailProxy.Protocols.Smtp;
 
 /// <summary>
-/// Reads invalid addresses in MAIL and RCPT that devices and scripts send and Postfix accepts. The result is always a valid address. For example,
-/// <c>abc..def.@example.com</c>, which phone carriers issue, becomes <c>"abc..def."@example.com</c>. All spellings of a mailbox give the same result.
+/// Reads addresses in MAIL and RCPT that are invalid, but that Postfix accepts. Devices and scripts send such addresses. The result is always a valid address.
+/// For example, <c>abc..def.@example.com</c>, which phone carriers issue, becomes <c>"abc..def."@example.com</c>. All spellings of a mailbox give the same
+/// result.
 /// </summary>
 internal static class LoosePathReader
 {
-    // The maximum length of a path in octets, as for valid paths. The local part may have over 64 octets, because replies to tickets and returned mail have
-    // long local parts.
+    // The maximum length of a path in octets, as for valid paths. The local part may have over 64 octets, because the reply addresses of ticket systems and
+    // bounce addresses have long local parts.
     private const int PathLimit = 256;
 
     /// <summary>Reads what follows <c>FROM:</c> or <c>TO:</c>.</summary>

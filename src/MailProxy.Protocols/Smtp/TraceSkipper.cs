@@ -31,8 +31,8 @@ public sealed class TraceSkipper
     }
 
     /// <summary>
-    /// Returns the part of the octets that follows the trace fields. <paramref name="held"/>: octets from earlier calls, which must be written before the
-    /// returned octets.
+    /// Returns the part of the octets that follows the trace fields. <paramref name="held"/> receives octets that earlier calls held back. The caller must
+    /// write those before the returned octets.
     /// </summary>
     public ReadOnlySpan<byte> Take(ReadOnlySpan<byte> octets, out ReadOnlySpan<byte> held)
     {
@@ -73,7 +73,7 @@ public sealed class TraceSkipper
         return _name.AsSpan(0, _held);
     }
 
-    // Reads an octet of a field's name. Returns 1 if the octet was read. Returns 0 if the field is no trace field and must not be skipped.
+    // Reads an octet of a field's name. Returns 1 if the octet was read. Returns 0 if the field is not a trace field and must not be skipped.
     private int TakeName(byte octet)
     {
         if (octet == ':' && IsTrace(_name.AsSpan(0, _held)))

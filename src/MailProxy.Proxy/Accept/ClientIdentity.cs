@@ -4,12 +4,12 @@ namespace MailProxy.Proxy.Accept;
 
 /// <summary>
 /// If another proxy is in front of this node, every connection comes from that proxy. A trusted proxy therefore sends the address of the real client, with
-/// XCLIENT or with the IMAP command ID. This class checks these data, and sets the session's client.
+/// XCLIENT or with the IMAP command ID. This class validates what the proxy sent, and sets the session's client address.
 /// </summary>
 internal static class ClientIdentity
 {
     // Each proxy that forwards a session lowers its time to live (TTL) by one. A session that arrives here must have at least this TTL. If it has less, proxies
-    // forward the session in a circle, or another proxy uses this node as a store by mistake.
+    // are forwarding the session in a loop, or another proxy uses this node as a store by mistake.
     private const int LeastTtl = 2;
 
     /// <summary>
@@ -48,7 +48,7 @@ internal static class ClientIdentity
 /// </summary>
 /// <param name="Peer">The address of the balancer or proxy that is connected to this node.</param>
 /// <param name="Local">The address of the balancer or proxy to which the client connected.</param>
-/// <param name="TimeToLive">The time to live that the proxy sent. Each proxy lowers it by one, which ends sessions that go in circles.</param>
+/// <param name="TimeToLive">The time to live that the proxy sent. Each proxy lowers it by one, which stops forwarding loops.</param>
 /// <param name="SessionId">The session's id in the log of the proxy that forwards the session.</param>
 internal sealed record ForwardedClient(IPEndPoint? Peer, IPEndPoint? Local, ForwardedTls? Tls, int? TimeToLive, string SessionId, string Helo)
 {

@@ -14,7 +14,8 @@ internal sealed class FailurePace(ILogger logger, TimeProvider time)
     // lines than stores.
     private const int LinesOfClients = 20;
 
-    // The maximum number of problems that are counted separately. When there are more, all further problems with the same ProxyFailure are counted together.
+    // The maximum number of problems that are counted separately. A problem is a kind of failure together with the thing that failed. Beyond this limit, new
+    // problems of the same kind share one counter.
     private const int MostProblems = 1_000;
 
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);

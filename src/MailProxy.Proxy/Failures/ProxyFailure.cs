@@ -93,7 +93,7 @@ public enum ProxyFailure
     /// <summary>A trusted peer sent no valid PROXY header in time.</summary>
     ProxyHeaderMissing,
 
-    /// <summary>Proxies forwarded the session in a circle, and its time to live (TTL) has run out.</summary>
+    /// <summary>Proxies forwarded the session in a loop, and its time to live (TTL) has run out.</summary>
     ProxyLoop,
 
     /// <summary>The client logged out or closed the connection before login, which is not an error.</summary>

@@ -61,9 +61,9 @@ public sealed class RefusedLogins
     /// </summary>
     internal void Settle(SessionContext session, string typedName, IClientDialogue client)
     {
-        // Refusals are listed under the name that the client sent. For this login, the client may have sent an alias, and for an earlier one the user's name in
-        // the directory, so both names are searched. After a master user's login, only the name that the client sent is searched, because this login does not
-        // show whether the user's own password works.
+        // Refusals are listed under the name that the client sent. This login may have used an alias, while an earlier attempt used the user's name in the
+        // directory. So both names are searched. The exception is a login by a master user (an administrator who logs in as the user). It does not show that
+        // the user's own password works, so only the name that the client sent is searched.
         var user = session.Master is not null || typedName.Equals(session.User, StringComparison.OrdinalIgnoreCase) ? null : session.User;
         if (_byName.ContainsKey(typedName) || (user is not null && _byName.ContainsKey(user)))
         {

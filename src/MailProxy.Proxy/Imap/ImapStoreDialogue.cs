@@ -89,7 +89,7 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
         return new StoreWelcome(learnt.ToString(), verdict.Text.Length == 0 ? "Logged in." : verdict.Text) { Alerts = alerts };
     }
 
-    /// <summary>Reads the store's greeting and starts TLS, without a login, for a health probe. Returns the problem, or null if there is none.</summary>
+    /// <summary>For a health probe: reads the store's greeting and starts TLS, but does not log in. Returns the problem, or null if there is none.</summary>
     public static async ValueTask<FailureReport?> OpenAsync(ProtocolConnection store, StoreLeg leg, CancellationToken cancellationToken)
     {
         var greeting = (await ReadAsync(store, cancellationToken)).Value?.Response;

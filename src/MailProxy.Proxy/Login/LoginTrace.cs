@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace MailProxy.Proxy.Login;
 
 /// <summary>
-/// The OpenTelemetry trace of one login. Below the login, the trace has a span for each <see cref="SessionPhase"/>. It contains no name of a user and no address
-/// of a client. The session's id leads from the trace to the log.
+/// The OpenTelemetry trace of one login. The login's span has a child span for each <see cref="SessionPhase"/>. The trace contains no user name and no client
+/// address. It contains the session id, with which the session can be found in the log.
 /// </summary>
 internal sealed class LoginTrace
 {
@@ -22,13 +22,18 @@ internal sealed class LoginTrace
 
     private LoginTrace(TimeProvider time, Activity login) => (_time, _login) = (time, login);
 
-    /// <summary>The W3C header <c>traceparent</c> for a service that the directory asks about this login, or null if the directory has answered.</summary>
+    /// <summary>
+    /// The W3C header <c>traceparent</c> for the requests that the user directory sends to other services during this login. Null after the directory has
+    /// answered.
+    /// </summary>
     public string? TraceParent => _directory?.Id;
 
     /// <summary>
     /// Called when the client has sent its login. Returns null if the login is not traced. Most logins are not, and then this method does almost nothing.
     /// </summary>
-    /// <param name="share">The share of the logins that are traced. Chosen here, because a tracer that sees each login costs much more.</param>
+    /// <param name="share">
+    /// The fraction of logins to trace. This method does the sampling itself, because passing every login to the tracer's sampler costs much more.
+    /// </param>
     public static LoginTrace? Begin(SessionContext session, double share, TimeProvider time)
     {
         if (!Source.HasListeners() || (share < 1 && Random.Shared.NextDouble() >= share))
@@ -36,7 +41,7 @@ internal sealed class LoginTrace
             return null;
         }
 
-        // The first login of a session includes the phases before it.
+        // The trace of a session's first login attempt also covers the earlier phases: accepting the connection, TLS and the greeting.
         var now = time.GetUtcNow();
         var phaseBegan = now - time.GetElapsedTime(session.EnteredAt);
         var at = session.FailedLogins == 0 ? now - session.Elapsed : phaseBegan;
@@ -69,7 +74,7 @@ internal sealed class LoginTrace
         _phase = Start(SessionPhases.NameOf(phase), ActivityKind.Internal, _login.Context, now);
     }
 
-    /// <summary>Ends the trace. The session knows the store, and the failure if there was one.</summary>
+    /// <summary>Ends the trace, and tags it with the session's store and with the failure, if there was one.</summary>
     public void End(SessionContext session)
     {
         var now = _time.GetUtcNow();
@@ -95,7 +100,7 @@ internal sealed class LoginTrace
 
         activity.SetStartTime(at.UtcDateTime).Start();
 
-        // Start makes the span the current one of this thread, which serves many sessions.
+        // Start() has set Activity.Current to this span. Reset it, because this thread serves many other sessions.
         Activity.Current = null;
         return activity;
     }

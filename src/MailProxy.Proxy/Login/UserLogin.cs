@@ -13,7 +13,7 @@ internal sealed class UserLogin(
     private static readonly TimeSpan FirstGreeting = TimeSpan.FromSeconds(3);
 
     // A server that closes the connection or sends an invalid answer may have just died. The proxy notices a dead server within five seconds, so the login is
-    // repeated for this time. If the errors go on for longer, the server has another fault.
+    // retried for this long. If the errors go on for longer, the server has another fault.
     private static readonly TimeSpan MayHaveDied = TimeSpan.FromSeconds(5);
 
     // A login follows at most this many referrals. Without a limit, a login would never end if stores referred to each other (docs/routing.md).
@@ -44,7 +44,7 @@ internal sealed class UserLogin(
 
     private MailProtocol Protocol => session.Listener.Protocol!.Value;
 
-    // The directory can give the user another name for the store.
+    // The directory can specify a different user name for the login at the store.
     private string NameAtStore => User.Login?.Name ?? User.Name;
 
     /// <summary>Asks the directory to check the credentials. Also counts the session if there is a limit for sessions per user.</summary>
@@ -120,8 +120,8 @@ internal sealed class UserLogin(
             (session.Route, _routed) = (_routed, null);
         }
 
-        // First the login is counted, and then the route is checked. If the user is moved to another store after the count, the move waits for this login. If
-        // the user was moved before the count, the check finds the new store.
+        // Mark the user as active first, and then check the route. This order avoids a race with a move of the user to another store. A move that begins later
+        // waits for this login. If a move began earlier, the check finds the new store.
         services.Activity.Begin(User.Name);
         _isActive = true;
         _serverUse = session.Route!.BeginUse();
@@ -146,7 +146,7 @@ internal sealed class UserLogin(
     {
         if (_addresses is null)
         {
-            // Limits how fast users log in at a store that was down, or at a server that takes over another server's users.
+            // Limits the login rate at a store that has just come back up, or at a server that takes over another server's users.
             var home = session.Route!.Store!;
             var isInTurn = home.Server is null ? !home.Health.IsCalm : session.Route.IsTakenOver(services.Time);
             _turn = isInTurn ? await services.Returning.EnterAsync(home, session.Connection, deadline) : default;
@@ -267,7 +267,8 @@ internal sealed class UserLogin(
         return new FailureReport(ProxyFailure.TooManySessions, full.Detail, null) { IsLogged = true };
     }
 
-    // A method with a lambda allocates memory at each call, and most stores have one server.
+    // This is a separate method, because a method with a capturing lambda allocates a closure on every call. Only stores with several servers need the lambda,
+    // and most stores have one server.
     private Action FailureReporter(StoreNode home) => () => services.Routing.ServerFailed(home);
 
     private StoreLeg LegTo(StoreConnection store) => new(
@@ -323,7 +324,7 @@ internal sealed class UserLogin(
 
         EndStoreLogin();
 
-        // The time limit of the greeting may have cancelled the deadline's CancellationToken. EndPhase then replaces it.
+        // A timeout of the greeting may have cancelled the deadline's CancellationToken. In that case, EndPhase creates a new token.
         deadline.EndPhase();
         await services.Routing.WaitForServerAsync(User.Name, session.DirectoryHome, session.Route!, deadline.Token);
         await session.Connection.ReturnHomeAsync();

@@ -9,7 +9,7 @@ internal sealed class DnsClientNames(TimeProvider time) : IClientNames
     {
         try
         {
-            // The owner of a network can give its addresses any host name. A host name is therefore valid only if it leads back to the address.
+            // The owner of a network can give its addresses any host name. A host name is therefore valid only if it resolves back to the same address.
             var found = await Dns.GetHostEntryAsync(address).WaitAsync(Patience, time);
             return found.AddressList.Contains(address) ? HelloName.Of(found.HostName) : "";
         }

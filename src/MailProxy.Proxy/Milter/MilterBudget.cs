@@ -10,7 +10,7 @@ internal sealed class MilterBudget(TimeSpan all, TimeProvider time) : IDisposabl
 
     public TimeSpan All => all;
 
-    /// <summary>Is cancelled when the time is over.</summary>
+    /// <summary>Cancelled when the milters' time for the message has run out.</summary>
     public CancellationToken Over => _over.Token;
 
     public void Dispose() => _over.Dispose();

@@ -116,7 +116,7 @@ internal sealed class MilterSession : IAsyncDisposable
     {
         try
         {
-            // QUIT is sent even when the time for the message is over.
+            // QUIT is sent even when the milters' time for the message has run out.
             _connection.Budget = null;
             MilterWriter.Write(_connection.Output, MilterCommand.Quit);
             await _connection.FlushAsync(TimeSpan.FromSeconds(1));

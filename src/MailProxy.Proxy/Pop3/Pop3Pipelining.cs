@@ -7,7 +7,7 @@ namespace MailProxy.Proxy.Pop3;
 /// </summary>
 internal sealed class Pop3Pipelining
 {
-    // The tenth login at an address sends CAPA, and then one login in a thousand. Logins at a rarely used store do not wait for CAPA.
+    // CAPA is sent at the tenth login at an address, and then at every thousandth login. So at a rarely used store, the first logins need no extra round trip.
     private const int AskEvery = 1_000;
     private const int AskFirst = 10;
 

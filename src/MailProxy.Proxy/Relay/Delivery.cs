@@ -32,9 +32,9 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     public bool IsAccepted { get; set; }
 
     /// <summary>
-    /// The name of the mailbox's group (see <see cref="PartialDeliveries.GroupOf"/>). Mailboxes that already have the same messages of this sender are in the
-    /// same group. Each group has its own transaction, which the proxy leaves out if the sender repeats one of these messages. The name is empty if the mailbox
-    /// has no message of this sender.
+    /// The name of the mailbox's group (see <see cref="PartialDeliveries.GroupOf"/>). After a message has reached only some of its recipients, the sender
+    /// retries it for all of them. Mailboxes form a group if they already have the same partly delivered messages from this sender. Each group has a separate
+    /// transaction, which the proxy skips if the group already has the message. The name is empty if the mailbox has no partly delivered message.
     /// </summary>
     public string Group { get; init; } = "";
 
@@ -45,8 +45,9 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
         RefusalText = reply.Code < 300 ? null : $"{node.Id} ({connection.Connection.Endpoint}) said {reply.Code} {reply.Lines[^1]}";
 
     /// <summary>
-    /// Refuses a mailbox whose name the store cannot read. If only its domain is not ASCII, the operator can correct the directory, so the mail must not
-    /// bounce. The proxy cannot convert the domain itself: logins use the directory's form, and the store would keep two mailboxes.
+    /// Refuses a non-ASCII mailbox name, because the store does not offer SMTPUTF8. If only the domain is non-ASCII, the refusal is temporary: the operator can
+    /// correct the directory, so the mail must not bounce. The proxy cannot convert the domain to ASCII itself. Logins use the name as it is in the directory,
+    /// so the store would keep two mailboxes for the user.
     /// </summary>
     public void RefuseUtf8()
     {
@@ -81,6 +82,6 @@ internal enum DeliveryOutcome
     /// <summary>The whole message was sent to the store, but the store gave no valid answer.</summary>
     Unknown,
 
-    /// <summary>The store refused the message for good (5xx).</summary>
+    /// <summary>The store refused the message permanently (5xx).</summary>
     Refused,
 }

@@ -22,7 +22,7 @@ internal static class ClientTls
             _ when outcome == TlsOutcome.BytesBehindUpgrade => (ProxyFailure.ClientProtocolError, "commands sent after STARTTLS without TLS"),
             { Length: > 0 } problem => (ProxyFailure.ClientTlsFailed, problem),
 
-            // The client sent nothing until the time was over. It is probably a mail program without TLS, which waits for the server's greeting.
+            // The client sent nothing before the timeout. It is probably a mail program without TLS, which waits for the server's greeting.
             _ when handshake.HasPassed =>
                 (ProxyFailure.ClientTlsFailed,
                     $"it started no TLS within {limit.TotalSeconds:0.#} s; a mail program without encryption would wait for a greeting here"),

@@ -3,13 +3,14 @@ using System.Net.Security;
 namespace MailProxy.Proxy.Login.Authenticate;
 
 /// <summary>
-/// The server side of the SASL mechanism GSSAPI (RFC 4752): the client shows a Kerberos ticket. No security layer is offered, because TLS protects the session.
+/// The server side of the SASL mechanism GSSAPI (RFC 4752): the client presents a Kerberos ticket. No security layer is offered, because TLS protects the
+/// session.
 /// </summary>
 internal static class GssapiExchange
 {
     public const string Mechanism = "GSSAPI";
 
-    // The first octet lists the security layers. The other three are the size of their buffer (RFC 4752 3.3).
+    // The bit for "no security layer". The offer of security layers has four octets: a bit mask, and three octets for the maximum buffer size (RFC 4752 3.3).
     private const byte NoLayer = 1;
 
     public static async ValueTask<(LoginAttempt? Attempt, SaslExchange.Refusal Refusal)> RunAsync(
@@ -21,7 +22,8 @@ internal static class GssapiExchange
             return (null, ticket is null ? refusal : SaslExchange.Refusal.Malformed);
         }
 
-        // The library reads the keytab, and writes a file against replays. The session's thread must not wait for that.
+        // The Kerberos library reads the keytab and writes its replay cache file. It runs on the thread pool, so that this I/O does not block the session's
+        // thread.
         using var context = new NegotiateAuthentication(new NegotiateAuthenticationServerOptions { Package = "Kerberos" });
         var (proof, status) = await Task.Run(() => (context.GetOutgoingBlob(ticket, out var code), code), CancellationToken.None);
         await settings.Session.Connection.ReturnHomeAsync();
@@ -30,7 +32,7 @@ internal static class GssapiExchange
             return (Refused("", $"the Kerberos ticket is refused ({status}): check the keytab's principals and key versions, and the clocks"), default);
         }
 
-        // The proxy proves its own identity, if the client has asked for that. The client's answer is empty.
+        // If the client asked for mutual authentication, the proxy sends its own proof. The client answers with an empty response.
         if (proof is { Length: > 0 } && await exchange.StepAsync(Convert.ToBase64String(proof), null, cancellationToken) is (null, var left))
         {
             return (null, left);
@@ -63,7 +65,8 @@ internal static class GssapiExchange
             return Refused(principal, $"{principal} is no person of a realm in Authentication:Kerberos:Realms");
         }
 
-        // Mail programs send the name of their account, which is often the principal with or without its realm.
+        // Mail programs send their account name as the authorization identity. If this name is the principal, with or without its realm, the client is not
+        // asking to act as another user.
         var isOwn = wanted.Equals(principal, StringComparison.OrdinalIgnoreCase) || wanted.Equals(principal.Split('@')[0], StringComparison.OrdinalIgnoreCase);
         return new LoginAttempt(user, isOwn ? "" : wanted, new Secret([]), Mechanism) { Proof = new VerifiedProof("Kerberos ticket") };
     }

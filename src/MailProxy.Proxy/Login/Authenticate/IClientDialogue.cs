@@ -12,6 +12,6 @@ internal interface IClientDialogue
     /// <summary>Tells the client that its login failed. The client may try again.</summary>
     ValueTask RefuseAsync(ProxyFailure failure, string? userText, CancellationToken cancellationToken);
 
-    /// <summary>Tells the client in the store's own words that it is logged in.</summary>
+    /// <summary>Tells the client that it is logged in, with the text of the store's reply.</summary>
     ValueTask AcceptAsync(StoreWelcome welcome, CancellationToken cancellationToken);
 }

@@ -2,8 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace MailProxy.Proxy.Login.Authenticate;
 
-/// <summary>The keys that open clients' Kerberos tickets, and the rule that makes a user's name of a principal.</summary>
-/// <param name="realms">Each is <c>REALM</c>, or <c>REALM=domain</c> if the users' mail domain is not the realm in lower case.</param>
+/// <summary>Sets the keytab with which clients' Kerberos tickets are checked, and maps Kerberos principals to user names.</summary>
+/// <param name="realms">
+/// The accepted realms. Each entry is <c>REALM</c>, or <c>REALM=domain</c> if the users' mail domain is not the realm in lower case.
+/// </param>
 public sealed class KerberosAcceptor(IEnumerable<string> realms)
 {
     private const string Library = "libgssapi_krb5.so.2";
@@ -16,10 +18,12 @@ public sealed class KerberosAcceptor(IEnumerable<string> realms)
         ? null
         : $"this needs Linux with {Library}; on Debian, install libgssapi-krb5-2.";
 
-    /// <summary>Names the keytab for the whole process. The library reads the file for each login, so new keys need no reload.</summary>
+    /// <summary>Sets the keytab file for the whole process. The library reads the file for each login, so new keys need no reload.</summary>
     public static void UseKeytab(string path) => _ = Register("FILE:" + path);
 
-    /// <summary>Returns the user's name, or null if the principal is of another realm, or is no person, like <c>host/mail@EXAMPLE.ORG</c>.</summary>
+    /// <summary>
+    /// Returns the user name for a principal. Returns null if the realm is not accepted, or for a service principal such as <c>host/mail@EXAMPLE.ORG</c>.
+    /// </summary>
     internal string? UserOf(string principal) =>
         principal.Split('@') is [{ Length: > 0 } name, var realm] && !name.AsSpan().ContainsAny('/', '\\') && _domains.TryGetValue(realm, out var domain)
             ? $"{name}@{domain}"

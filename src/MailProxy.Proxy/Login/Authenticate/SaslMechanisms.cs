@@ -31,7 +31,7 @@ public sealed class SaslMechanisms
 
     public IReadOnlyList<string> Names => _names;
 
-    /// <summary>Needed if the list has GSSAPI.</summary>
+    /// <summary>The Kerberos settings. Required if GSSAPI is one of the mechanisms.</summary>
     public KerberosAcceptor? Kerberos { get; init; }
 
     /// <summary>True when the settings list the mechanism, whose name must be in upper case.</summary>

@@ -6,9 +6,9 @@ namespace MailProxy.Proxy.Login.Connect;
 /// </summary>
 /// <param name="candidates">The addresses to try, the best first, or none if all are down.</param>
 /// <param name="key">
-/// Tells the health monitor which logins belong to the same user. It is the user's name, or the session's id if the session serves several users.
+/// The user's name, or the session's id if the session serves several users. The health monitor uses this key to recognise logins of the same user.
 /// </param>
-/// <param name="health">The monitor that learns when the store does not answer a login, or null if there is no monitor.</param>
+/// <param name="health">The health monitor to notify when the store does not answer a login, or null if there is no monitor.</param>
 internal sealed class ConnectAttempts(
     StoreNode node, ServicePort port, IReadOnlyList<StoreCandidate> candidates, string key, LimitOptions limits, SessionDeadline deadline, TimeProvider time,
     StoreHealthMonitor? health)

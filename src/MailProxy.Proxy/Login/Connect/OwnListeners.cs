@@ -2,7 +2,9 @@ using System.Net.NetworkInformation;
 
 namespace MailProxy.Proxy.Login.Connect;
 
-/// <summary>The addresses that this node listens on. If the node used one of its own addresses as a store, sessions would go in circles.</summary>
+/// <summary>
+/// The addresses that this node listens on. If the node used one of its own addresses as a store, it would forward sessions to itself in a loop.
+/// </summary>
 internal sealed class OwnListeners
 {
     private volatile EndPoint[] _others = [];

@@ -1,6 +1,6 @@
 namespace MailProxy.Proxy.Login.Connect;
 
-/// <summary>Limits how fast users log in at a store that was down, or at a server that takes over another server's users.</summary>
+/// <summary>Limits the login rate at a store that has just come back up, or at a server that takes over another server's users.</summary>
 internal sealed class ReturningUsers(StoreHealthMonitor health, StoreHealthOptions options)
 {
     /// <summary>Waits until the user may log in, but not longer than <see cref="StoreHealthOptions.ReturnWait"/>.</summary>

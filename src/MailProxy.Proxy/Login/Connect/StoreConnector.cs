@@ -8,7 +8,7 @@ namespace MailProxy.Proxy.Login.Connect;
 internal sealed class StoreConnector(
     IMailTransport transport, StoreTlsIdentity tls, OwnListeners own, LimitOptions limits, StoreHealthMonitor? health, TimeProvider time)
 {
-    /// <summary>Knows which addresses are down; null in tests.</summary>
+    /// <summary>The monitor that knows which store addresses are down; null in tests.</summary>
     public StoreHealthMonitor? Health => health;
 
     /// <summary>Returns the addresses of a store in the order in which to try them. Fails when the store has no port for the protocol.</summary>

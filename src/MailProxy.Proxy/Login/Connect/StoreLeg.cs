@@ -5,10 +5,10 @@ namespace MailProxy.Proxy.Login.Connect;
 /// <param name="UpgradeWith">The TLS settings if the session must start with STARTTLS or STLS, otherwise null.</param>
 /// <param name="Client">The client's address, which the store learns only over TLS.</param>
 /// <param name="ProxyTtl">
-/// A number that ends loops: each proxy that forwards the session lowers it by 1, and refuses the session if it is below 2. The number is 5 if no proxy is in
-/// front of this node.
+/// A time to live that stops forwarding loops. Each proxy that forwards the session lowers it by 1, and refuses the session if it is below 2. The number is 5
+/// if no proxy is in front of this node.
 /// </param>
-/// <param name="Attempts">The attempts to reach the store, which must be told when the store has sent its greeting. Null in probes.</param>
+/// <param name="Attempts">Tracks the connection attempts. Call its method <c>Greeted</c> when the store has sent its greeting. Null in health probes.</param>
 internal sealed record StoreLeg(
     StoreNode Node,
     string User,

@@ -24,7 +24,8 @@ public sealed record RouteReport(
     public string? Move { get; init; }
 
     /// <summary>
-    /// The user's place (one of 4,096 groups of the store's users), or null if any server may serve the user. The place determines the user's server.
+    /// The user's "place". A store's users are divided into 4,096 groups, called places, and the place determines the user's server. Null if any server may
+    /// serve the user.
     /// </summary>
     public int? Place { get; init; }
 }

@@ -3,8 +3,8 @@ using System.Collections.Frozen;
 namespace MailProxy.Proxy.Login.Route;
 
 /// <summary>
-/// Finds the store for an address that the directory names. If no store in the catalog has the address, the proxy treats the address as a separate store. A pin
-/// (a routing rule for one user) can still send the user to another store.
+/// Finds the store for an address that the directory names. If no known store has the address, the proxy treats the address as a separate store. A pin (a
+/// routing rule for one user) can still send the user to another store.
 /// </summary>
 internal sealed class StoreAddressing(IRouter router, StoreLegOptions options)
 {
@@ -13,7 +13,7 @@ internal sealed class StoreAddressing(IRouter router, StoreLegOptions options)
 
     private readonly ConcurrentDictionary<(string Id, StoreService Service), StoreNode> _named = new();
 
-    /// <summary>Returns the user's home for routing: a store's id or an address, or null if the directory names none.</summary>
+    /// <summary>Returns the store that the directory names for the user, as a store id or an address. Returns null if the directory names none.</summary>
     public string? HomeOf(DirectoryUser user, MailProtocol protocol)
     {
         if (user.Home is not null || user.Address is not { } address)
@@ -25,7 +25,7 @@ internal sealed class StoreAddressing(IRouter router, StoreLegOptions options)
     }
 
     /// <summary>
-    /// If the route leads to an address that belongs to no store in the catalog, adds a store with this address to the route. Returns other routes unchanged.
+    /// If the route leads to an address that belongs to no known store, adds a store with this address to the route. Returns other routes unchanged.
     /// </summary>
     public RouteDecision Complete(RouteDecision decision, DirectoryUser user, string? home, MailProtocol protocol) =>
         decision is { Outcome: RouteOutcome.NoRoute, Reason: RouteReason.DirectoryHome } && decision.StoreId == home
@@ -33,7 +33,7 @@ internal sealed class StoreAddressing(IRouter router, StoreLegOptions options)
             ? decision with { Outcome = RouteOutcome.Routed, Store = NodeOf(home, address, protocol), Detail = "address from the directory" }
             : decision;
 
-    /// <summary>Finds a store in the catalog by its id or one of its addresses. Returns null if there is none.</summary>
+    /// <summary>Finds a known store by its id or one of its addresses. Returns null if there is none.</summary>
     /// <param name="port">The port that the store must have, or null to accept any port.</param>
     public StoreNode? Find(string host, int? port, MailProtocol protocol)
     {

@@ -22,7 +22,8 @@ internal sealed class UserRouting(IRouter router, StoreAddressing addressing, Ti
     public bool HasMoved(string user, string? home, RouteDecision then) => RouteDrift.HasMoved(router.Route(user, home), then);
 
     /// <summary>
-    /// After the user's server has failed, waits until another server serves the user, but at most one second. The caller can then try the failed server again.
+    /// Call this after the user's server has failed. Waits until another server takes over the user, but at most one second. If no server has taken over, the
+    /// caller can retry the failed server.
     /// </summary>
     public async ValueTask WaitForServerAsync(string user, string? home, RouteDecision then, CancellationToken cancellationToken)
     {
@@ -35,8 +36,8 @@ internal sealed class UserRouting(IRouter router, StoreAddressing addressing, Ti
     public void ServerFailed(StoreNode store) => router.ServerFailed(store);
 
     /// <summary>
-    /// Returns the route to the store that a referral names. The referral must name the user who is logging in, and a store in the catalog. Otherwise a store
-    /// could send anyone's login to any host.
+    /// Returns the route to the store that a referral names. The referral must name the user who is logging in, and a store that the proxy already knows.
+    /// Otherwise a store could send anyone's login to any host.
     /// </summary>
     /// <param name="referral">The store's referral, or null if it could not be parsed.</param>
     /// <param name="then">The route to the store that sent the referral.</param>

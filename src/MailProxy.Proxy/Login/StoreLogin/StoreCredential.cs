@@ -13,8 +13,8 @@ internal sealed class StoreCredential : IDisposable
     public Secret Secret { get; }
 
     /// <summary>
-    /// Chooses the login method and secret for a store. Fails if the catalog names an unknown method, or if neither the proxy nor the client has a secret for
-    /// the method. After a failure, the client is told to try again later, and the log tells operators what to configure.
+    /// Chooses the login method and secret for a store. Fails if the store's Consul service names an unknown method, or if neither the proxy nor the client has
+    /// a secret for the method. After a failure, the client is told to try again later, and the log tells operators what to configure.
     /// </summary>
     /// <param name="master">The master user whose password the client sent, or null if the client sent the user's own password.</param>
     public static Outcome<StoreCredential> For(
@@ -46,7 +46,8 @@ internal sealed class StoreCredential : IDisposable
     private static Outcome<StoreCredential> OfClient(
         StoreNode node, StoreLoginMethod method, DirectoryUser user, string? master, LoginAttempt attempt)
     {
-        // The directory can name another password or token for the store than the one that the client sent. If the method needs a token, it must be a token.
+        // The directory can supply a secret for the store that replaces the client's password or token. For the method Bearer, this secret must be a valid
+        // token.
         if (user.Login?.Secret is { } rewritten)
         {
             var own = rewritten.Open(attempt.Secret);

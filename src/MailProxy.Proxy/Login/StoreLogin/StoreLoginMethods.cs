@@ -3,8 +3,8 @@ namespace MailProxy.Proxy.Login.StoreLogin;
 public static class StoreLoginMethods
 {
     /// <summary>
-    /// Returns the store's login method from the catalog (meta key <c>login</c>), or the proxy's default if the catalog has none. Returns null if the catalog
-    /// names an unknown method.
+    /// Returns the login method from the meta key <c>login</c> of the store's Consul service, or the proxy's default if the key is not set. Returns null if the
+    /// key names an unknown method.
     /// </summary>
     public static StoreLoginMethod? Of(StoreNode node, StoreLoginMethod fallback) => node.Login switch
     {
