@@ -11,7 +11,7 @@ public interface IRoutingSource : IAsyncDisposable
     /// <summary>One line for <c>/readyz?verbose</c>: which routes are loaded, how old they are, and which problems they have.</summary>
     string Detail { get; }
 
-    /// <summary>The problems with the routes, for <c>/readyz?verbose</c>. In spite of a problem, most users can perhaps still be routed.</summary>
+    /// <summary>The problems with the routes, for <c>/readyz?verbose</c>. Even with a problem, routing may still work for most users.</summary>
     IReadOnlyList<string> Problems { get; }
 
     /// <summary>Begins to load the routes. Call this only once.</summary>

@@ -13,7 +13,7 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
     /// <summary>The extensions that the store offers, or null if it was not asked yet.</summary>
     public SmtpExtensions? Offers { get; set; }
 
-    /// <summary>True if the connection was idle after an earlier transaction. Perhaps the store has closed it since then.</summary>
+    /// <summary>True if the connection was idle after an earlier transaction. The store may have closed it in the meantime.</summary>
     public bool WasUsed { get; set; }
 
     /// <summary>The time at which the connection became idle, as a timestamp of <see cref="TimeProvider"/>.</summary>
@@ -26,7 +26,7 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
     public FailureReport? FaultReport { get; private set; }
 
     /// <summary>Sends commands, which must include their CRLF. Returns false and sets <see cref="Fault"/> if sending fails.</summary>
-    /// <param name="what">For the log: the name of the data that is sent.</param>
+    /// <param name="what">A short name for what is sent, used in the log.</param>
     public ValueTask<bool> SendAsync(string commands, string what, CancellationToken cancellationToken)
     {
         Wire.Write(commands);
@@ -81,8 +81,8 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
     }
 
     /// <summary>
-    /// Marks the connection as broken because the store refused a command before the message was complete. A reply 55x is about the message, so the client also
-    /// gets a permanent refusal. A reply 50x means that the store did not understand the proxy, so the client gets a temporary refusal.
+    /// Marks the connection as broken because the store refused a command before the message was complete. A 55x reply is about the message, so the client also
+    /// gets a permanent refusal. A 50x reply means that the store did not understand the proxy, so the client gets a temporary refusal.
     /// </summary>
     public void Break(SmtpReply? reply, string command)
     {

@@ -2,7 +2,7 @@ namespace MailProxy.Proxy.Relay;
 
 /// <summary>
 /// Keeps idle LMTP connections to stores for the next transaction. Opening a connection takes longer than sending most messages. RFC 2033 does not limit the
-/// number of messages on a connection. Each connection is used only on its own thread.
+/// number of messages on a connection. Each connection belongs to one thread, and only that thread uses it.
 /// </summary>
 internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
 {

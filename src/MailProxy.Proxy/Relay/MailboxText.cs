@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>
-/// Converts names in a directory to mailboxes in MAIL and RCPT (RFC 5321 4.1.2), and back. A directory may allow any character in names. Special characters are
-/// quoted, so that no name can change the command.
+/// Converts user names from the user directory to the mailbox syntax of MAIL and RCPT (RFC 5321 4.1.2), and back. A directory may allow any character in a
+/// name. Special characters are quoted, so that a name cannot inject anything into the command.
 /// </summary>
 internal static class MailboxText
 {
@@ -22,8 +22,8 @@ internal static class MailboxText
     }
 
     /// <summary>
-    /// Returns the mailbox of an address in another domain. The result is null if the address is invalid, or if it needs SMTPUTF8 and the message does not use
-    /// it.
+    /// Returns the mailbox of an address in another domain. Returns null if the address is invalid. Also returns null if the address needs SMTPUTF8, but the
+    /// message is sent without SMTPUTF8.
     /// </summary>
     /// <param name="address">The address as the directory has it.</param>
     public static string? OfOutside(string address, bool isInternational)

@@ -6,12 +6,12 @@ namespace MailProxy.Proxy.Relay;
 /// refused or can no longer be delivered, its remaining bytes are only counted.
 /// </summary>
 /// <param name="stores">
-/// The stores that have a recipient. If the list is empty, the message is only checked until <see cref="SendTo"/> names the stores.
+/// The stores that have a recipient. If the list is empty, the message is checked but not sent, until <see cref="SendTo"/> names the stores.
 /// </param>
 /// <param name="isOneVerdict">
 /// True for SMTP, which has one answer for all stores. If one store does not accept the message, the sender repeats it for all stores.
 /// </param>
-/// <param name="clock">The deadline for the whole message, which also applies while the node stops.</param>
+/// <param name="clock">The deadline for the whole message. It also applies while the node is shutting down.</param>
 /// <param name="client">The client's connection. This object runs on the thread that serves this connection.</param>
 internal sealed class MessageFanOut(
     IReadOnlyList<StoreTransaction> stores, bool isOneVerdict, RelayEnvelope envelope, LimitOptions limits, SessionDeadline clock, ConnectionContext client,
@@ -19,7 +19,7 @@ internal sealed class MessageFanOut(
 {
     /// <summary>
     /// The number of bytes that are collected before they are sent to the stores. Half of all messages are shorter than 20 KiB, and need only one send. A
-    /// transaction needs less than 128 KiB of memory, including the copy for DATA and the bytes that were read ahead.
+    /// transaction needs less than 128 KiB of memory, including the dot-stuffed copy for DATA and the bytes that were read ahead.
     /// </summary>
     public const int PieceLength = 24 * 1024;
 
@@ -51,7 +51,7 @@ internal sealed class MessageFanOut(
 
     /// <summary>
     /// True if the message can no longer be delivered. In SMTP, a message is lost if the connection to one store breaks. In LMTP, a message is lost only if the
-    /// connections to all stores break. The sender will repeat a lost message, so no store gets the end of it.
+    /// connections to all stores break. The sender will retry a lost message, so the proxy does not send the end of the message to any store.
     /// </summary>
     public bool IsLost =>
         isOneVerdict
@@ -64,7 +64,7 @@ internal sealed class MessageFanOut(
     /// <summary>True while the stores still need the message, and false if its remaining bytes are only counted.</summary>
     public bool IsWanted => Refusal is null && !IsLost;
 
-    /// <summary>Asks all stores for permission to send the message, and puts the trace header in front of it.</summary>
+    /// <summary>Sends DATA to the stores that need it before the message, and puts the trace header (Received:) in front of the message.</summary>
     public async ValueTask BeginAsync(ReadOnlyMemory<byte> trace)
     {
         trace.Span.CopyTo(Piece.GetSpan(trace.Length));
@@ -158,7 +158,7 @@ internal sealed class MessageFanOut(
     {
         if (isOneVerdict && _stores.Length > 1 && !IsLost)
         {
-            // All stores are checked first, because no store may get the end of the message if another store has failed.
+            // Check all stores before sending the end of the message. If one store has failed, no other store may get the end.
             await SendAsync(isEnd: false);
             using var limit = clock.Within(limits.StoreLogin);
             await Task.WhenAll(_stores.Select(store => store.Writer.CheckAsync(clock.Token).AsTask()));
@@ -251,7 +251,8 @@ internal sealed class MessageFanOut(
 
         if (isEnd && clock.Token.IsCancellationRequested)
         {
-            // There is no time left to wait for the stores' answers. Stores do not keep a message without its end, and the sender will repeat it.
+            // There is no time left to wait for the stores' answers, so the end of the message is not sent. Stores discard an incomplete message, and the
+            // sender will retry.
             Array.ForEach(_stores, static store => store.Connection.Break(ProxyFailure.StoreTimeout, "no time is left for its verdict"));
             return;
         }
@@ -289,7 +290,7 @@ internal sealed class MessageFanOut(
         return _dotted.AsOctets();
     }
 
-    // Usually the socket buffers have room, and every write ends at once without a timer or task.
+    // Usually the socket buffers have room, and every write completes synchronously, without a timer or task.
     private async ValueTask WriteToAllAsync(ReadOnlyMemory<byte> chunk, ReadOnlyMemory<byte> dotted, bool isEnd)
     {
         List<Task>? pending = null;
@@ -308,8 +309,8 @@ internal sealed class MessageFanOut(
         }
     }
 
-    // Waits until all writes have ended, because their buffer is then used for the next piece. If a store is too slow, its connection is closed, which ends the
-    // write. When the time for the message is over, all connections with unfinished writes are closed.
+    // Waits until all writes have completed, because their buffer is reused for the next piece. If a store is too slow, its connection is closed, which aborts
+    // the write. When the message's deadline passes, all connections with unfinished writes are closed.
     private async ValueTask WaitAsync(Task all)
     {
         while (!all.IsCompleted)

@@ -16,17 +16,18 @@ internal sealed class MessageReceiver : IDisposable
     private readonly RelayPolicy _policy;
     private readonly MilterChain? _milters;
 
-    // Without milters, sends the message to the stores while it arrives. With milters, only checks the message until the milters have accepted it.
+    // Without milters, this object sends the message to the stores while it arrives. With milters, it checks the message, but sends nothing until the milters
+    // have accepted it.
     private readonly MessageFanOut _fanOut;
 
-    // Prevents second copies when the sender repeats the message.
+    // Prevents duplicate deliveries when the sender retries the message.
     private readonly Repeats _repeats;
     private readonly long _startedAt;
 
     // Corrects the message of a user who has logged in. Messages of other servers are not changed.
     private readonly SubmittedMessage? _submitted;
 
-    // The reply to the client if there was no room to keep the message for the milters, otherwise null.
+    // The reply to the client if there was no room to spool the message for the milters, otherwise null.
     private RelayReply? _notSpooled;
     private bool _isEdited;
 

@@ -66,7 +66,7 @@ internal sealed class MessageVerdict
         return text.ToString();
     }
 
-    // A temporary refusal counts more than a permanent one, because the sender must repeat a message that can still be delivered.
+    // A temporary refusal takes precedence over a permanent one, because the sender must retry a message that can still be delivered.
     private static RelayReply Worst(List<RelayReply> replies) =>
         replies.Find(static reply => reply.IsTemporary) ?? replies.Find(static reply => !reply.IsPositive) ?? replies[0];
 }

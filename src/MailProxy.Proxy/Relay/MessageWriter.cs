@@ -21,10 +21,12 @@ internal sealed class MessageWriter(LmtpConnection connection, TimeProvider time
     /// <summary>True while a part of the message is being sent.</summary>
     public bool IsWriting => _writingSince is not null;
 
-    /// <summary>True if the end of the message was sent, at least partly. In this case, the store has perhaps accepted the message.</summary>
+    /// <summary>True if the end of the message was sent, at least partly. In this case, the store may have accepted the message.</summary>
     public bool MayHaveEnd { get; private set; }
 
-    /// <summary>Asks the store for permission to send the message, but does not wait for the answer. The client can already send it.</summary>
+    /// <summary>
+    /// Sends DATA if the store needs it, but does not wait for the reply 354. Meanwhile, the client can already send the message to the proxy.
+    /// </summary>
     public async ValueTask BeginAsync(CancellationToken cancellationToken)
     {
         if (!IsChunked)
@@ -33,7 +35,7 @@ internal sealed class MessageWriter(LmtpConnection connection, TimeProvider time
         }
     }
 
-    /// <summary>Waits for the store's permission to send the message. Before this permission, no part of the message may be sent (RFC 2920 3.1).</summary>
+    /// <summary>Waits for the store's reply 354 to DATA. No part of the message may be sent before this reply (RFC 2920 3.1).</summary>
     public async ValueTask ReadGoAheadAsync(CancellationToken cancellationToken)
     {
         if (_mayWrite || connection.Fault is not null)

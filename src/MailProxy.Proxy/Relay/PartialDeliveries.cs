@@ -1,10 +1,10 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>
-/// If only some recipients have got a message, its sender repeats it for all of them. This class remembers for a day which mailboxes already have the message,
-/// so that they do not get it twice. Stores that support <see cref="MailProxy.Protocols.Smtp.Xrepeat"/> recognise a repeated message themselves. If a recipient
-/// refuses a message that other recipients accept, the sender is asked to send to this recipient separately. With separate transactions, the sender learns each
-/// recipient's answer.
+/// Remembers two things about messages that only some recipients got. First, it remembers for a day which mailboxes already have the message. The sender
+/// retries for all recipients, and these mailboxes must not get a duplicate. (Stores that support <see cref="MailProxy.Protocols.Smtp.Xrepeat"/> detect
+/// duplicates themselves.) Second, it remembers the recipients that refused a message that others accepted. The sender is asked to send to such a recipient in
+/// a separate transaction, so that it learns each recipient's answer.
 /// </summary>
 internal sealed class PartialDeliveries(TimeProvider time)
 {
@@ -35,8 +35,8 @@ internal sealed class PartialDeliveries(TimeProvider time)
     public void Forget(string sender, byte[] digest, IEnumerable<string> mailboxes) => Remove(sender, Convert.ToHexString(digest), mailboxes);
 
     /// <summary>
-    /// Undoes <see cref="Separate"/>. Call this when the sender has got the final answer for these mailboxes. Later messages can then go to these and other
-    /// mailboxes in one transaction.
+    /// Undoes <see cref="Separate"/>. Call this when the sender has got the final answer for these mailboxes. These mailboxes can then share a transaction with
+    /// other mailboxes again.
     /// </summary>
     public void Join(string sender, IEnumerable<string> mailboxes) => Remove(sender, "", mailboxes);
 

@@ -1,6 +1,6 @@
 namespace MailProxy.Proxy.Relay;
 
-/// <summary>A recipient of one SMTP transaction. If the address is an alias, there is a delivery for each address behind it.</summary>
+/// <summary>A recipient of one SMTP transaction. If the address is an alias, there is a delivery for each address that the alias expands to.</summary>
 /// <param name="address">The recipient's address without angle brackets, as the client gave it.</param>
 internal sealed class Recipient(string address)
 {
@@ -18,7 +18,7 @@ internal sealed class Recipient(string address)
 
     public List<Delivery> Deliveries { get; } = [];
 
-    /// <summary>Our own users behind the address, each with the route to the user's store.</summary>
+    /// <summary>The local users that the address resolves to, each with the route to the user's store.</summary>
     public List<(DirectoryUser User, RouteDecision Route)> Users { get; } = [];
 
     /// <summary>The reply with which this proxy itself refuses the recipient, or null if it does not refuse the recipient.</summary>

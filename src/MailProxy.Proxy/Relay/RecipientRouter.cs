@@ -1,6 +1,6 @@
 namespace MailProxy.Proxy.Relay;
 
-/// <summary>Finds out where a recipient's mail goes. Asks the directory for the users behind the address, and then finds the store of each user.</summary>
+/// <summary>Finds out where a recipient's mail goes. Asks the directory which users the address resolves to, and then finds the store of each user.</summary>
 internal sealed class RecipientRouter(RelayEnvelope envelope, SessionContext session, SessionServices services, RelayPolicy policy)
 {
     private readonly Dictionary<(string Store, string Mailbox), Delivery> _deliveries = [];
@@ -83,7 +83,7 @@ internal sealed class RecipientRouter(RelayEnvelope envelope, SessionContext ses
             return Local(await services.Directory.LookUpAsync(MailboxText.Plain(address), cancellationToken));
         }
 
-        // Mail to "Postmaster" without a domain must reach a person (RFC 5321 4.5.1), whom the setting Relay:Postmaster names.
+        // Mail to "Postmaster" without a domain must reach a person (RFC 5321 4.5.1). The setting Relay:Postmaster names that person.
         LookupResult? found = null;
         foreach (var postmaster in services.Settings.Relay.PostmasterAddresses(services.Settings.HostName))
         {
@@ -119,7 +119,8 @@ internal sealed class RecipientRouter(RelayEnvelope envelope, SessionContext ses
         return null;
     }
 
-    // Every sender is allowed to send to these addresses. This does not make the node an open relay, because the addresses come from our own directory.
+    // Routes the addresses in other domains that an alias expands to. Any sender may reach them through the alias. This does not make the node an open relay,
+    // because the addresses come from our own directory.
     private RelayReply? RouteElsewhere(Recipient recipient, IReadOnlyList<string> addresses)
     {
         foreach (var address in addresses)

@@ -9,16 +9,16 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
     // The maximum length of a command in bytes. RFC 5321 4.5.3.1.4 asks for 512, but parameters of extensions and long addresses in UTF-8 need more.
     private const int LineLimit = 2_048;
 
-    // The time to wait before checking whether the client has read an answer. A round trip to nearly every client is shorter.
+    // The time to wait before checking whether the client has read an answer. For nearly all clients, a network round trip takes less than this.
     private static readonly TimeSpan RoundTrip = TimeSpan.FromSeconds(1);
 
     private byte[]? _ahead;
 
-    // The last message that was answered. Perhaps the client has not read the answer yet.
+    // The last message that was answered. The client may not have read the answer yet.
     private MessageReceiver? _lastMessage;
     private bool _closedBeforeAnswer;
 
-    /// <exception cref="OperationCanceledException">The node stops, or the client sent nothing for <see cref="LimitOptions.RelayIdle"/>.</exception>
+    /// <exception cref="OperationCanceledException">The node is shutting down, or the client sent nothing for <see cref="LimitOptions.RelayIdle"/>.</exception>
     public ValueTask<WireRead<byte[]>> NextLineAsync(CancellationToken cancellationToken)
     {
         if (_ahead is not { } line)
@@ -76,8 +76,8 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
 
     /// <summary>
     /// Checks whether the client has read the answer to its last message. A client that gave up waiting has closed its connection, and will repeat the message.
-    /// A client that closed only its sending side still reads. To see the difference, the proxy sends one more reply, which fails if the whole connection is
-    /// closed.
+    /// A client that closed only its sending side still reads. To tell the two cases apart, the proxy sends one more reply, which fails if the whole connection
+    /// is closed.
     /// </summary>
     /// <returns>True if the session is over. The client then needs no further reply.</returns>
     /// <param name="line">The line that the client sent after the message.</param>
@@ -100,7 +100,7 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
         }
         catch (OperationCanceledException)
         {
-            // The node stops, so there is no time for the check. Most likely the client has read the answer.
+            // The node is shutting down, so there is no time for the check. Most likely the client has read the answer.
             return false;
         }
 
@@ -130,7 +130,7 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
         }
     }
 
-    // Waits even while the node stops, because the client must get its answer.
+    // Keeps waiting even if the node is shutting down, because the client must get its answer.
     private async ValueTask<bool> FinishAsync(Task<bool> sending)
     {
         try

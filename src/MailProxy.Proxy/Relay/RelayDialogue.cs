@@ -59,7 +59,7 @@ internal sealed class RelayDialogue(
 
             if (_endsTransaction)
             {
-                // The count of commands starts at zero after each message, so that clients can send some NOOPs between messages.
+                // The count of junk commands (Limits:JunkCommands) is reset after each message, so that clients can send some NOOPs between messages.
                 (_commands, _idleSince) = (0, services.Time.GetTimestamp());
                 await ResetAsync();
             }
@@ -260,7 +260,7 @@ internal sealed class RelayDialogue(
             return moved.Line;
         }
 
-        // From here on, the message is received completely even if the node stops. The transaction ends after the client has got its answer.
+        // From here on, the message is received completely even if the node is shutting down. The transaction ends after the client has got its answer.
         _endsTransaction = true;
         var receiver = await StartMessageAsync();
         if (!await _client.AnswerAsync("354 Send the message, end it with a dot on a line of its own.\r\n", isAtOnce: true))

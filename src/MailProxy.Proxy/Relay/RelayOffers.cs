@@ -1,6 +1,6 @@
 namespace MailProxy.Proxy.Relay;
 
-/// <summary>The replies to EHLO and LHLO (RFC 5321 4.1.1.1), which are made once for all sessions, because every sender asks for them.</summary>
+/// <summary>The replies to EHLO and LHLO (RFC 5321 4.1.1.1). They are built once and shared by all sessions, because every sender asks for them.</summary>
 internal sealed class RelayOffers
 {
     private readonly string[] _replies;

@@ -35,8 +35,8 @@ public sealed class RelayOptions
     /// such reports, because the proxy writes none. Users are always offered reports if Smarthost or PoolService is set.
     /// </summary>
     /// <remarks>
-    /// Delivery reports are off by default, because LMTP servers usually write none. If the proxy does not offer reports, the sending server itself tells the
-    /// sender that it has passed the message on (RFC 3461 5.2.2).
+    /// Delivery reports are off by default, because LMTP servers usually write none. If the proxy does not offer DSN, the sending server writes the report
+    /// itself, and says that it has relayed the message (RFC 3461 5.2.2).
     /// </remarks>
     public bool OfferDsn { get; set; }
 

@@ -79,11 +79,11 @@ internal sealed class RelayTransaction(
     }
 
     /// <summary>
-    /// Starts the transactions with the stores again. A milter may have changed the sender or recipients, or the milters may have taken longer than some stores
-    /// wait. The old transactions are dropped before any store has got a part of the message.
+    /// Starts the transactions with the stores again. A milter may have changed the sender or recipients, or the milters may have taken so long that some
+    /// stores time out. The old transactions are dropped before any store has got a part of the message.
     /// </summary>
     /// <param name="isNeeded">Called when a store permanently refuses a recipient. Returns true if the message must then be refused for all recipients.</param>
-    /// <param name="clock">The deadline for the whole message, which also applies while the node stops.</param>
+    /// <param name="clock">The deadline for the whole message. It also applies while the node is shutting down.</param>
     /// <returns>The reply if the message is refused, otherwise null.</returns>
     public async ValueTask<RelayReply?> BeginAgainAsync(
         RelayEnvelope changed, IReadOnlyList<string> addresses, Func<string, RelayReply, bool> isNeeded, SessionDeadline clock)
@@ -106,8 +106,8 @@ internal sealed class RelayTransaction(
         IReadOnlyList<RelayReply> replies;
         try
         {
-            // Recipients that a milter adds do not count against the client's limits. If the proxy refused an added recipient, the milter would add it again to
-            // the repeated message.
+            // Recipients that a milter adds do not count against the client's limits. Refusing an added recipient would not help, because the milter would add
+            // it again when the sender retries.
             replies = await AddAsync(recipients, room: int.MaxValue, isFromClient: false);
         }
         catch (OperationCanceledException) when (clock.Token.IsCancellationRequested)
@@ -131,7 +131,8 @@ internal sealed class RelayTransaction(
     /// <summary>Drops the unfinished transactions with stores, so that the stores keep nothing.</summary>
     public async ValueTask DisposeAsync()
     {
-        // A server that has not answered may still be delivering the message. Its users therefore count as busy for a while longer.
+        // A server that has not answered may still be delivering the message. The deliveries therefore stay counted for a while, so that their users are not
+        // moved to another server yet.
         var isAnswered = !Recipients.Exists(static recipient => recipient.Deliveries.Exists(static delivery => delivery.Outcome == DeliveryOutcome.Unknown));
         try
         {
@@ -191,8 +192,8 @@ internal sealed class RelayTransaction(
         }
     }
 
-    // All further recipients must be at the stores of the first recipient. This check never refuses the first recipient. So even an alias that leads to several
-    // stores can get mail, as the only recipient.
+    // Refuses a recipient that needs a store which the first recipient does not use. The first recipient is never refused here. So an alias that leads to
+    // several stores can still get mail, by being the first recipient of a transaction.
     private RelayReply? RefuseOtherStores(Recipient recipient, IReadOnlyList<Recipient> recipients)
     {
         var first = Recipients.Count > 0 ? Recipients[0] : recipients.First(static other => other.State != RecipientState.Refused);

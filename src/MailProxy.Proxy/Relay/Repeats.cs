@@ -7,7 +7,7 @@ namespace MailProxy.Proxy.Relay;
 /// </summary>
 internal sealed class Repeats : IDisposable
 {
-    // The time for which the proxy tries to tell a store that a message will come again. A store can restart within this time, and few senders repeat a message
+    // How long the proxy keeps trying to tell a store that the sender will repeat a message. This is long enough for a store to restart, and few senders retry
     // sooner.
     private static readonly TimeSpan TellLimit = TimeSpan.FromSeconds(10);
 
@@ -18,7 +18,8 @@ internal sealed class Repeats : IDisposable
     private readonly SessionServices _services;
     private readonly RelayPolicy _policy;
 
-    // The object that computes the message's digest, or null if nobody will need the digest. Hashing takes a large part of the time for a message.
+    // The object that computes the message's digest, or null if nobody will need the digest. Hashing is skipped where possible, because it is a large part of
+    // the time spent on a message.
     private readonly CopyDigest? _copy;
     private byte[]? _digest;
 
@@ -131,7 +132,7 @@ internal sealed class Repeats : IDisposable
     // If the store cannot be told in time, its users may get the message twice, which is better than not at all.
     private async Task TellAsync(StoreTransaction store, IReadOnlyList<string> mailboxes, StoreOpener opener, bool isOpen)
     {
-        // The stores are told at the same time, and each needs a SessionDeadline of its own. The message's deadline cannot be used: it has perhaps passed.
+        // The stores are told in parallel, so each needs its own SessionDeadline. The message's deadline cannot be used, because it may have passed.
         using var deadline = new SessionDeadline(_services.Deadlines, TellLimit, CancellationToken.None, CancellationToken.None);
         var repeat = new Xrepeat(_transaction.Envelope.Attempt, mailboxes);
         var problem = isOpen && store.IsDone ? await store.TellRepeatAsync(repeat, deadline.Token) : "its connection is gone";
@@ -166,8 +167,8 @@ internal sealed class Repeats : IDisposable
         return again.HasXrepeat ? await again.TellRepeatAsync(repeat, deadline.Token) : null;
     }
 
-    // Call this when the sender has got a final answer, so that it does not repeat the message. If the sender later sends the same message as a new one, every
-    // recipient must get it.
+    // Forgets which mailboxes have the message. Call this when the sender has got a final answer, and will therefore not retry. If the sender later sends the
+    // same content as a new message, every recipient must get it.
     private void Forget()
     {
         if (Memory.IsEmpty)
@@ -183,8 +184,8 @@ internal sealed class Repeats : IDisposable
         }
     }
 
-    // True if one reply covers several deliveries, and one of their stores does not support XREPEAT. Only then can it be necessary that this node remembers
-    // which mailboxes have the message.
+    // True if this node may have to remember which mailboxes have the message. That is the case only if one reply covers several deliveries, and one of the
+    // stores does not support XREPEAT (our SMTP extension with which a store detects duplicates itself).
     private bool MayNeedMemory()
     {
         var recipients = _transaction.Recipients;

@@ -5,7 +5,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
 {
     /// <param name="isSmarthost">True for a smarthost, which always gets a new connection.</param>
     /// <param name="mayReuse">False if a new connection must be made, because an idle one turned out to be closed.</param>
-    /// <param name="deadline">A deadline for this call only, because a deadline has only one time limit at a time.</param>
+    /// <param name="deadline">A deadline that no concurrent call uses, because a deadline can track only one phase's timeout at a time.</param>
     public async ValueTask<Outcome<StoreTransaction>> OpenAsync(StoreNode node, bool isSmarthost, bool mayReuse, SessionDeadline deadline)
     {
         if (isSmarthost)
@@ -99,8 +99,8 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
         return opened;
     }
 
-    // Opens the dialogue on a new connection: the greeting, and then LHLO, or EHLO and AUTH. On an idle connection, the proxy only names the new client with
-    // XCLIENT.
+    // Opens the dialogue on a new connection: the greeting, and then LHLO, or EHLO and AUTH. On an idle connection, the proxy only sends XCLIENT with the new
+    // client's address.
     private async ValueTask<Outcome<StoreTransaction>> HelloAsync(LmtpConnection connection, StoreLeg leg, NextHop hop, CancellationToken cancellationToken)
     {
         var hello = hop.IsLmtp ? "LHLO" : "EHLO";

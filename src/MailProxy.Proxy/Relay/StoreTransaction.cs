@@ -36,7 +36,7 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
 
     public FailureReport FaultReport => connection.FaultReport!;
 
-    /// <summary>The new stores that this store named when it refused recipients who have moved.</summary>
+    /// <summary>For each recipient that this store refused because the user has moved: the referral, which names the user's new store.</summary>
     public Dictionary<Delivery, UserReferral>? Referrals { get; private set; }
 
     /// <summary>True if an idle connection turned out to be closed. The store has accepted nothing, so the proxy may try a new connection.</summary>
@@ -87,8 +87,8 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     }
 
     /// <summary>
-    /// Removes recipients that this store has accepted, but another store has refused. This can happen to an alias that leads to several stores. The
-    /// transaction starts again, because SMTP cannot remove a single recipient.
+    /// Removes recipients that this store has accepted and another store has refused. This can happen to an alias that leads to several stores. The transaction
+    /// starts again, because SMTP cannot remove a single recipient.
     /// </summary>
     public async ValueTask TakeBackAsync(IReadOnlyCollection<Delivery> deliveries, CancellationToken cancellationToken)
     {

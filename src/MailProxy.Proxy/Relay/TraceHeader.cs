@@ -8,7 +8,7 @@ internal static class TraceHeader
 {
     /// <param name="helo">The client's name in EHLO, as corrected by <see cref="Submission.HelloName"/>.</param>
     /// <param name="with">The protocol's name, e.g. ESMTPS (RFC 3848).</param>
-    /// <param name="recipient">The recipient, or null if there are several. Several recipients must not see each other in this field.</param>
+    /// <param name="recipient">The recipient, or null if there are several. The field must not reveal one recipient to another.</param>
     /// <param name="user">The user who logged in. Null if nobody has logged in, or if recipients must not see the name.</param>
     public static byte[] Format(
         string helo, IPAddress? client, string host, string with, string id, DateTimeOffset at, string? recipient = null, string? user = null)

@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>
-/// The transactions of one message with all its stores. All stores are connected at the same time, and then asked at the same time, so that a slow store does
-/// not delay the others. Some transports use several threads for this, so the code for one store must not change data that the code for another store uses.
+/// The transactions of one message with all its stores. The proxy connects to all stores in parallel, and then sends RCPT to them in parallel, so that a slow
+/// store does not delay the others. With some transports this runs on several threads, so the code for different stores must not share mutable data.
 /// </summary>
 internal sealed class TransactionStores(RelayEnvelope envelope, SessionContext session, SessionServices services, SessionDeadline deadline) : IAsyncDisposable
 {
@@ -198,7 +198,8 @@ internal sealed class TransactionStores(RelayEnvelope envelope, SessionContext s
         }
     }
 
-    // The stores are connected at the same time, so each one has a deadline of its own. When the session's deadline passes, all of them end.
+    // The connections to the stores are opened in parallel, so each attempt has its own deadline. When the session's deadline passes, all attempts are
+    // cancelled.
     private async Task<Outcome<StoreTransaction>> OpenOneOfManyAsync(Delivery delivery, bool mayReuse)
     {
         using var own = new SessionDeadline(services.Deadlines, services.Settings.Limits.RelayMessage, CancellationToken.None, deadline.Token);

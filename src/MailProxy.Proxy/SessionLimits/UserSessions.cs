@@ -58,8 +58,8 @@ internal sealed class UserSessions(LimitOptions limits, ISharedSessions? shared)
         session.HasPlace = false;
         var place = session.Place;
 
-        // The shared counter must be reduced before this node's counter. In the other order, this node could allow a new session that the shared counter still
-        // refuses.
+        // The shared counter must be decremented before this node's counter. In the other order, this node could allow a new session that the shared counter
+        // still refuses.
         shared?.Leave(place);
         Release(place);
     }

@@ -13,8 +13,8 @@ public sealed class ClosingQueue
     internal ClosingQueue(LiveSessions sessions) => _sessions = sessions;
 
     /// <summary>
-    /// Asks some more sessions to end because the node stops. Returns the number of remaining sessions, which may include sessions that have ended by
-    /// themselves.
+    /// Asks some more sessions to end, because the node is shutting down. Returns the number of remaining sessions, which may include sessions that have ended
+    /// by themselves.
     /// </summary>
     /// <param name="count">The number of sessions to ask, or 0 to only count the remaining sessions.</param>
     public int EndSome(int count, string reason)

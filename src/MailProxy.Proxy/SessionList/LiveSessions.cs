@@ -46,7 +46,7 @@ public sealed class LiveSessions
         _registry.Snapshot(null).CountBy(session => session.StoreId).ToDictionary(StringComparer.Ordinal);
 
     /// <summary>
-    /// The number of logged-in sessions on each server, with <see cref="StoreNode.Key"/> as the key. The list has only servers of stores that assign each user
+    /// The number of logged-in sessions on each server, with <see cref="StoreNode.Key"/> as the key. Servers are listed only if their store assigns each user
     /// to one server.
     /// </summary>
     public IReadOnlyDictionary<string, int> ByServer() =>

@@ -13,7 +13,7 @@ internal enum DeadlineCause
 
     ClientGone,
 
-    /// <summary>The session was closed without a last line for the client.</summary>
+    /// <summary>The session was closed without a goodbye message to the client.</summary>
     Ended,
 
     Kicked,

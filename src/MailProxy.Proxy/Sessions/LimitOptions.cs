@@ -12,7 +12,7 @@ public sealed class LimitOptions
     public TimeSpan Handshake { get; set; } = TimeSpan.FromSeconds(15);
 
     /// <summary>Timeout of the PROXY header, on listeners that expect one.</summary>
-    /// <remarks>The PROXY header needs at least 3 s (proxy-protocol.txt, section 2), so that one lost packet can be sent again.</remarks>
+    /// <remarks>The timeout should be at least 3 s (proxy-protocol.txt, section 2), to allow for one TCP retransmission.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan ProxyHeader { get; set; } = TimeSpan.FromSeconds(5);
 
@@ -50,8 +50,8 @@ public sealed class LimitOptions
     /// line. After that, it cuts the connection.
     /// </summary>
     /// <remarks>
-    /// The time is short, because a user who has moved is served by the old store until the session ends. Also, most systems kill a process that has not
-    /// stopped after some time, 10 s at the earliest.
+    /// The default is short for two reasons. A user who has moved is served by the old store until the session ends. And most systems kill a process that takes
+    /// too long to stop, some after only 10 s.
     /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan Goodbye { get; set; } = TimeSpan.FromSeconds(5);

@@ -22,7 +22,7 @@ public sealed class LoginHistory
         }
     }
 
-    /// <param name="now">The time as a timestamp. The caller knows it already, and each login counts here.</param>
+    /// <param name="now">The current timestamp. The caller already has it, so passing it saves reading the clock at every login.</param>
     internal void Served(long now) => MinuteOf(now).Serve();
 
     internal void Failed(long now, string reason)
@@ -45,7 +45,7 @@ public sealed class LoginHistory
                 return _now;
             }
 
-            // Minutes begin with those of the clock, so that the counts of several nodes can be added.
+            // The intervals are aligned to wall-clock minutes, so that the counts of several nodes can be added up.
             var now = _time.GetUtcNow();
             var minute = new DateTimeOffset(now.Ticks - (now.Ticks % TimeSpan.TicksPerMinute), TimeSpan.Zero);
             _now = new LoginMinute(minute, []) { Ends = at + (long)((minute.AddMinutes(1) - now).TotalSeconds * _time.TimestampFrequency) };
@@ -60,7 +60,7 @@ public sealed class LoginHistory
     }
 }
 
-/// <param name="Failed">The number of logins that were refused or failed, by the reason (<c>error.type</c>).</param>
+/// <param name="Failed">The number of logins that were refused or failed, for each reason. The keys are the values of the metric tag <c>error.type</c>.</param>
 public sealed record LoginMinute(DateTimeOffset Minute, Dictionary<string, int> Failed)
 {
     private int _served;

@@ -8,7 +8,7 @@ public sealed class MemoryTrim : IDisposable
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
 
-    // Allocated memory is counted in steps of this size. A node is quiet while it stays within one step.
+    // Allocated memory is counted in steps of this size. A node counts as quiet while its total of allocated bytes does not reach the next step.
     private const long StepBytes = 2 * 1024 * 1024;
 
     // A compacting collection stops all threads for about a millisecond per megabyte of live objects. Compacting collections must therefore be rare, and run
@@ -19,7 +19,7 @@ public sealed class MemoryTrim : IDisposable
     private const int StepsBetweenTrims = 8;
     private const long MaxLiveBytes = 48 * 1024 * 1024;
 
-    // The JIT compiler frees its spare memory in two steps, which must be two seconds apart.
+    // The JIT compiler frees its spare memory in two steps, which must be at least two seconds apart. Nine checks take 2.25 s.
     private const int ChecksBetweenReleases = 9;
 
     private readonly ITimer _timer;
@@ -61,7 +61,8 @@ public sealed class MemoryTrim : IDisposable
         _seen = steps;
         if (_quietChecks == QuietChecks)
         {
-            // By itself, the garbage collector waits until new objects fill 8 MiB. A quiet node need not keep so much.
+            // Collect generation 0 now. The garbage collector would otherwise wait until new objects fill 8 MiB, and a quiet node need not hold that much
+            // garbage.
             _collectYoung();
             _isDue |= steps - _quietAt >= BurstSteps || steps - _trimmedAt >= StepsBetweenTrims;
             _quietAt = steps;

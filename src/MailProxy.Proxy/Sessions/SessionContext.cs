@@ -9,8 +9,7 @@ namespace MailProxy.Proxy.Sessions;
 /// <param name="now">The timestamp at which the connection was accepted.</param>
 internal sealed class SessionContext(ulong number, ListenerOptions listener, ConnectionContext connection, TimeProvider time, long now) : IClientFacts
 {
-    // The number of further servers that may forward a new session. Each proxy tells the next server a number that is smaller by one, which stops sessions that
-    // go in circles (docs/security.md).
+    // The hop limit (TTL) of a new session. Each proxy passes the limit minus one to the next server, which stops forwarding loops (docs/security.md).
     private const int FirstTtl = 5;
 
     private readonly long _startedAt = now;
@@ -56,7 +55,7 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
     /// </summary>
     public bool IsTrusted => _isTrusted ??= !listener.Trusted.IsEmpty && listener.Trusted.Contains(Client);
 
-    /// <summary>The number of further servers that may forward the session. Stores learn this number, so that sessions do not go in circles.</summary>
+    /// <summary>The remaining hop limit: how many more servers may forward the session. It is sent to the store, to stop forwarding loops.</summary>
     public int TimeToLive => Forwarded?.TimeToLive is { } left ? left - 1 : FirstTtl;
 
     /// <summary>True when the client's connection is encrypted. TLS may end at this node, or at a trusted proxy in front of it.</summary>
@@ -75,16 +74,16 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
     /// <summary>The master user who logged in as <see cref="User"/>, or null if no master user was used.</summary>
     public string? Master { get; set; }
 
-    /// <summary>The user's home in the directory: a store's id or an address, or null if the directory names none.</summary>
+    /// <summary>The store that the directory names for the user, as a store id or an address. Null if the directory names no store.</summary>
     public string? DirectoryHome { get; set; }
 
     /// <summary>The user's store and the rule that chose it, or null before the store is known.</summary>
     public RouteDecision? Route { get; set; }
 
-    /// <summary>True while the session counts against the limits of its user.</summary>
+    /// <summary>True while the session counts against its user's session limits.</summary>
     public bool HasPlace { get; set; }
 
-    /// <summary>The values by which <see cref="UserSessions"/> counts the session, valid only if there is a <see cref="User"/>.</summary>
+    /// <summary>The key under which <see cref="UserSessions"/> counts the session. Valid only if <see cref="User"/> is set.</summary>
     public SessionPlace Place => new(number, User!, ClientNetwork.Of(Client));
 
     /// <summary>The SASL mechanism by which the user logged in, or null before that.</summary>
@@ -95,7 +94,7 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
     /// <summary>The trace of the current login, or null if it is not traced.</summary>
     public LoginTrace? Trace { get; set; }
 
-    /// <summary>What client, proxy and store say until login, for an operator who watches; null if nobody does.</summary>
+    /// <summary>Records the protocol dialogue up to the login, for operators who watch logins. Null if no operator is watching.</summary>
     public LoginTranscript? Transcript { get; set; }
 
     public ProxyFailure? Failure { get; set; }

@@ -2,7 +2,7 @@ namespace MailProxy.Proxy.Sessions;
 
 /// <summary>
 /// Cancels a session that is not logged in at a store yet. The reason may be a time limit, a client that closes the connection, an operator or a stopping node.
-/// All reasons share one token, because separate timers and linked tokens for each phase made logins slower.
+/// All reasons share one token, because separate timers and linked tokens for each phase would make logins slower.
 /// </summary>
 internal sealed class SessionDeadline : IDisposable
 {
@@ -67,12 +67,13 @@ internal sealed class SessionDeadline : IDisposable
     }
 
     /// <summary>
-    /// Call this when the client has logged in. From then on, only a stopping node and the limits of phases cancel the token. After login, reading or writing
-    /// shows whether the client has closed the connection.
+    /// Call this when the client has logged in. From then on, the token is cancelled only by the node's shutdown or by a phase's timeout. After login, reading
+    /// or writing shows whether the client has closed the connection.
     /// </summary>
     public void LoggedIn()
     {
-        // When the client closes its connection, a callback sets a time limit. Remove this callback first, so that it cannot set the limit again below.
+        // When the client closes its connection, a callback sets a time limit. Remove this callback first, so that it cannot bring back the limit that is
+        // cleared below.
         _clientGone.Dispose();
         _clientGone = default;
         Volatile.Write(ref _preLoginEnd, Never);
@@ -105,12 +106,12 @@ internal sealed class SessionDeadline : IDisposable
         }
         catch (ObjectDisposedException)
         {
-            // The session has ended on its own thread meanwhile, so there is nothing to cancel.
+            // The session's thread has ended the session in the meantime, so there is nothing to cancel.
         }
     }
 
     // A script may send all its commands, close its sending side and then read the answers. The proxy cannot tell such a script from a client that has left, so
-    // the session gets a shorter time limit.
+    // the session is not cancelled at once, but gets a shorter timeout (Limits:HalfClose).
     private void ClientEnds()
     {
         if (Session!.Connection is not IHalfCloseFeature { MayListen: true })
@@ -155,7 +156,7 @@ internal sealed class SessionDeadline : IDisposable
         }
     }
 
-    /// <summary>Ends all time limits. May be called twice.</summary>
+    /// <summary>Ends all time limits. Idempotent.</summary>
     public void Dispose()
     {
         lock (_gate)

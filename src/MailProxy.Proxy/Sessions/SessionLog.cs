@@ -3,8 +3,8 @@ namespace MailProxy.Proxy.Sessions;
 internal static partial class SessionLog
 {
     /// <summary>
-    /// Writes the line that each session gets at its end. Sessions without a login, such as health checks, usually have the level Debug. If this node or a
-    /// store has a fault that no other line reports, this line has the level of the fault.
+    /// Logs the summary line at the end of a session. For sessions without a login, such as health checks, the level is usually Debug. If such a session hit a
+    /// fault of this node or a store, and no other line reports the fault, the line gets the fault's level.
     /// </summary>
     public static void Ended(ILogger logger, SessionContext session)
     {
@@ -12,7 +12,7 @@ internal static partial class SessionLog
         var level = session.User is not null || session.Messages > 0 ? LogLevel.Information
             : session.FailedLogins == 0 && row is { Level: > LogLevel.Information } ? row.Level : LogLevel.Debug;
 
-        // If the line is not logged, its texts are not needed. Building them costs time.
+        // Building the line's strings costs time, so skip it if the level is disabled.
         if (!logger.IsEnabled(level))
         {
             return;
@@ -39,7 +39,8 @@ internal static partial class SessionLog
     }
 
     /// <summary>
-    /// Gives the rule that chose the store of a login. The session's last line repeats the rule, so this line is only for watching logins live.
+    /// Logs the routing rule that chose the store for a login. The summary line at the end of the session repeats the rule, so this line is only for watching
+    /// logins live.
     /// </summary>
     [LoggerMessage(2, LogLevel.Debug, "{Protocol} login {Session}: {User} from {Client} goes to {Store} because of {Why}")]
     public static partial void LoggedIn(ILogger logger, string protocol, string session, string user, string client, string store, string why);
@@ -55,7 +56,7 @@ internal static partial class SessionLog
     [LoggerMessage(16, LogLevel.Information, "{Protocol} client {Client} in {Session} got no TLS: {Reason}")]
     public static partial void TlsFailed(ILogger logger, string protocol, string client, string session, string reason);
 
-    /// <summary>Gives the number of failures that got no separate line.</summary>
+    /// <summary>Logs how often a failure was repeated while its individual log lines were suppressed.</summary>
     [LoggerMessage(EventId = 17, Message = "{Failure} happened {Count} more times within a minute, the last time: {Detail}")]
     public static partial void Repeated(ILogger logger, LogLevel level, string failure, int count, string detail);
 

@@ -81,7 +81,7 @@ internal sealed class SessionMetrics : IDisposable
     public void Capped(string protocol, SessionCap cap) =>
         _capped.Add(1, Protocol(protocol), new("mailproxy.session.cap", cap == SessionCap.User ? "user" : "user_and_address"));
 
-    /// <summary>Counts a session that this node ended after login.</summary>
+    /// <summary>Counts a logged-in session that this node has ended.</summary>
     public void SaidGoodbye(string protocol, ProxyFailure reason, bool isSaid) => _goodbyes.Add(
         1, Protocol(protocol), new("error.type", FailureTable.Of(reason).Metric), new("mailproxy.goodbye.outcome", isSaid ? "said" : "cut"));
 

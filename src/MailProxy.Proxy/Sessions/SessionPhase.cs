@@ -29,6 +29,6 @@ public enum SessionPhase
     /// <summary>Copying bytes between client and store.</summary>
     Splicing,
 
-    /// <summary>Receiving messages and delivering them (MX, LMTP, and submission that no store takes).</summary>
+    /// <summary>Receiving messages and delivering them (MX, LMTP, and submission if the proxy relays the mail itself).</summary>
     Relaying,
 }

@@ -1,6 +1,6 @@
 namespace MailProxy.Proxy.Sessions;
 
-/// <summary>What a session was, for the access log. Made when the session has ended.</summary>
+/// <summary>The summary of a session for the access log. It is created when the session has ended.</summary>
 /// <param name="Id">The session's id, which is also in the log.</param>
 /// <param name="Listener">The name of the listener, such as <c>imaps</c>.</param>
 public sealed record SessionRecord(string Id, string Listener)
@@ -24,13 +24,13 @@ public sealed record SessionRecord(string Id, string Listener)
     /// <summary>The store's server, if the store keeps each user on one of several servers.</summary>
     public string? Server { get; init; }
 
-    /// <summary>The rule that chose the store.</summary>
+    /// <summary>The routing rule that chose the store.</summary>
     public string? Why { get; init; }
 
     /// <summary>The label of the last failure, such as <c>bad_credentials</c>, or null if there was none.</summary>
     public string? Failure { get; init; }
 
-    /// <summary>The failure in words. It may contain the name that the client typed.</summary>
+    /// <summary>A description of the last failure. It may contain the user name that the client typed.</summary>
     public string FailureDetail { get; init; } = "";
 
     public int FailedLogins { get; init; }
@@ -48,10 +48,12 @@ public sealed record SessionRecord(string Id, string Listener)
 
     public TimeSpan Elapsed { get; init; }
 
-    /// <summary>The time in each phase that took a millisecond or more.</summary>
+    /// <summary>The phases that took at least a millisecond, each with its duration.</summary>
     public IReadOnlyList<(SessionPhase Phase, TimeSpan Time)> Phases { get; init; } = [];
 
-    /// <summary>Returns null if the client neither logged in nor sent a message, for example because it is a balancer's health check.</summary>
+    /// <summary>
+    /// Creates the record. Returns null if the session had no login attempt, no message and no failure, as with a load balancer's health check.
+    /// </summary>
     internal static SessionRecord? Of(SessionContext session) =>
         session.User is null && session.FailedLogins == 0 && session.Messages == 0 && session.Failure is null ? null
         : new SessionRecord(session.Id, session.Listener.Name)
@@ -76,7 +78,7 @@ public sealed record SessionRecord(string Id, string Listener)
             Phases = PhasesOf(session),
         };
 
-    // Most logins have no phase that is long enough, and there are thousands of them a second.
+    // Lists the phases that took at least a millisecond. Most logins have none. The loop is kept cheap, because there are thousands of logins a second.
     private static List<(SessionPhase Phase, TimeSpan Time)> PhasesOf(SessionContext session)
     {
         var phases = new List<(SessionPhase, TimeSpan)>();

@@ -40,10 +40,13 @@ internal sealed record SessionServices(
 
     public LearntMailExtensions HomeExtensions { get; } = new();
 
-    /// <summary>The share of the logins that are traced while somebody collects traces: 1 for all.</summary>
+    /// <summary>The sampling rate for login traces, from 0 (none) to 1 (all). It applies only while a trace listener is active.</summary>
     public double TracedLogins { get; init; } = 1;
 
-    /// <summary>Called at the end of each session that was more than a health check, or null if there is no access log.</summary>
+    /// <summary>
+    /// Writes a finished session to the access log. It is not called for sessions in which nothing happened, such as health checks. Null if there is no access
+    /// log.
+    /// </summary>
     public Action<SessionRecord>? Record { get; init; }
 
     /// <summary>Limits the log lines about refused logins and recipients.</summary>
@@ -77,9 +80,12 @@ internal sealed record SessionServices(
         RelayOffers = new(settings),
     };
 
-    /// <summary>Counts a failure. Returns true if the failure gets its own log line, and false if a later line only gives the number of failures.</summary>
+    /// <summary>
+    /// Counts a failure. Returns true if the caller should log it. Returns false if its line is suppressed: a later line then reports the number of suppressed
+    /// failures.
+    /// </summary>
     /// <param name="store">The store that failed, or null if the failure concerns no store.</param>
-    /// <param name="detail">The reason for the failure. The log line with the number of failures names only the latest reason.</param>
+    /// <param name="detail">The reason for the failure. The line that reports the suppressed failures names only the latest reason.</param>
     public bool GetsLine(ProxyFailure failure, string? store, string detail, IPEndPoint? client) =>
         FailureTable.Of(failure).Level > LogLevel.Information ? Failures.Takes(failure, store ?? "", detail) : Refusals.Takes(client);
 

@@ -4,12 +4,12 @@ using System.Runtime.InteropServices;
 namespace MailProxy.Proxy.Sessions;
 
 /// <summary>
-/// Counts the sessions of one listener and their bytes. Metrics are read rarely, and there are thousands of sessions a second, so a session adds its
-/// numbers here instead of reporting each of them.
+/// Counts the sessions of one listener and their bytes. There are thousands of sessions a second, but metrics are read rarely. So sessions only add to these
+/// counters, and do not each report a measurement.
 /// </summary>
 internal sealed class SessionTally(string protocol)
 {
-    // Processors that write to one cache line wait for each other, so the threads share eight places.
+    // The counters are split into eight stripes, chosen by thread id, because processors that write to the same cache line slow each other down.
     private readonly Place[] _places = [.. Enumerable.Range(0, 8).Select(_ => new Place())];
 
     private readonly KeyValuePair<string, object?>[][] _phases =
@@ -21,7 +21,7 @@ internal sealed class SessionTally(string protocol)
 
     public Measurement<long> Sent => new(Sum(place => Interlocked.Read(ref place.Sent)), Protocol(protocol), new("network.io.direction", "transmit"));
 
-    /// <summary>The tags of a phase's time.</summary>
+    /// <summary>Returns the metric tags for the duration of a phase.</summary>
     public ReadOnlySpan<KeyValuePair<string, object?>> TagsOf(SessionPhase phase) => _phases[(int)phase];
 
     public void Begin() => Interlocked.Increment(ref Here.Active);
@@ -40,7 +40,7 @@ internal sealed class SessionTally(string protocol)
 
     private long Sum(Func<Place, long> read) => _places.Sum(read);
 
-    // A cache line has 64 octets, and processors load two at a time.
+    // Padded to 128 bytes to avoid false sharing: a cache line has 64 bytes, and processors load two lines at a time.
     [StructLayout(LayoutKind.Sequential, Size = 128)]
     private sealed class Place
     {

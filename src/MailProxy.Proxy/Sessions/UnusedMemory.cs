@@ -5,14 +5,14 @@ namespace MailProxy.Proxy.Sessions;
 /// <summary>Gives memory back to the system.</summary>
 public static class UnusedMemory
 {
-    // M_TRIM_THRESHOLD of mallopt(3), and its value.
+    // TrimThreshold is the parameter M_TRIM_THRESHOLD of mallopt(3). MostFreeBytes is the value to which it is set.
     private const int TrimThreshold = -1;
     private const int MostFreeBytes = 512 * 1024;
 
     private static readonly bool HasGlibc =
         OperatingSystem.IsLinux() && NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "gnu_get_libc_version", out _);
 
-    /// <summary>Limits the free memory that glibc keeps at the end of each thread's heap. By default, this grows to megabytes.</summary>
+    /// <summary>Limits the free memory that glibc keeps at the end of each thread's heap. By default, glibc keeps up to several megabytes there.</summary>
     public static void LimitNative()
     {
         if (HasGlibc)
@@ -24,10 +24,10 @@ public static class UnusedMemory
     /// <summary>Compacts the heap of .NET. This stops all threads for about a millisecond per megabyte of live objects.</summary>
     public static void Compact() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
 
-    /// <summary>Gives back what the JIT compiler and OpenSSL have freed.</summary>
+    /// <summary>Returns native memory that the JIT compiler and OpenSSL have freed to the operating system.</summary>
     public static void ReleaseNative()
     {
-        // The finalizers' thread also frees the compiler's spare memory, but only if it was not used for two seconds.
+        // This wakes the finalizer thread, which also frees the JIT compiler's spare memory if that memory has been unused for two seconds.
         GC.WaitForPendingFinalizers();
         if (HasGlibc)
         {

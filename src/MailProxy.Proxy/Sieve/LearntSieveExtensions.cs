@@ -6,7 +6,7 @@ namespace MailProxy.Proxy.Sieve;
 /// </summary>
 internal sealed class LearntSieveExtensions
 {
-    // The maximum number of stores that are remembered. No cluster has so many stores.
+    // The maximum number of stores that are remembered. This is more than any real cluster has.
     private const int MostStores = 10_000;
 
     private readonly ConcurrentDictionary<string, (string Sieve, string Notify)> _byStore = new(StringComparer.Ordinal);

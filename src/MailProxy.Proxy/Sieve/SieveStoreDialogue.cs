@@ -8,8 +8,8 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
     // The maximum number of capabilities in a greeting. RFC 5804 1.7 names ten capabilities, and stores add a few of their own.
     private const int CapabilityLimit = 50;
 
-    // After the command AUTHENTICATE, the store may ask for a SASL response at most this many times. A store that ignores the response in the command asks for
-    // it once. A store that refuses the login can first send an error, and the proxy must respond to it.
+    // After the command AUTHENTICATE, the store may ask for a SASL response at most this many times. It asks once if it ignores the initial response in the
+    // command. It may ask again when it refuses the login, with an error challenge that the proxy must answer.
     private const int TurnLimit = 2;
 
     private static readonly ParsedReplyCache<SieveResponse> Replies = new(

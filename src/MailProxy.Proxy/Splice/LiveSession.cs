@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Splice;
 
 /// <summary>
-/// A session after login, whose bytes are only copied between client and store (spliced). Only this object and its context stay in memory, without the
-/// dialogues and their buffers. This object ends the session when the user moves or the node stops, and logs the end of the session.
+/// A session after login, whose bytes are only copied between client and store (spliced). Only this object and its context stay in memory. The objects and
+/// buffers of the login are released. This object ends the session when the user moves or the node stops, and logs the end of the session.
 /// </summary>
 /// <param name="use">
 /// For stores that assign each user to one of several servers: counts the session at the user's server until the server has closed its connection.
@@ -48,8 +48,8 @@ internal sealed class LiveSession(
     public LiveSession? Next { get; set; }
 
     /// <summary>
-    /// Asks the session to end. The client gets a last line if the protocol allows one at this moment. If this method is called several times, the first reason
-    /// counts. Thread-safe.
+    /// Asks the session to end. The client gets a goodbye message if the protocol allows one at this moment. If this method is called several times, the first
+    /// reason wins. Thread-safe.
     /// </summary>
     public void End(ProxyFailure failure, string reason)
     {
@@ -61,7 +61,8 @@ internal sealed class LiveSession(
             }
         }
 
-        // If no bytes are copied between client and store yet, there is nothing to stop. StartSplice later sees that the session must end.
+        // If the splice (the copying of bytes between client and store) has not started yet, there is nothing to stop. StartSplice later sees that the session
+        // must end.
         Interlocked.MemoryBarrier();
         Volatile.Read(ref _splice)?.StopAtBoundary();
     }
@@ -139,7 +140,7 @@ internal sealed class LiveSession(
         _isStoreGone = result.End is SpliceEnd.StoreReset or SpliceEnd.StoreClosed;
         if (_isStoreGone && _follower?.Stand == SpliceStand.Boundary)
         {
-            // The client has not asked for the end, so perhaps the store has died.
+            // The store closed the connection between two commands, without being asked to. It may have crashed, so test it.
             services.Connector.Health?.Suspect(context.Route!.Store!, _endpoint!);
         }
 
@@ -152,14 +153,14 @@ internal sealed class LiveSession(
         _ = CloseAsync();
     }
 
-    // Writes the client's last line. The line is sent when the connection is closed, within a time limit.
+    // Writes the goodbye message for the client. The message is sent when the connection is closed, within a time limit.
     private void SayGoodbye(bool isAtBoundary)
     {
         var failure = _endReason is null ? ProxyFailure.Draining : _endFailure;
         services.Metrics.SaidGoodbye(context.Listener.Name, failure, isAtBoundary);
 
-        // The client can get a last line only between two answers of the store. At other times, the connection is closed without a last line. There is no TCP
-        // reset, because a reset could destroy data that is still on its way to the client.
+        // A goodbye message can be sent only between two answers of the store. At other times, the connection is closed without one. There is no TCP reset,
+        // because a reset could destroy data that is still on its way to the client.
         if (isAtBoundary)
         {
             context.Connection.Transport.Output.Write(GoodbyeLines.Of(context.Listener.Protocol!.Value, failure).Span);
@@ -168,7 +169,7 @@ internal sealed class LiveSession(
 
     private async Task CloseAsync()
     {
-        // The client's connection is closed first, because a store that does not read must not delay the client's last line.
+        // The client's connection is closed first, because a store that does not read must not delay the goodbye message to the client.
         var client = context.Connection.DisposeAsync();
         var hasFinished = false;
         try

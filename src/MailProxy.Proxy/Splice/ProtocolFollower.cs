@@ -3,8 +3,8 @@ using MailProxy.Protocols.Conversations;
 namespace MailProxy.Proxy.Splice;
 
 /// <summary>
-/// Follows the conversation between client and store, so that the client's last line never comes in the middle of an answer. Each session has its own follower,
-/// which must therefore be small.
+/// Tracks the commands and answers between client and store, so that the proxy never inserts its goodbye message in the middle of an answer. Each session has
+/// one instance, so the instance must be small.
 /// </summary>
 internal sealed class ProtocolFollower<TConversation>(TConversation conversation) : ISpliceFollower
     where TConversation : struct, IConversation

@@ -47,7 +47,7 @@ internal sealed class SessionRegistry : IDisposable
         return true;
     }
 
-    /// <summary>Removes a session. Calling this twice does no harm.</summary>
+    /// <summary>Removes a session. Idempotent.</summary>
     public void Leave(LiveSession session)
     {
         var user = session.Context.User!;
@@ -171,7 +171,7 @@ internal sealed class SessionRegistry : IDisposable
         {
             if (change.Users is not { } users)
             {
-                // The place (the number of a group of users) is compared first, because the other data of 100,000 sessions is seldom in the processor's cache.
+                // Compare the place (the number of the user's group) first. With 100,000 sessions, reading the store id would usually cause a CPU cache miss.
                 return Find(session => change.ConcernsPlace(session.Place) && session.StoreId == change.Store);
             }
 

@@ -1,6 +1,6 @@
 namespace MailProxy.Proxy.Submission;
 
-/// <summary>The rules for mail that users send and the proxy itself accepts. If the user's store accepts the mail, the store's own rules apply.</summary>
+/// <summary>The rules for submitted mail that the proxy relays itself. If the user's store handles the submission, the store's own rules apply.</summary>
 public sealed class SubmissionOptions
 {
     /// <summary>

@@ -2,18 +2,18 @@ namespace MailProxy.Proxy.Submission;
 
 /// <summary>
 /// Corrects the header of a message that a user sends (RFC 6409 8), as Postfix does. Adds fields that large receivers require, and removes fields that
-/// recipients must not see. The header may contain a line that is not a field. The text of the message then begins with this line, and the missing empty line
-/// is inserted before it.
+/// recipients must not see. If a line in the header is not a valid field, it is treated as the first line of the body, and the missing empty line is inserted
+/// before it.
 /// </summary>
-/// <remarks>Headers of any length need little memory, because at most a field's name and the blanks at the beginning of its value are kept.</remarks>
+/// <remarks>Memory use is small for a header of any length. Only the current field's name and the leading blanks of its value are buffered.</remarks>
 /// <param name="missing">The names and values of fields that are added if they are missing or empty. Values must not contain CR or LF.</param>
 internal sealed class SubmittedHeader(IReadOnlyList<KeyValuePair<string, string>> missing)
 {
     // The maximum length of a field's name in bytes, which is also the maximum length of a line (RFC 5322 2.1.1).
     private const int Longest = 998;
 
-    // Bcc would show the secret recipients to all other recipients. Content-Length and Return-Path are written at delivery. Postfix's message_drop_headers has
-    // the same list.
+    // The fields that are removed. Bcc would reveal the blind-copy recipients to all other recipients. Content-Length and Return-Path are added at final
+    // delivery. Postfix's message_drop_headers has the same list.
     private static readonly string[] Dropped = ["bcc", "resent-bcc", "content-length", "return-path"];
 
     private readonly ArrayBufferWriter<byte> _held = new(128);

@@ -1,26 +1,29 @@
 namespace MailProxy.Proxy.Transcripts;
 
 /// <summary>
-/// Writes down one login for the operators who watch it. An operator who watches a user gets the lines only when the client has sent the user's name. Until
-/// then, the lines are kept.
+/// Records the protocol dialogue of one login for the operators who watch it. An operator may watch only one user. The lines are then buffered until the user
+/// name is known, and sent only if the name matches.
 /// </summary>
 internal sealed class LoginTranscript(SessionContext session, LoginWatch[] watches, TimeProvider time)
 {
-    // A login has about 20 lines. A client that sends many commands without a login loses the first lines.
+    // The maximum number of buffered lines. A login has about 20 lines. If a client sends many commands before it logs in, the oldest lines are dropped.
     private const int MostKept = 100;
 
-    // A login runs on one thread at a time, but a session can be ended by another.
+    // A login runs on one thread at a time. The lock is still needed, because another thread can end the session.
     private readonly Lock _gate = new();
     private readonly Queue<TranscriptLine> _kept = [];
     private readonly bool[] _isWanted = [.. watches.Select(watch => watch.WantsAllUsers)];
 
-    /// <summary>The client's part of the dialogue.</summary>
+    /// <summary>Creates a tap that records the dialogue between the client and the proxy.</summary>
     public WireTap OfClient => new(this, session.Listener.Protocol!.Value, isStore: false);
 
-    /// <summary>The store's part of the dialogue.</summary>
+    /// <summary>Creates a tap that records the dialogue between the proxy and the store.</summary>
     public WireTap OfStore => new(this, session.Listener.Protocol!.Value, isStore: true);
 
-    /// <summary>Called when a name of the user is known: first the one that the client sent, then the one in the directory.</summary>
+    /// <summary>
+    /// Sends the buffered lines to the operators who watch this user. Called first with the name that the client sent, and then with the user's name in the
+    /// directory.
+    /// </summary>
     public void Name(string user)
     {
         lock (_gate)
@@ -39,11 +42,11 @@ internal sealed class LoginTranscript(SessionContext session, LoginWatch[] watch
         }
     }
 
-    /// <summary>Notes how long a phase took.</summary>
+    /// <summary>Adds a line that says how long a phase of the session took.</summary>
     public void Left(SessionPhase phase, TimeSpan took) =>
         Note(string.Create(CultureInfo.InvariantCulture, $"{SessionPhases.NameOf(phase)} took {took.TotalMilliseconds:0.0} ms"));
 
-    /// <summary>Notes something that nobody said.</summary>
+    /// <summary>Adds a remark by the proxy, which is not part of the protocol dialogue.</summary>
     public void Note(string text) => Add("note", "", text);
 
     public void Add(string from, string to, string text)

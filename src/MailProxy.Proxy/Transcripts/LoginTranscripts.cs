@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace MailProxy.Proxy.Transcripts;
 
-/// <summary>The operators who watch logins at this node. Without one, a login costs nothing more.</summary>
+/// <summary>Keeps the list of operators who watch logins at this node. While nobody is watching, logins have no extra cost.</summary>
 public sealed class LoginTranscripts
 {
     private ImmutableArray<LoginWatch> _watches = [];
@@ -11,7 +11,7 @@ public sealed class LoginTranscripts
     {
     }
 
-    /// <summary>Begins to watch. Dispose the result to end it.</summary>
+    /// <summary>Starts watching logins. Dispose the result to stop watching.</summary>
     public LoginWatch Watch(Func<string, bool>? isUser, IPNetwork? client)
     {
         var watch = new LoginWatch(isUser, client, ended => ImmutableInterlocked.Update(ref _watches, (all, gone) => all.Remove(gone), ended));
@@ -19,10 +19,10 @@ public sealed class LoginTranscripts
         return watch;
     }
 
-    /// <summary>Returns null if nobody watches this client.</summary>
+    /// <summary>Starts the transcript of a session's login. Returns null if no operator watches this client.</summary>
     internal LoginTranscript? Begin(SessionContext session, TimeProvider time) => _watches.IsEmpty ? null : BeginIfWanted(session, time);
 
-    // A method with a lambda allocates memory at each call, and most logins are not watched.
+    // This is a separate method because its lambdas allocate a closure on each call. Most logins are not watched, and never call it.
     private LoginTranscript? BeginIfWanted(SessionContext session, TimeProvider time)
     {
         var watches = _watches;

@@ -3,11 +3,11 @@ using System.Threading.Channels;
 namespace MailProxy.Proxy.Transcripts;
 
 /// <summary>Passes the lines of the watched logins to an operator.</summary>
-/// <param name="isUser">Returns true if a name means the watched user; null to watch all users.</param>
-/// <param name="client">The network of the watched clients; null to watch all clients.</param>
+/// <param name="isUser">Returns true if a name belongs to the watched user. Pass null to watch all users.</param>
+/// <param name="client">The network of the watched clients. Pass null to watch all clients.</param>
 public sealed class LoginWatch(Func<string, bool>? isUser, IPNetwork? client, Action<LoginWatch> end) : IDisposable
 {
-    // If the operator's connection is too slow, lines are lost. Logins never wait for it.
+    // The maximum number of queued lines. If the operator reads too slowly, further lines are dropped, so that logins never have to wait.
     private const int MostWaiting = 10_000;
 
     private readonly Channel<TranscriptLine> _lines = Channel.CreateBounded<TranscriptLine>(

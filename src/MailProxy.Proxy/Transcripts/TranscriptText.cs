@@ -3,8 +3,8 @@ using System.Collections.Frozen;
 namespace MailProxy.Proxy.Transcripts;
 
 /// <summary>
-/// Leaves the secrets out of what clients, proxies and stores say before login. Only commands that are known to hold no secret are shown whole. Therefore a
-/// password stays hidden even if a client sends it in the wrong place.
+/// Redacts secrets from the protocol dialogue before login. A command is shown in full only if it is known to contain no secret. A password therefore stays
+/// hidden even if a client sends it in the wrong place.
 /// </summary>
 internal static class TranscriptText
 {
@@ -23,13 +23,13 @@ internal static class TranscriptText
         StringComparer.OrdinalIgnoreCase,
         [.. Login.Authenticate.SaslMechanisms.Known]);
 
-    /// <summary>A whole command, which a client sent, or which the proxy sent to a store.</summary>
-    /// <param name="text">With all its lines, if it has several.</param>
+    /// <summary>Redacts a command that a client sent to the proxy, or that the proxy sent to a store.</summary>
+    /// <param name="text">The whole command, which may have several lines.</param>
     public static string OfCommand(MailProtocol protocol, string text)
     {
         text = text.TrimEnd('\r', '\n');
 
-        // Further lines belong to literals of the first.
+        // Only the first line is parsed. Any further lines belong to the command's literals.
         var words = text.Split('\r', '\n')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var at = protocol == MailProtocol.Imap ? 1 : 0;
         if (words.Length <= at)
@@ -51,12 +51,12 @@ internal static class TranscriptText
             : $"{begin} {LeftOut}";
     }
 
-    /// <summary>One line of an answer, which a store sent, or which the proxy sent to a client.</summary>
+    /// <summary>Redacts one line of an answer that a store sent to the proxy, or that the proxy sent to a client.</summary>
     public static string OfAnswer(MailProtocol protocol, string line)
     {
         line = line.TrimEnd('\r', '\n');
 
-        // With the server's part of SCRAM, passwords could be guessed.
+        // SASL challenges are redacted too, because the server's SCRAM messages would help an attacker to guess the password.
         var challenge = protocol switch
         {
             MailProtocol.Submission => "334 ",

@@ -1,19 +1,20 @@
 namespace MailProxy.Proxy.Transcripts;
 
-/// <summary>Copies what passes over a connection into the transcript of a login.</summary>
+/// <summary>Copies the traffic of one connection into the transcript of a login.</summary>
 /// <param name="isStore">True for the connection to the store, where the proxy sends the commands.</param>
 internal sealed class WireTap(LoginTranscript transcript, MailProtocol protocol, bool isStore)
 {
-    // A session may send 20 wrong commands before it ends.
+    // The limit for the number of words in _leftOut. By default, a client may send 20 invalid commands before its session is ended.
     private const int MostLeftOut = 1000;
 
-    // Lines are written in pieces, and sent together.
+    // Collects the proxy's output until it is sent, because one line may be written in several pieces.
     private readonly StringBuilder _written = new();
 
-    // A command that is no command may be a password, and a server's answer may repeat a part of it, as IMAP does with the tag.
+    // The words of unrecognised commands, which are also redacted from answers. Such a command may really be a password, and the server may echo a part of it,
+    // as IMAP does with the tag.
     private readonly HashSet<string> _leftOut = new(StringComparer.Ordinal);
 
-    /// <summary>A command of the client, or an answer of the store.</summary>
+    /// <summary>Records what the proxy has received: a command from the client, or an answer from the store.</summary>
     public void Heard(in ReadOnlySequence<byte> octets)
     {
         var text = Encoding.UTF8.GetString(octets);
@@ -31,7 +32,7 @@ internal sealed class WireTap(LoginTranscript transcript, MailProtocol protocol,
 
     public void Wrote(ReadOnlySpan<byte> octets) => _written.Append(Encoding.UTF8.GetString(octets));
 
-    /// <summary>Called when everything that was written is sent.</summary>
+    /// <summary>Adds the collected output to the transcript. Call this when the output is sent.</summary>
     public void Sent()
     {
         Split(_written.ToString(), line => transcript.Add("proxy", isStore ? "store" : "client", isStore ? OfCommand(line) : OfAnswer(line)));

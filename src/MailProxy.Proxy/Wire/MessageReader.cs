@@ -5,8 +5,8 @@ using System.Threading.Tasks.Sources;
 namespace MailProxy.Proxy.Wire;
 
 /// <summary>
-/// Reads the messages of a protocol from a connection, one at a time. An async method with a loop would need new memory for each read. This class needs none. A
-/// login has several reads, so it becomes noticeably cheaper.
+/// Reads the messages of a protocol from a connection, one at a time. An async method with a loop would allocate memory for each read, and this class does not.
+/// A login has several reads, so the saving is noticeable.
 /// </summary>
 [SuppressMessage("Reliability", "CA2012", Justification = "An async method would store the awaiter too. Its result is taken once, when it is complete.")]
 internal sealed class MessageReader<T> : IValueTaskSource<WireRead<T>>

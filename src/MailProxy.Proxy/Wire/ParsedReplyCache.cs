@@ -7,8 +7,8 @@ namespace MailProxy.Proxy.Wire;
 internal sealed class ParsedReplyCache<T>
     where T : class
 {
-    // The number of replies that are kept, which is enough for the greetings and answers of several stores. If two replies need the same entry, both are parsed
-    // each time.
+    // The number of replies that are kept, which is enough for the greetings and answers of several stores. If two replies hash to the same slot, both are
+    // parsed each time.
     private const int Slots = 64;
     private const int LongestKept = 2_048;
 

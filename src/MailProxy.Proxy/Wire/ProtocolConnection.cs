@@ -6,7 +6,7 @@ namespace MailProxy.Proxy.Wire;
 /// <summary>
 /// Reads messages from a connection, and writes text to it. Only the bytes that were parsed are consumed, and all others stay for the next read.
 /// </summary>
-/// <param name="tap">Copies the dialogue for an operator who watches the login; null if nobody does.</param>
+/// <param name="tap">Records the dialogue for operators who watch the login. Null if no operator is watching.</param>
 internal sealed class ProtocolConnection(ConnectionContext connection, WireTap? tap = null)
 {
     private const int MostOctetsPerUnit = 3;
@@ -27,7 +27,7 @@ internal sealed class ProtocolConnection(ConnectionContext connection, WireTap? 
     /// <summary>Reads one message. Only one read may run at a time.</summary>
     public ValueTask<WireRead<T>> ReadAsync<T>(WireParser<T> parser, CancellationToken cancellationToken)
     {
-        // The reader is kept, because most dialogues read only one type of message.
+        // The reader is cached, because most dialogues read only one type of message.
         if (_read is not MessageReader<T> read)
         {
             _read = read = new MessageReader<T>(this);
@@ -39,7 +39,7 @@ internal sealed class ProtocolConnection(ConnectionContext connection, WireTap? 
     /// <summary>Reads one line that ends in CRLF, and returns a copy.</summary>
     public ValueTask<WireRead<byte[]>> ReadLineAsync(int limit, CancellationToken cancellationToken)
     {
-        // The parser is kept, because a connection has only one or two limits for the length of lines.
+        // The parser is cached, because a connection uses only one or two different line length limits.
         if (_lineParser is null || _lineLimit != limit)
         {
             (_lineParser, _lineLimit) = (TryReadLine, limit);

@@ -29,7 +29,7 @@ public static class CandidateOrder
         return order.Count < store.Candidates.Count ? WithTrial(store, service, key, order) : order;
     }
 
-    // Lambdas allocate memory, so the next two methods are separate. Most logins do not call them.
+    // The next two methods are separate because their lambdas allocate closures. Most logins do not call them, and so avoid the allocation.
     private static IReadOnlyList<StoreCandidate> ByScore(IReadOnlyList<StoreCandidate> all, StoreService service, string key) =>
     [
         .. all.Where(candidate => candidate.MayDial(service)).OrderByDescending(candidate => Score(candidate, key))

@@ -37,7 +37,7 @@ public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRou
                 $"the user's home is {directoryHome}, but Routing:Stores has no such store");
     }
 
-    /// <summary>Uses another list of stores. Sessions end only if their user now has a store with another id.</summary>
+    /// <summary>Switches to a new list of stores. A session ends only if the new list routes its user to a different store id.</summary>
     public void Use(RoutingOptions next)
     {
         _listing = Listing.Of(next, _listing);
@@ -46,7 +46,7 @@ public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRou
 
     public void Start()
     {
-        // The node itself watches its configuration.
+        // There is nothing to start. The node watches its configuration file, and calls Use when the list changes.
     }
 
     public Task ReadyAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -55,7 +55,7 @@ public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRou
 
     private sealed record Listing(Dictionary<string, StoreNode> Stores, RouteDecision Default)
     {
-        // What the proxy knows about the health of a store's addresses stays. Addresses that are gone are not probed any more.
+        // Builds the list of stores. Addresses that are also in the previous list keep their health state. Removed addresses are no longer probed.
         public static Listing Of(RoutingOptions options, Listing? before)
         {
             var stores = options.Stores.Select(store => store.ToNode(before?.Stores.GetValueOrDefault(store.Id)?.Health))

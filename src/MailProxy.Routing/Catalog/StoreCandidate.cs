@@ -43,14 +43,14 @@ public sealed class StoreCandidate
     public bool MayDial(StoreService service) => !IsOut && _endpoints[(int)service] is { IsDown: false };
 
     /// <summary>
-    /// Returns true if this login must find out whether the address answers logins again. If the result is true, the caller must try the address.
+    /// For an address that is down because it did not answer logins: returns true if this login is chosen to test it. The caller must then try the address.
     /// </summary>
     internal bool TakeTrial(StoreService service, string key, bool isOnlyWay) =>
         !IsOut && _endpoints[(int)service] is { } endpoint && endpoint.TakeTrial(key, isOnlyWay);
 
     /// <summary>
-    /// Returns this address, marked as usable even if its checks in Consul are critical. This is for a user who is assigned to this server. The proxies will
-    /// assign the user to another server, but until then no other server must serve the user.
+    /// Returns this address, marked as usable even if its checks in Consul are critical. This is for users who are assigned to this server. No other server may
+    /// serve them until the proxies have reassigned them.
     /// </summary>
     internal StoreCandidate Usable(StoreHealth health) => IsOut ? new StoreCandidate(Address, Ports, health, Weight, isOut: false, Detail, Server) : this;
 

@@ -44,8 +44,8 @@ public sealed record StoreNode(
     public string Key => Server is null ? Id : $"{Id} {Server}";
 
     /// <summary>
-    /// Returns true if both objects name the same server, or if neither of them names a server. Servers with the same name count as different if their
-    /// addresses differ or they have no port in common.
+    /// Returns true if both objects name the same server, or if neither of them names a server. To be the same, two servers must have the same name, the same
+    /// address and at least one port in common.
     /// </summary>
     public bool IsSameServer(StoreNode? other) =>
         Server == other?.Server && (Server is null || Candidates[0].IsSameMachine(other!.Candidates[0]));

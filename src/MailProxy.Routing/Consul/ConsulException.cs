@@ -16,6 +16,6 @@ public sealed class ConsulException : Exception
     /// <summary>The HTTP status of the answer, or 0 if there was no answer.</summary>
     public int StatusCode { get; }
 
-    /// <summary>The reason why Consul did not answer, without the text of the request. Null if there was an answer.</summary>
+    /// <summary>The reason why Consul did not answer. Unlike the message, it does not name the request. Null if there was an answer.</summary>
     public string? Silence { get; init; }
 }

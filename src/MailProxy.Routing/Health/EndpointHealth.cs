@@ -62,9 +62,11 @@ public sealed class EndpointHealth(string address, int port)
 
     public override string ToString() => $"{address}:{port}";
 
-    /// <summary>Plans a test of the address, and returns its time. Returns null if a test is planned already. All times are timestamps.</summary>
-    /// <param name="delay">The least time until the test.</param>
-    /// <param name="pause">The least time between two tests.</param>
+    /// <summary>
+    /// Schedules a test of the address, and returns the time of the test. Returns null if a test is already scheduled. All times are in timestamp ticks.
+    /// </summary>
+    /// <param name="delay">The minimum time until the test.</param>
+    /// <param name="pause">The minimum time between two tests.</param>
     internal long? PlanTest(long now, long delay, long pause)
     {
         var last = Volatile.Read(ref _testedAt);
@@ -147,9 +149,9 @@ public sealed class EndpointHealth(string address, int port)
     }
 
     /// <summary>
-    /// Returns true if a login may try an address that is down because it did not answer logins. Perhaps only the mailboxes of a few users are slow, so some
-    /// other users may try the address. The first answered login brings the address up. If the store has no other address, users who got no answer may always
-    /// try again.
+    /// Returns true if a login may try an address that is down because it did not answer logins. The cause may be just a few slow mailboxes, so a limited
+    /// number of other users may try the address. The first answered login brings the address up. If the store has no other address, the users who got no
+    /// answer may always retry.
     /// </summary>
     /// <param name="isOnlyWay">True if the store has no other address for this login.</param>
     internal bool TakeTrial(string user, bool isOnlyWay)

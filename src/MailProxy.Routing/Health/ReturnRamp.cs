@@ -109,7 +109,10 @@ internal sealed class ReturnRamp
         }
     }
 
-    /// <summary>Lets all waiting logins begin. Either the store works normally, or it is down again and the logins will notice it.</summary>
+    /// <summary>
+    /// Lets all waiting logins begin. Call this when the store works normally again, or when it has gone down again. In the second case, the logins find out
+    /// for themselves that it is down.
+    /// </summary>
     public void End()
     {
         lock (_gate)

@@ -61,7 +61,9 @@ public sealed class StoreHealth
         }
     }
 
-    /// <summary>Returns the limit for logins at this store, or null if logins are not limited. If the store has just come back, a new limit begins.</summary>
+    /// <summary>
+    /// Returns the limiter for simultaneous logins at this store, or null if logins are not limited. If the store has just come back, a new limit begins.
+    /// </summary>
     internal ReturnRamp? Ramp(Func<StoreHealth, ReturnRamp> begin)
     {
         if (!_isBack)

@@ -73,8 +73,8 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
     }
 
     /// <summary>
-    /// Tests an address that may be dead, because it has closed a session that was at rest. If it is, it goes down before logins fail there. The method does
-    /// not wait, and an address is tested at most once in two seconds. A test that would come too early is put off.
+    /// Probes an address that may be dead, because it has closed an idle session. A dead address is thus marked as down before logins fail there. The probe
+    /// runs in the background. An address is tested at most once in two seconds, and a test that would come sooner is postponed.
     /// </summary>
     public void Suspect(StoreNode store, EndpointHealth endpoint)
     {
@@ -88,7 +88,10 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
         long TicksOf(TimeSpan span) => (long)(span.TotalSeconds * time.TimestampFrequency);
     }
 
-    /// <summary>The same for all addresses of a store that has no session here, so that its death would not be noticed.</summary>
+    /// <summary>
+    /// Probes all addresses of a store in the background. Use this for a store at which this proxy has no session, because the proxy would otherwise not notice
+    /// that the store has died.
+    /// </summary>
     public void Suspect(StoreNode store)
     {
         foreach (var candidate in store.Candidates.Where(candidate => !candidate.IsOut))
@@ -190,8 +193,8 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
     }
 
     /// <summary>
-    /// Waits until a login can begin. There is a wait only if the store was down lately, or if the server takes over users from a dead server: then the number
-    /// of simultaneous logins is limited.
+    /// Waits until a login may begin. Simultaneous logins are limited in two cases: the store was down recently, or the server is taking over users from a dead
+    /// server. In all other cases there is no wait.
     /// </summary>
     /// <exception cref="OperationCanceledException">The login could not begin in time.</exception>
     public ValueTask<ReturnTurn> EnterAsync(StoreNode store, CancellationToken cancellationToken) =>

@@ -22,16 +22,17 @@ public sealed class StoreHealthOptions
 
     /// <summary>Unanswered logins that are older than this do not count for SilentUsers.</summary>
     /// <remarks>
-    /// The default is six times SilentAfter, which is long enough to count five users who get no answer one after the other. A few users with locked mailboxes
-    /// also get no answer. At night their logins are further apart than this time, so they are not enough to mark the address as down.
+    /// The default is six times SilentAfter, which is long enough to count five users who get no answer one after the other. Even a healthy store gives no
+    /// answer to a few users whose mailboxes are locked. At night, their logins may be the only ones. But they are further apart than this time, so they do not
+    /// mark the address as down.
     /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "00:10:00")]
     public TimeSpan SilentWindow { get; set; } = TimeSpan.FromMinutes(2);
 
     /// <summary>Time between two logins that test a store which did not answer logins.</summary>
     /// <remarks>
-    /// Only a login can test a store that does not answer logins, because probes have no account there. A login that tests a store may take as long as
-    /// Limits:StoreLogin, which is six times this pause. At most six users therefore wait at the same time.
+    /// Only a login can test a store that does not answer logins, because probes have no account there. A test login may take as long as Limits:StoreLogin,
+    /// which by default is six times this interval. So at most six test logins wait at the same time.
     /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "00:10:00")]
     public TimeSpan TrialEvery { get; set; } = TimeSpan.FromSeconds(10);

@@ -78,8 +78,8 @@ internal static class PlaceBalance
     {
         var able = Able(server => server.State == ServerState.Up);
 
-        // If no server is up, servers that are returning or closing can take more users. Such a server can serve all users except those who are
-        // pinned to it: their logins wait until the server's state changes.
+        // If no server is in the state Up, fall back to servers in the state Returning or Closing. Such a server can serve everybody except the users who are
+        // pinned to it. The logins of those users wait until the server's state changes.
         able = able.Count > 0 ? able : Able(server => !server.IsOut);
         return able.Values.Any(weight => weight > 0)
             ? able.Where(entry => entry.Value > 0).ToDictionary() : able.ToDictionary(entry => entry.Key, _ => 1);

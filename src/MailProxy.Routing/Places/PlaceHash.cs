@@ -11,8 +11,8 @@ public static class PlaceHash
     /// <summary>The number of places (groups of users) of every store.</summary>
     public const int Count = 4096;
 
-    // A cache of the last results. One login asks for the same user several times, and SHA-256 costs more than the rest of the routing. Users with the same
-    // index in the cache replace each other.
+    // A cache of the last results. One login asks for the same user several times, and SHA-256 costs more than the rest of the routing. Users who hash to the
+    // same cache slot evict each other.
     private static readonly Known?[] Lately = new Known?[8192];
 
     /// <summary>

@@ -93,7 +93,8 @@ internal static class PlaceMachine
             }
             else if (server.State is ServerState.Returning or ServerState.Closing && isConfirmed)
             {
-                // A closing server stays open if Consul lists it again, or if it has got users because no other server was left.
+                // A server in the state Closing goes back to Up if it is listed in Consul and not drained. It also goes back if it was given users because no
+                // other server was left.
                 var isClosed = server.State == ServerState.Closing && IsToClose(scene, server) && !change.Owners.Contains((short)index);
                 change.Servers[index] = isClosed
                     ? server.Becomes(ServerState.Gone, scene.Now, server.Why) with { Taken = change.Epoch }
@@ -104,7 +105,7 @@ internal static class PlaceMachine
         return PlaceStep.Write(change.Done(server => IsWanted(scene, server)));
     }
 
-    // A server that is not listed stays in the table until it is closed, because users who are pinned to it may still be there.
+    // A server that Consul no longer lists stays in the table until its state is Gone, because users who are pinned to it may still be there.
     private static bool IsWanted(PlaceScene scene, PlaceServer server) =>
         scene.Listed.ContainsKey(server.Name) || server.Fence > 0 || server.State != ServerState.Gone;
 
@@ -221,7 +222,7 @@ internal static class PlaceMachine
 
     private static bool IsToClose(PlaceScene scene, PlaceServer server) => server.IsDrained || !scene.Listed.ContainsKey(server.Name);
 
-    // Closes a server that is drained or not listed, once its last users have moved away.
+    // Sets a server to the state Closing if it is drained or missing in Consul, and all its places (groups of users) have moved away.
     private static PlaceStep? Close(PlaceScene scene, PlaceTable table)
     {
         var change = new PlaceChange(table, scene.Self);

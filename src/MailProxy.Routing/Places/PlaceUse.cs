@@ -18,7 +18,9 @@ public readonly struct PlaceUse
     /// <summary>The index in <see cref="PlaceUses"/>, or -1 if nothing is counted.</summary>
     public int Place => _uses is null ? -1 : _place;
 
-    /// <summary>Ends the count. Call this when the server has finished: it has closed the connection, or answered the last command.</summary>
+    /// <summary>
+    /// Stops counting this login, session or delivery. Call this when the server has finished: it has closed the connection, or answered the last command.
+    /// </summary>
     public void End()
     {
         _pin?.End(PlaceUses.Away);
@@ -26,7 +28,8 @@ public readonly struct PlaceUse
     }
 
     /// <summary>
-    /// Ends the count. Call this when the server has had 10 s to finish. A server that does not answer may be frozen, so it gets another 10 s.
+    /// Stops counting this login, session or delivery. Call this when the server has had 10 s to finish. If the server does not answer, it may be frozen, so
+    /// the counting goes on for another 10 s.
     /// </summary>
     public void EndUnlessSilent(TimeProvider time)
     {
@@ -41,8 +44,8 @@ public readonly struct PlaceUse
     }
 
     /// <summary>
-    /// Ends the count 10 s later. Call this when the connection broke, because the server may still be working for the user. If the server does not answer, the
-    /// count lasts longer.
+    /// Stops counting this login, session or delivery after 10 s. Call this when the connection broke, because the server may still be working for the user. If
+    /// the server does not answer, the counting goes on for longer.
     /// </summary>
     public void EndLater(TimeProvider time)
     {

@@ -51,7 +51,9 @@ public sealed class PlaceUses
 
     internal bool IsSilent => _isSilent?.Invoke() == true;
 
-    /// <summary>Records that the server takes over places (groups of users) from another server. All users of these places come at the same time.</summary>
+    /// <summary>
+    /// Records that the server takes over places (groups of users) from another server. The users of these places will all reconnect at the same time.
+    /// </summary>
     internal void TakeOver(BitArray places, TimeProvider time)
     {
         if (_takeover is { } last && !last.IsOver(time))

@@ -21,8 +21,8 @@ public sealed record RouteDecision(RouteOutcome Outcome, string? StoreId, StoreN
     public bool IsPlaceMoving { get; init; }
 
     /// <summary>
-    /// If the server to which the user is pinned is out, the user is on another server, and both servers count the user's sessions. This property then has the
-    /// counters of the pinned server. Otherwise it is null.
+    /// The session counters of the server to which the user is pinned. Set only while that server is out of use and another server serves the user. Both
+    /// servers then count the user's sessions. Otherwise null.
     /// </summary>
     internal PlaceUses? PinnedUses { get; init; }
 

@@ -7,7 +7,7 @@ internal static class SlotChange
     public static string? Problem(SlotTable inForce, SlotTable next) => CountProblem(inForce.Count, next) ?? LossProblem(inForce, next);
 
     /// <summary>
-    /// Checks only the number of slots, because some callers know nothing else of the current table. Returns null if the new table is accepted.
+    /// Checks only the number of slots, because some callers know only this number and not the current table. Returns null if the new table is accepted.
     /// </summary>
     public static string? CountProblem(int inForce, SlotTable next) => next.Count == inForce || next.CountWas == inForce
         ? null

@@ -109,7 +109,7 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
         }
     }
 
-    // Requests to the agent itself do not accept a datacenter as a parameter.
+    // The agent's own endpoints (/v1/agent) do not accept the datacenter parameter.
     private string QueryString(string path, string parameters)
     {
         string[] all =

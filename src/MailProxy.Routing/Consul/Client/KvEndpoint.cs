@@ -81,8 +81,8 @@ internal sealed class KvEndpoint(ConsulHttp http, IConsulTxn txn) : IConsulKv
 
     private async Task<ConsulAnswer<KvPair?>> GetByTxnAsync(string key, CancellationToken cancellationToken)
     {
-        // For a missing key, "get" fails with a text that differs between releases. "get-tree" does not fail, but its answer may have longer keys that begin
-        // with the same text.
+        // "get-tree" is used because "get" fails for a missing key, with an error text that differs between Consul releases. "get-tree" matches by prefix, so
+        // its answer may also contain longer keys.
         var answer = await txn.ApplyAsync([new TxnKvOperation { Verb = "get-tree", Key = key }], cancellationToken);
         var found = answer.Results?.Select(r => r.Kv).FirstOrDefault(p => p.Key == key);
         if (found is null)

@@ -62,8 +62,8 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
 
     public ValueTask<WatchVerdict> TakeAsync(ConsulAnswer<IReadOnlyList<ServiceHealth>> answer, CancellationToken cancellationToken)
     {
-        // An empty answer does not prove that the stores are gone. The token may lack the right to read the stores, or the agent may have lost its state.
-        // Keeping the known stores does no harm, because connections show which stores work.
+        // An empty answer does not prove that the stores are gone. The ACL token may lack the right to read the stores, or the agent may have lost its state.
+        // Keeping the known stores does no harm, because the proxy notices a dead store when connections to it fail.
         _isFiltered = answer.IsFiltered;
         if (answer.Value.Count == 0 && _known.Count != 0)
         {

@@ -2,8 +2,8 @@ namespace MailProxy.Routing.Consul.Feeds;
 
 /// <summary>
 /// The relays for outgoing mail, which are the instances of a Consul service. The known relays stay in use if Consul does not answer, refuses the request or
-/// lists no relay. This does no harm, because connections show which relays work. The proxy starts without waiting for the relays. Until the relays are known,
-/// outgoing mail gets a temporary failure.
+/// lists no relay. This does no harm, because the proxy notices a dead relay when connections to it fail. The proxy starts without waiting for the relays.
+/// Until the relays are known, outgoing mail gets a temporary failure.
 /// </summary>
 public sealed class ConsulRelays : IRelayPool, IWatchSource<IReadOnlyList<ServiceHealth>>, IAsyncDisposable
 {

@@ -16,7 +16,7 @@ internal sealed class DisappearanceGuard(string name, IConsulKv kv, TimeProvider
     public static readonly TimeSpan ConfirmAfter = TimeSpan.FromSeconds(30);
 
     // While entries are missing, the watch asks Consul every second. If two answers are further apart than this, Consul was unreachable in between, perhaps
-    // because an operator stopped it to import a backup. ConfirmAfter then begins again.
+    // because an operator stopped it to import a backup. The waiting time ConfirmAfter then restarts.
     private static readonly TimeSpan LongestGap = TimeSpan.FromSeconds(10);
 
     private long _doubtedSince;

@@ -22,7 +22,7 @@ internal sealed class FolderReader<T>(KvMap<T> map, string folder, ILogger logge
     }
 
     /// <summary>
-    /// Returns the part of a key after the folder's name, in the correct spelling. Returns null for the key of the folder itself, which Consul's web interface
+    /// Returns the part of a key after the folder's name, in normalized form. Returns null for the key of the folder itself, which Consul's web interface
     /// creates.
     /// </summary>
     public string? NameOf(KvPair pair) =>
@@ -55,8 +55,8 @@ internal sealed class FolderReader<T>(KvMap<T> map, string folder, ILogger logge
 
         foreach (var (pair, name) in misspelt)
         {
-            // Several keys can mean the same name, for example Alice and alice. Every proxy must then use the same key: the correctly written one, or else the
-            // first.
+            // Several keys can mean the same name, for example Alice and alice. Every proxy must then choose the same key: the one that is already in
+            // normalized form, or else the first.
             if (values.ContainsKey(name) || unreadable.ContainsKey(name))
             {
                 Tell(pair, $"there is also {folder}{name}, which is used instead", "it has no effect");

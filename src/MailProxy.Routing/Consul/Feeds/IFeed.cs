@@ -17,10 +17,10 @@ internal interface IFeed
     /// </summary>
     void Seed(RoutingSnapshot saved);
 
-    /// <summary>Adds the saved values of this feed to routes that do not have them yet.</summary>
+    /// <summary>Fills in this feed's part of the routes from the values saved on disk. Call this for routes that do not have this part yet.</summary>
     RoutingView FillIn(RoutingView view);
 
-    /// <summary>Adds the current values to the routes that are saved on disk. Any thread may call this.</summary>
+    /// <summary>Adds the current values to the routes that are saved on disk. Thread-safe.</summary>
     void Save(RoutingSnapshot saved);
 
     /// <summary>

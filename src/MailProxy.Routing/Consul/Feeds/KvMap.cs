@@ -1,9 +1,9 @@
 namespace MailProxy.Routing.Consul.Feeds;
 
-/// <summary>Describes the keys and values in one folder of Consul's keys, e.g. the users' pins.</summary>
+/// <summary>Describes the keys and values in one folder of Consul's keys, e.g. the pins, each of which names one user's store.</summary>
 /// <param name="Name">The name in logs, e.g. <c>pins</c>.</param>
 /// <param name="Folder">The folder below <c>mailproxy/</c>, e.g. <c>users</c>.</param>
-/// <param name="NameOf">Corrects capitals and blanks that people type in the name of a key.</param>
+/// <param name="NameOf">Normalizes the name of a key, because people may type it with capital letters or blanks.</param>
 /// <param name="NameProblem">Says why a name cannot be used, or returns null if the name is valid.</param>
 /// <param name="Write">Writes a value in the form that <paramref name="Parse"/> reads.</param>
 /// <param name="KeepsLastGood">True if the last good value replaces a value that cannot be read. False for pins: each proxy could have a different last good

@@ -1,6 +1,6 @@
 namespace MailProxy.Routing.Consul.Feeds;
 
-/// <summary>Reads all keys in one of Consul's folders. Together they are one part of the routes, e.g. the users' pins.</summary>
+/// <summary>Reads all keys in one of Consul's folders. Together they are one part of the routes, e.g. the pins, each of which names one user's store.</summary>
 internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
     where T : notnull
 {
@@ -38,8 +38,8 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
     public IEnumerable<string> Problems => FeedProblems.Of(_map.Name, _watch.Status, _guard.Doubt).Concat(_reader.Problems);
 
     /// <summary>
-    /// Consul's index of the last answer that had new content. Answers without new content do not change this value. Otherwise the proxies would never stop
-    /// writing: each proxy writes this value into a key in Consul, and a write to any key changes the index of every empty folder.
+    /// Consul's index of the last answer that had new content. Other answers must not change this value, or there would be an endless loop. Each proxy reports
+    /// this value in a Consul key, and a write to any key changes the index of every empty folder.
     /// </summary>
     public ulong Applied => Volatile.Read(ref _applied);
 

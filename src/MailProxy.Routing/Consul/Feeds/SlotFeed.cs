@@ -3,9 +3,9 @@ using MailProxy.Routing.Consul.Membership;
 namespace MailProxy.Routing.Consul.Feeds;
 
 /// <summary>
-/// Reads the slot table, which names a store for each group of users. If the key of the table is missing, it counts as deleted only after a while, because many
-/// users depend on the table. A new table that would move nearly all users is refused. To find this out, the proxy compares the new table with its last one. If
-/// the proxy has no last table, it compares the number of slots with the number that the other proxies report.
+/// Reads the slot table, which names a store for each group of users. If the table's key is missing, the table counts as deleted only after a while, because
+/// many users depend on the table. A new table that would move nearly all users is refused. To detect such a table, the proxy compares it with the previous
+/// table. If the proxy has no previous table, it compares the number of slots with the number that the other proxies report.
 /// </summary>
 internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
 {

@@ -85,7 +85,7 @@ internal static class StoreInstanceReader
     }
 
     /// <summary>
-    /// True if the Consul agent on the store's node does not answer. The store may still work, because perhaps only the agent is being restarted.
+    /// True if the Consul agent on the store's node does not answer. The store itself may still work, for example while only the agent restarts.
     /// </summary>
     internal static bool IsSilent(ServiceHealth instance) => instance.Checks.Any(check => IsOfAgent(check) && check.Status == HealthStatus.Critical);
 

@@ -9,7 +9,8 @@ internal static class StoreMerge
     {
         if (instances.Any(instance => instance.Term > 0))
         {
-            // Only one node of a pair serves. The registration of the node before it stays in Consul if that node has died.
+            // The store is an active/standby pair, so only one node serves. If the previously active node crashed, its registration is still in Consul. Prefer
+            // a healthy node, and then the one with the highest term, which became active last.
             instances = [instances.OrderBy(instance => instance.IsOut).ThenByDescending(instance => instance.Term).First()];
         }
 
@@ -64,7 +65,10 @@ internal sealed record StoreInstance(
     /// <summary>True if the operator allows a user to be on several servers of the store at the same time.</summary>
     public bool IsSpreadFree { get; init; }
 
-    /// <summary>Above 0 for a node of a pair. The node with the highest term has served last.</summary>
+    /// <summary>
+    /// For a node of an active/standby pair: a number above 0 that grows with each takeover. The node with the highest term became active last. 0 for other
+    /// stores.
+    /// </summary>
     public ulong Term { get; init; }
 
     /// <summary>The kind of PROXY header at the start of connections to the store (meta key <c>proxy</c>).</summary>

@@ -1,12 +1,15 @@
 namespace MailProxy.Routing.Consul.Membership;
 
 /// <summary>
-/// Keeps a Consul session alive. The session can lock keys, and these locks end when the session ends. The session is renewed after each third of its TTL. If
-/// no renewal succeeds for a whole TTL, the session is treated as lost.
+/// Keeps a Consul session alive. The session can lock keys, and these locks end when the session ends. The session is renewed at intervals of a third of its
+/// TTL. If no renewal succeeds for a whole TTL, the session is treated as lost.
 /// </summary>
 internal sealed class ConsulLease : IAsyncDisposable
 {
-    /// <summary>How long to wait for a lock that a crashed command still has. Consul ends the command's session within twice the session's TTL.</summary>
+    /// <summary>
+    /// How long to wait for a lock that is still held by an operator's command that has crashed. Consul ends the command's session within twice the session's
+    /// TTL.
+    /// </summary>
     public static readonly TimeSpan TakeOverPatience = TimeSpan.FromSeconds(35);
 
     /// <summary>The pause between two attempts to take the lock of a crashed command.</summary>
@@ -115,7 +118,7 @@ internal sealed class ConsulLease : IAsyncDisposable
         }
         catch (Exception e) when (e is ConsulException || (e is OperationCanceledException && !_stop.IsCancellationRequested))
         {
-            // A failed renewal is tried again until the TTL is over.
+            // The renewal failed, but the session may still be alive. The renewal is retried until the TTL is over.
             return true;
         }
     }

@@ -101,7 +101,7 @@ internal sealed class MoveConfirmer : IAsyncDisposable
             }
             catch (ConsulException e)
             {
-                // The problem is logged only once, although the confirmation is tried twice a second.
+                // The problem is logged only once, although the confirmation is retried twice a second.
                 failure = $"moves: this node cannot confirm them, so they wait: {e.Message}";
                 if (_problem != failure)
                 {
@@ -119,7 +119,7 @@ internal sealed class MoveConfirmer : IAsyncDisposable
     {
         if (ConsulKeys.IdProblem(move) is not null)
         {
-            // Somebody wrote the user's pin by hand, so no command waits for the confirmation.
+            // The move's id is not valid, so somebody wrote the user's pin (route key in Consul) by hand. No command waits for a confirmation.
             return;
         }
 

@@ -7,7 +7,7 @@ internal sealed record ProxyDocument
 
     public DateTimeOffset Started { get; init; }
 
-    /// <summary>The Consul index of the pins that the proxy uses.</summary>
+    /// <summary>The Consul index of the pins (routes of single users) that the proxy uses.</summary>
     public ulong Applied { get; init; }
 
     /// <summary>The URL of the proxy's admin API, or null if the proxy has no admin API.</summary>

@@ -134,8 +134,8 @@ internal sealed class ProxyMembership(
         }
     }
 
-    // Another Consul session has locked this proxy's key. Node names are unique, so that session belongs to an earlier process of this proxy, which has
-    // crashed. Ends that session.
+    // Ends the other Consul session that has locked this proxy's key. Node names are unique, so that session belongs to an earlier process of this proxy, which
+    // has crashed.
     private async Task<TimeSpan> EvictAsync()
     {
         var holder = (await consul.Kv.GetAsync(keys.Proxy(options.NodeId), default, _stop.Token)).Value;
@@ -153,7 +153,7 @@ internal sealed class ProxyMembership(
     {
         if (e.Fault is ConsulFault.Permanent && _session is not null)
         {
-            // Consul reports a lost session with different errors. After each of these errors, a new session is created.
+            // Consul has several different errors for a lost session. So after any permanent error, the proxy creates a new session.
             _session = null;
         }
         else if (e.Fault is ConsulFault.Denied or ConsulFault.Permanent)

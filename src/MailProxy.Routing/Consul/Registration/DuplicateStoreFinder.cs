@@ -2,8 +2,8 @@ namespace MailProxy.Routing.Consul.Registration;
 
 /// <summary>
 /// Finds another process that uses the same store id at another address, for example because a configuration was copied. Proxies would treat both processes as
-/// one store, and each process would get only a part of the mail. Old registrations are ignored if nothing answers at their address.
-/// The nodes of a pair settle between themselves which of them serves.
+/// one store, and each process would get only a part of the mail. Old registrations are ignored if nothing answers at their address. The two nodes of an
+/// active/standby pair are not duplicates: they decide between themselves which one is active.
 /// </summary>
 internal sealed class DuplicateStoreFinder(IConsulClient consul, string serviceName, StoreRegistrationOptions own, IGreetingProbe probe)
 {
@@ -40,8 +40,8 @@ internal sealed class DuplicateStoreFinder(IConsulClient consul, string serviceN
 
     private static bool IsLater(ServiceHealth other, ServiceHealth? mine) => mine is not null && other.Service.CreateIndex > mine.Service.CreateIndex;
 
-    // Returns true if the address of an old registration belongs to another store today. The old registration is then ignored, because a test of its address
-    // would reach the other store.
+    // Returns true if the address of an old registration has been taken over by another store. The old registration is then ignored, because a test of its
+    // address would reach the other store.
     private static bool IsOutdated(StoreInstance old, IEnumerable<StoreInstance> all) =>
         old.IsOut && all.Any(one => one.Id != old.Id && !one.IsOut && IsAt(one, old.Address, old.Ports.Values));
 

@@ -12,7 +12,7 @@ namespace MailProxy.Routing.Consul.Registration;
 /// <param name="own">The addresses on which this process listens.</param>
 internal sealed class GreetingProbe(IReadOnlyCollection<IPEndPoint> own) : IGreetingProbe
 {
-    // The longest time to wait for an answer. It is short, because the start of this store waits for it. Even a busy store answers sooner.
+    // The timeout for an answer. It is short, because the probe delays the start of this store. Even a busy store answers sooner.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     public async Task<bool> AnswersAsync(string host, int port, bool isTls, CancellationToken cancellationToken)

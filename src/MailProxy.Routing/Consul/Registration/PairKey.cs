@@ -2,13 +2,13 @@ using MailProxy.Routing.Consul.Servers;
 
 namespace MailProxy.Routing.Consul.Registration;
 
-/// <summary>The key in Consul that says which node of a store's pair serves.</summary>
+/// <summary>The Consul key that says which node of a store's active/standby pair is the active one.</summary>
 public sealed class PairKey(ConsulOptions consul, string store, TimeProvider time) : IDisposable
 {
     private readonly ConsulClient _client = new(consul, time);
     private readonly string _key = new ConsulKeys(consul.Prefix).Pair(store);
 
-    /// <summary>Returns the value that Consul's leader has, with its ModifyIndex. Returns null if the key does not exist.</summary>
+    /// <summary>Reads the value and its ModifyIndex from Consul's leader (a consistent read). Returns null if the key does not exist.</summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     public async Task<(byte[] Value, ulong Index)?> ReadAsync(CancellationToken cancellationToken) =>
         (await _client.Kv.GetAsync(_key, new ConsulQuery(Consistent: true), cancellationToken)).Value is { } pair ? (pair.Value ?? [], pair.ModifyIndex) : null;

@@ -35,8 +35,8 @@ public sealed class StoreRegistration : IAsyncDisposable
     public Task NameTaken => _registration.NameTaken;
 
     /// <summary>
-    /// Checks that no other process uses the store's id at another address. Call this method before the process listens on its ports. If the process already
-    /// listened, it would find itself.
+    /// Checks that no other process uses the store's id at another address. Call this method before the process listens on its ports. If the process were
+    /// already listening, the check would find the process itself.
     /// </summary>
     /// <param name="consul">The settings for the connection to Consul. If Consul does not answer, the id is checked later, before the store registers.</param>
     /// <param name="options">The store's registration. Ports that are not known yet may be 0.</param>

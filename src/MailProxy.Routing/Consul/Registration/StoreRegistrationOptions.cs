@@ -20,7 +20,9 @@ public sealed record StoreRegistrationOptions
     /// </summary>
     public IReadOnlyList<IPEndPoint> Listening { get; init; } = [];
 
-    /// <summary>For a node of a pair: a number that is higher than that of each node that has served before. Otherwise 0.</summary>
+    /// <summary>
+    /// For a node of an active/standby pair: a number that is higher than the term of every node that was active earlier. 0 for other stores.
+    /// </summary>
     public ulong Term { get; init; }
 
     public StoreTlsMode Tls { get; init; } = StoreTlsMode.StartTls;

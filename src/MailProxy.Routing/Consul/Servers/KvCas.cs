@@ -1,6 +1,6 @@
 namespace MailProxy.Routing.Consul.Servers;
 
-/// <summary>Writes a key in Consul if nobody else has changed it.</summary>
+/// <summary>Writes a key in Consul only if nobody else has changed it (compare-and-swap).</summary>
 public static class KvCas
 {
     /// <summary>Returns the new ModifyIndex, or null if somebody else has written or deleted the key.</summary>
@@ -14,7 +14,7 @@ public static class KvCas
             return written.ModifyIndex;
         }
 
-        // Perhaps an earlier attempt wrote the same value, but Consul's answer was lost.
+        // The write was refused. But an earlier attempt may have written the same value, and only Consul's answer was lost. That counts as success.
         var now = (await consul.Kv.GetAsync(key, new ConsulQuery(Consistent: true), cancellationToken)).Value;
         return now is not null && value.AsSpan().SequenceEqual(now.Value) ? now.ModifyIndex : null;
     }

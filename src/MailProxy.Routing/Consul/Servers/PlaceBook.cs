@@ -11,9 +11,9 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
     private readonly ConcurrentDictionary<(string Store, string Server), PlaceUses> _uses = new();
     private readonly Lock _gate = new();
 
-    // For each store: its current table, and the servers that need no further check against this table. At these servers, this proxy has no session of a user
-    // who belongs on another server, and no such session can begin. Without this list, the end of each session would cause a check of all places (groups of
-    // users).
+    // A cache for IsSettled. For each store, it has the current table and the servers that have already passed the check against this table. At such a server,
+    // this proxy has no session of a user who belongs elsewhere, and no such session can begin. Without the cache, the end of each session would cause a check
+    // of all places (groups of users).
     private readonly Dictionary<string, (PlaceTable Table, HashSet<string> Servers)> _settled = new(StringComparer.Ordinal);
     private Dictionary<string, KnownTable> _tables = new(StringComparer.Ordinal);
     private Dictionary<(string Store, string Server), Dictionary<string, string>> _silences = [];
@@ -134,9 +134,7 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
     /// <summary>Returns true if there was a moment in the last 10 s when this proxy could not log in to the server.</summary>
     public Func<string, string, bool> WasSilent { get; set; } = (_, _) => false;
 
-    /// <summary>
-    /// Returns true if all sessions and deliveries of this proxy are at the servers to which the table assigns their users. Only one thread may call this.
-    /// </summary>
+    /// <summary>Returns true if all sessions and deliveries of this proxy are at the servers to which the table assigns their users. Not thread-safe.</summary>
     public bool IsSettled(string store, PlaceTable table)
     {
         if (!_settled.TryGetValue(store, out var settled) || settled.Table != table)

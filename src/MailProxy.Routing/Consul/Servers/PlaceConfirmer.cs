@@ -1,12 +1,12 @@
 namespace MailProxy.Routing.Consul.Servers;
 
 /// <summary>
-/// Confirms each new version of the table that assigns users to servers. Two things must happen before the confirmation: the table is saved on disk, and this
-/// proxy's sessions on wrong servers end.
+/// Confirms each new version of the table that assigns users to servers. Before it confirms a table, the proxy saves the table on disk. It also waits until it
+/// has no session at a server other than the one that the table names for the user.
 /// </summary>
 internal sealed class PlaceConfirmer(PlaceBook book, PlaceMember member, PlaceFile? file, ConsulKeys keys, TimeProvider time, ILogger logger)
 {
-    // The longest time until a change is noticed. The end of a session is noticed at once.
+    // The polling interval, and so the longest time until a change is noticed. The end of a session wakes the loop at once.
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
@@ -62,7 +62,7 @@ internal sealed class PlaceConfirmer(PlaceBook book, PlaceMember member, PlaceFi
 
     private void OnUseEnded()
     {
-        // The end of a session matters only if a change of servers is waiting for it.
+        // The end of a session matters only if the confirmation of a new table is waiting for it.
         if (_isAwaited)
         {
             _signal.Set();

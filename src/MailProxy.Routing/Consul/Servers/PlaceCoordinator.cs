@@ -13,7 +13,7 @@ internal sealed class PlaceCoordinator(
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan OthersWait = TimeSpan.FromSeconds(2);
 
-    // The longest pause before a failed fence command (the operator's program that keeps a dead server from writing) runs again.
+    // The longest pause between retries of a failed fence command (the operator's program that keeps a dead server from writing).
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
 
     // The pause after a change that was undone because a proxy did not confirm it.
@@ -204,7 +204,7 @@ internal sealed class PlaceCoordinator(
                     var servers = book.Tables.GetValueOrDefault(store)?.Table.Servers ?? [];
                     if (!servers.Any(server => server.Name == name && (server.Fence == epoch || server.Lift == epoch)))
                     {
-                        // The newest table does not need this fence command, so its failure does no harm.
+                        // The newest table no longer needs this fence command, so stop retrying.
                         return;
                     }
                 }

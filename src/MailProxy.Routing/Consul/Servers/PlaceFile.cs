@@ -6,7 +6,7 @@ namespace MailProxy.Routing.Consul.Servers;
 /// <summary>
 /// Saves the tables that assign users to servers, in a file beside the saved routes. If Consul does not answer when the proxy starts, the proxy uses this file.
 /// A table is saved before the proxy confirms it, so the file is never older than the last confirmed table. The proxy writes the file before it serves users of
-/// stores with several servers. When the proxy stops and has no session left on these servers, it deletes the file.
+/// stores with several servers. At shutdown, it deletes the file once it has no session left on these servers.
 /// </summary>
 internal sealed class PlaceFile(string path)
 {

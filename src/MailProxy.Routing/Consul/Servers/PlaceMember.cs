@@ -8,7 +8,7 @@ namespace MailProxy.Routing.Consul.Servers;
 /// </summary>
 internal sealed class PlaceMember(IConsulClient consul, ConsulKeys keys, string node, TimeProvider time, ILogger logger)
 {
-    // After this time, a server has finished everything that a crashed proxy sent to it.
+    // The time that a store's server gets to finish the commands that a crashed proxy sent to it.
     private static readonly TimeSpan Leftover = TimeSpan.FromSeconds(10);
 
     private Dictionary<string, long> _epochs = new(StringComparer.Ordinal);
@@ -16,7 +16,7 @@ internal sealed class PlaceMember(IConsulClient consul, ConsulKeys keys, string 
     private long? _quietFrom;
     private ulong _index;
 
-    // The last value that was sent to Consul, if there was no answer yet. Perhaps Consul has written this value.
+    // The last value that was sent to Consul without getting an answer. Consul may or may not have written it.
     private byte[]? _unanswered;
 
     public string Node => node;

@@ -71,7 +71,7 @@ public sealed class ServerAdmin
                 return;
             }
 
-            // The new table has the same author as the old one, so the proxy that wrote the old table continues with the change.
+            // The new table keeps the old table's author (By). The author is the proxy that acts on a table first, so the same proxy carries out this change.
             var change = new PlaceChange(table, table.By);
             change.Servers[index] = change.Servers[index] with { IsDrained = isDrained };
             if (await KvCas.WriteAsync(_consul, _keys.Table(store), PlaceTableFormat.Write(change.Done()), pair.ModifyIndex, cancellationToken) is not null)

@@ -41,7 +41,7 @@ internal sealed class ServerPlaces : IAsyncDisposable
         new[] { _problem, _confirmer?.Problem, _coordinator?.Problem, _book.Problem }.OfType<string>();
 
     /// <summary>
-    /// Lets this proxy serve users of stores with several servers. Commands do not call this, because they only read which server has which users.
+    /// Lets this proxy serve users of stores with several servers. Operators' commands do not call this, because they only read which server has which users.
     /// </summary>
     /// <param name="savedRoutes">The file with the saved routes, or empty if the routes are not saved.</param>
     /// <param name="uncountedUsersOf">Returns the users whose sessions began when the store had only one server. These sessions are not counted.</param>

@@ -9,7 +9,7 @@ namespace MailProxy.Routing.Consul.Servers;
 internal sealed class ServerSilence(
     IConsulClient consul, ConsulKeys keys, PlaceBook book, Router router, string node, IServerProbe probe, TimeProvider time, ILogger logger)
 {
-    // A server that refuses connections is perhaps only restarting, so it is tested again after this pause. A server that did not answer at all is not tested
+    // A server that refuses connections may only be restarting, so it is tested again after this pause. A server that did not answer at all is not tested
     // again, because the first test was long enough.
     private static readonly TimeSpan SecondLook = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Quick = TimeSpan.FromSeconds(1);
@@ -25,13 +25,13 @@ internal sealed class ServerSilence(
     public bool IsSilent(string store, string server) => _looking.TryGetValue((store, server), out var isSilent) && isSilent;
 
     /// <summary>
-    /// True if there was a moment in the last 10 s when this proxy could not log in to the server. A server that was frozen perhaps still has old work to
+    /// True if there was a moment in the last 10 s when this proxy could not log in to the server. A server that was frozen may still have old commands to
     /// finish.
     /// </summary>
     public bool WasSilent(string store, string server) =>
         IsSilent(store, server) || (_returned.TryGetValue((store, server), out var at) && time.GetElapsedTime(at) < PlaceUse.Leftover);
 
-    /// <summary>Tests a server, if it is not being tested already. Any thread may call this.</summary>
+    /// <summary>Tests a server, if it is not being tested already. Thread-safe.</summary>
     public void Suspect(string store, string server, CancellationToken stop)
     {
         if (_looking.TryAdd((store, server), false))
@@ -65,7 +65,7 @@ internal sealed class ServerSilence(
             {
                 if (book.SilencesOf(store, server).ContainsKey(node))
                 {
-                    // An earlier process of this proxy wrote the key, so the key is deleted.
+                    // The server works, but an earlier process of this proxy reported it as unreachable. Delete that report from Consul.
                     await WithdrawAsync(store, server, stop);
                 }
 
@@ -112,7 +112,8 @@ internal sealed class ServerSilence(
             keys.Silence(store, server, node),
             JsonSerializer.SerializeToUtf8Bytes(new SilenceDocument(time.GetUtcNow(), PrintableText.Of(problem)), RoutingJson.Default.SilenceDocument), stop);
 
-    // While the key exists, the server gets no users, so the deletion is repeated until Consul has done it.
+    // Deletes the Consul key that reports the server as unreachable. The deletion is retried until it succeeds, because the server gets no users while the key
+    // exists.
     private async Task WithdrawAsync(string store, string server, CancellationToken stop)
     {
         while (true)

@@ -7,7 +7,8 @@ namespace MailProxy.Routing.Consul.Snapshot;
 internal sealed class RoutingSnapshotWriter(
     RoutingSnapshotOptions keep, ConsulOptions consul, IReadOnlyList<IFeed> feeds, Router router, TimeProvider time, ILogger logger)
 {
-    // Changes are collected for this time, because 50,000 users with a pin make a file of 3 MB. If the proxy crashes, the file lacks the collected changes.
+    // Changes are batched for this time, because the file can be large: 3 MB for 50,000 users with a pin (an individual route). If the proxy crashes, the file
+    // lacks the last batch.
     private static readonly TimeSpan WriteEvery = TimeSpan.FromSeconds(5);
 
     // The time after which unchanged routes are written again, only to update their age.

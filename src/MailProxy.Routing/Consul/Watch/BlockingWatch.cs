@@ -73,8 +73,8 @@ internal sealed class BlockingWatch<T>(IWatchSource<T> source, WatchOptions opti
             return 0;
         }
 
-        // If nothing changes, Consul must answer only after the time in the request. This answer came earlier. The factor 0.9 allows for differences between
-        // the clocks.
+        // Detect an early answer without a change. If nothing changes, Consul should answer only after the requested wait time. The factor 0.9 allows for
+        // differences between the clocks.
         if (asked != 0 && answered == asked && elapsed < options.Wait * 0.9)
         {
             _earlyReturns++;
@@ -115,6 +115,6 @@ internal enum WatchVerdict
 {
     Believed,
 
-    /// <summary>The answer is not used. Perhaps the token lacks a right, or the Consul server is new and empty. The data is soon read again.</summary>
+    /// <summary>The answer is not used. The ACL token may lack a right, or the Consul server may be new and empty. The data is soon read again.</summary>
     Doubted,
 }

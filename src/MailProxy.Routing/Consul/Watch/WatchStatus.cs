@@ -1,6 +1,6 @@
 namespace MailProxy.Routing.Consul.Watch;
 
-/// <summary>The state of a watch of Consul: whether it gets answers, and since when. Any thread may use this.</summary>
+/// <summary>The state of a watch of Consul: whether it gets answers, and since when. Thread-safe.</summary>
 internal sealed class WatchStatus(TimeProvider time)
 {
     private readonly Lock _gate = new();

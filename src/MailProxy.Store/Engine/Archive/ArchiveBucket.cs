@@ -5,7 +5,7 @@ using MailProxy.Store.Engine.Maildir;
 
 namespace MailProxy.Store.Engine.Archive;
 
-/// <summary>The archive's bucket at a service that speaks S3. Each method throws an IOException if the service fails.</summary>
+/// <summary>The archive's bucket at an S3-compatible service. Each method throws an IOException if the service fails.</summary>
 internal sealed class ArchiveBucket : IDisposable
 {
     private readonly AmazonS3Client _client;
@@ -19,7 +19,8 @@ internal sealed class ArchiveBucket : IDisposable
             throw new IOException($"{options.CredentialsFile} must have two lines: the id of the access key, and the secret key.");
         }
 
-        // With explicit credentials, address and mode, the library asks no other service. Many other services than Amazon's refuse its newer checksums.
+        // Credentials, URL and configuration mode are set explicitly, so that the AWS SDK contacts no other service to find them. Checksums are used only when
+        // required, because many S3-compatible services refuse the SDK's newer checksums.
         _bucket = options.Bucket;
         _client = new(new BasicAWSCredentials(id, secret), new AmazonS3Config
         {
@@ -35,10 +36,11 @@ internal sealed class ArchiveBucket : IDisposable
         });
     }
 
-    /// <summary>Uploads a message, and returns the name of its object. A second upload of the same entry gives the same object.</summary>
+    /// <summary>Uploads a message, and returns the name of its object. Idempotent: uploading the same entry again writes the same object.</summary>
     public async Task<string> PutAsync(ArchiveEntry entry, Stream content, CancellationToken stop)
     {
-        // Several stores may use one bucket, and their links have the same numbers. The digest tells their messages apart.
+        // Several stores may share a bucket, and a link (the number of a message's content) is unique only within one store. The digest keeps the object names
+        // distinct.
         var digest = Convert.ToHexStringLower(await SHA256.HashDataAsync(content, stop), 0, 8);
         var name = string.Create(
             CultureInfo.InvariantCulture,

@@ -9,7 +9,9 @@ namespace MailProxy.Store.Engine.Archive;
 /// </code>
 /// The time is in milliseconds since 1970. Numbers in keys are big-endian.
 /// </summary>
-/// <param name="Object">The name in the bucket, or an empty string if the content is at the link.</param>
+/// <param name="Object">
+/// The name of the message's object in the S3 bucket, or an empty string if the store itself holds the content, under the number <paramref name="Link"/>.
+/// </param>
 internal sealed record ArchiveEntry(string User, long Time, ulong Link, long Size = 0, string Object = "")
 {
     public const byte ByAge = (byte)'T';
@@ -27,14 +29,14 @@ internal sealed record ArchiveEntry(string User, long Time, ulong Link, long Siz
         }
     }
 
-    /// <summary>Returns the key at which a user's messages from a time on begin.</summary>
+    /// <summary>Returns the start key for a scan of the messages that a user received at or after a time.</summary>
     public static byte[] KeyOf(string user, long time) => [(byte)'U', .. Encoding.UTF8.GetBytes(user), 0, .. StoreKeys.Number((ulong)Math.Max(0, time))];
 
-    /// <summary>Reads a row with a U key.</summary>
+    /// <summary>Parses a row whose key begins with "U" (the rows that are sorted by user).</summary>
     public static ArchiveEntry Read(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
         new ArchiveEntry(Encoding.UTF8.GetString(key[1..^17]), (long)StoreKeys.NumberOf(key[^16..]), StoreKeys.NumberOf(key[^8..])).With(value);
 
-    /// <summary>Reads a T key or a W key.</summary>
+    /// <summary>Parses a key that begins with "T" or "W" (the rows that are sorted by time).</summary>
     public static ArchiveEntry OfTimeKey(ReadOnlySpan<byte> key) =>
         new(Encoding.UTF8.GetString(key[17..]), (long)StoreKeys.NumberOf(key[1..]), StoreKeys.NumberOf(key[9..]));
 

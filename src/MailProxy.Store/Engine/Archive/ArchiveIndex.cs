@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Engine.Archive;
 
 /// <summary>
-/// The list of archived messages. The change that accepts a message also gives it a link and rows for the archive. So after any crash the archive has a message
-/// exactly if its user got it.
+/// The index of archived messages. A message is archived in the same commit that delivers it. The commit adds the archive's rows, and an extra link (a
+/// reference to the message's content). So even after a crash, a message is in the archive if and only if it was delivered.
 /// </summary>
 internal sealed class ArchiveIndex(StoreBase store)
 {
@@ -12,10 +12,15 @@ internal sealed class ArchiveIndex(StoreBase store)
 
     private ArchiveTarget Target => store.Options.Archive.Target;
 
-    /// <summary>The number of links that a message for so many users gets.</summary>
+    /// <summary>
+    /// Returns how many links (references to its content) a message needs: one for each user, and a second one for each user if archiving is on.
+    /// </summary>
     public int LinksFor(int users) => Target == ArchiveTarget.None ? users : 2 * users;
 
-    /// <summary>Archives a message for its users. Call this after the change has made its own links, because nothing may fail afterwards.</summary>
+    /// <summary>
+    /// Archives a message for its users. Call this after the delivery has made its links for the mailboxes. Making a link can fail, and the delivery must not
+    /// fail once it is archived.
+    /// </summary>
     public void Add(CommitGroup group, MessageDraft draft, List<string> users) => Add(group, [draft], users);
 
     public void Add(CommitGroup group, MessageDraft[] drafts, List<string> users)
@@ -39,7 +44,9 @@ internal sealed class ArchiveIndex(StoreBase store)
         }
     }
 
-    /// <summary>Returns the messages that a user got from a time on and before another, oldest first.</summary>
+    /// <summary>
+    /// Returns the messages that a user received from <paramref name="since"/> (inclusive) to <paramref name="until"/> (exclusive), oldest first.
+    /// </summary>
     public IEnumerable<ArchiveEntry> Search(string user, DateTimeOffset since, DateTimeOffset until)
     {
         var start = ArchiveEntry.KeyOf(user, since.ToUnixTimeMilliseconds());
@@ -61,7 +68,10 @@ internal sealed class ArchiveIndex(StoreBase store)
         while (page.Count == Page);
     }
 
-    /// <summary>Returns the oldest entries with a T key or a W key.</summary>
+    /// <summary>
+    /// Returns the oldest entries of a kind: <see cref="ArchiveEntry.ByAge"/> for all entries, or <see cref="ArchiveEntry.Waiting"/> for those that wait for
+    /// their upload.
+    /// </summary>
     public List<ArchiveEntry> Oldest(byte kind, int most) =>
         [.. store.Database.ReadAll(StoreTable.Archive, [kind], (key, _) => ArchiveEntry.OfTimeKey(key), most).Select(Refresh).OfType<ArchiveEntry>()];
 
