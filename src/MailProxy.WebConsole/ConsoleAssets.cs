@@ -7,7 +7,7 @@ namespace MailProxy.WebConsole;
 /// <summary>Serves the scripts, styles and pictures of the console, which are resources of this assembly.</summary>
 internal static class ConsoleAssets
 {
-    // A new build has new addresses, so that browsers may keep the files for a year.
+    // The URLs change with each build, so browsers can safely cache the files for a year.
     private static readonly string Folder = $"/console/assets/{typeof(ConsoleAssets).Module.ModuleVersionId:N}/";
 
     private static readonly ConcurrentDictionary<string, byte[]> Compressed = new(StringComparer.Ordinal);

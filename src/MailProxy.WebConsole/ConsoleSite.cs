@@ -10,7 +10,7 @@ namespace MailProxy.WebConsole;
 /// <summary>The web console: pages below <c>/console</c> on the admin API's port.</summary>
 public static class ConsoleSite
 {
-    // Everything comes from this node. MudBlazor and the pages set styles of single elements.
+    // The Content-Security-Policy lets pages load resources only from this node. Inline styles are allowed, because MudBlazor and the pages use them.
     private const string ContentPolicy =
         "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; object-src 'none'; base-uri 'self'; form-action 'self'; frame-ancestors 'none'";
 
@@ -18,12 +18,12 @@ public static class ConsoleSite
     {
         services.AddSingleton(api).AddSingleton(TimeProvider.System).AddSingleton<SharedAnswers>().AddScoped<OperatorClient>();
 
-        // The keys protect only the page that is open now, so they need not outlive the process.
+        // The data protection keys are needed only for pages that are currently open, so they need not outlive the process.
         services.AddDataProtection().UseEphemeralDataProtectionProvider();
         services.AddRazorComponents().AddInteractiveServerComponents();
         services.AddMudServices();
 
-        // This service would make a key that nobody uses, and write it to the home folder.
+        // ASP.NET's DataProtectionHostedService is removed, because it would create an unused key and write it to the home directory.
         services.Remove(services.Single(service => service.ImplementationType?.Name == "DataProtectionHostedService"));
     }
 

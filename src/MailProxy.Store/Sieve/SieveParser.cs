@@ -10,7 +10,7 @@ namespace MailProxy.Store.Sieve;
 /// </summary>
 internal sealed class SieveParser
 {
-    // Blocks and tests count together. RFC 5228 2.10.7 asks for 15 levels of each.
+    // The maximum nesting depth of blocks and tests, counted together. RFC 5228 2.10.7 requires support for 15 levels of each.
     public const int MaxDepth = 32;
 
     private readonly SieveLexer _lexer;

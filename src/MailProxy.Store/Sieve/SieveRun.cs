@@ -1,14 +1,14 @@
 namespace MailProxy.Store.Sieve;
 
-/// <summary>One run of a script. A run changes nothing: it only lists actions.</summary>
+/// <summary>One run of a Sieve script. A run has no side effects: it only lists the actions to take.</summary>
 internal sealed class SieveRun
 {
     public const int MaxActions = 32;
 
-    // A limit keeps a script from multiplying mail (RFC 5228 10).
+    // The maximum number of redirects in one run. The limit keeps a script from multiplying mail (RFC 5228 10).
     public const int MaxRedirects = 4;
 
-    // RFC 5230 4.1.
+    // The default for :days of "vacation": the number of days before the same sender gets another reply (RFC 5230 4.1).
     private const int DefaultDays = 7;
     private const int MaxDays = 365;
 
@@ -124,7 +124,7 @@ internal sealed class SieveRun
 
     private Vacation VacationOf(SieveNode command)
     {
-        // The default handle is made of the arguments before variables are expanded (RFC 5230 4.2).
+        // The handle identifies a vacation reply. Without :handle, it is built from the arguments before variables are expanded (RFC 5230 4.2).
         var handle = Text("handle")
             ?? string.Join('\0', command.ValueOf("subject")?.Text, command.ValueOf("from")?.Text, command.Tag("mime"), command.Arguments[0].Text);
         return new(

@@ -7,8 +7,8 @@ internal sealed record SieveScript(IReadOnlyList<SieveNode> Commands, bool HasVa
     public const int MaxOctets = 64 * 1024;
 
     /// <summary>Returns null if the script is invalid.</summary>
-    /// <param name="maySend">False if redirect and vacation are errors.</param>
-    /// <param name="error">The first error, beginning with its line, or an empty string.</param>
+    /// <param name="maySend">False to treat the commands <c>redirect</c> and <c>vacation</c> as errors.</param>
+    /// <param name="error">The first error, which begins with its line number. Empty if the script is valid.</param>
     public static SieveScript? TryRead(string text, bool maySend, out string error)
     {
         error = "";

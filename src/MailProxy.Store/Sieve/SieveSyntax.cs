@@ -1,8 +1,10 @@
 namespace MailProxy.Store.Sieve;
 
-/// <summary>The form of a command or a test.</summary>
-/// <param name="Arguments">A letter for each argument: s is a string, l a list of strings, n a number. An upper-case first letter is optional.</param>
-/// <param name="Groups">The groups of tags that are allowed.</param>
+/// <summary>The syntax of a Sieve command or test.</summary>
+/// <param name="Arguments">
+/// One letter for each argument: s is a string, l a list of strings, n a number. If the first letter is upper case, the first argument is optional.
+/// </param>
+/// <param name="Groups">The names of the allowed tag groups (see <see cref="OfTags"/>), separated by spaces.</param>
 /// <param name="Tests">0: no test, 1: one test, 2: a list of tests.</param>
 internal sealed record SieveSyntax(string Extension = "", string Arguments = "", string Groups = "", int Tests = 0, bool HasBlock = false)
 {
@@ -50,7 +52,7 @@ internal sealed record SieveSyntax(string Extension = "", string Arguments = "",
         ["currentdate"] = new("date", "sl", "comparator match zone"),
     }.ToFrozenDictionary();
 
-    /// <summary>Each tag with its group, the letter of its argument, and the extension that it needs.</summary>
+    /// <summary>For each tag: its group, the type of its argument (a letter, as in <see cref="Arguments"/>), and the extension that the tag requires.</summary>
     public static readonly FrozenDictionary<string, (string Group, string Argument, string Extension)> OfTags =
         new Dictionary<string, (string, string, string)>
         {

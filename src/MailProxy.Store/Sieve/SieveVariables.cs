@@ -5,10 +5,11 @@ namespace MailProxy.Store.Sieve;
 /// <summary>The variables of one run (RFC 5229). The variable with the empty name holds the message's flags (RFC 5232 3).</summary>
 internal sealed partial class SieveVariables(bool isRequired, SieveMatcher matcher)
 {
-    // In characters. RFC 5229 6 asks for 4,000, and says that longer values are cut.
+    // The maximum length of a variable's value in characters. RFC 5229 6 requires at least 4,000, and says that longer values are truncated.
     private const int MaxValue = 4_096;
 
-    // The steps that a character of a variable costs. This limits all expanded text of a run to about 12 MB.
+    // A run has a limited budget of steps (see SieveMatcher). Each character of an expanded variable costs this many steps, which limits all expanded text of a
+    // run to about 12 MB.
     private const int StepsOfACharacter = 16;
 
     private readonly Dictionary<string, string> _values = new(StringComparer.OrdinalIgnoreCase);

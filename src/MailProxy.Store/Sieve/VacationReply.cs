@@ -5,7 +5,7 @@ namespace MailProxy.Store.Sieve;
 /// <summary>Decides whether a message gets a vacation reply, and writes the reply (RFC 5230, RFC 3834).</summary>
 internal static class VacationReply
 {
-    // In characters. A longer id would not fit into a line (RFC 5322 2.1.1).
+    // The maximum length of the subject and of a message id, in characters. A longer id would not fit into a header line (RFC 5322 2.1.1).
     private const int MaxField = 900;
     private const int MaxReferences = 20;
 
@@ -28,7 +28,7 @@ internal static class VacationReply
         IEnumerable<string> Words(string name) => message.Values(name).Select(value => Split(value).FirstOrDefault(""));
     }
 
-    /// <exception cref="FormatException">The reason should be a MIME part, but is none.</exception>
+    /// <exception cref="FormatException">The script uses <c>:mime</c>, but the reply's text is not a valid MIME part.</exception>
     public static byte[] Write(Vacation vacation, SieveMessage message, string user, DateTimeOffset now)
     {
         using var reply = new MimeMessage { Date = now, MessageId = $"{Guid.NewGuid():N}{user[user.LastIndexOf('@')..]}", Body = BodyOf(vacation) };
@@ -68,7 +68,7 @@ internal static class VacationReply
             return new TextPart("plain") { Text = vacation.Reason };
         }
 
-        // The part's fields become fields of the reply, so a script must not get others in this way.
+        // The MIME part's headers become headers of the reply. Only Content-* headers are kept, so that a script cannot inject other headers.
         var part = MimeEntity.Load(new ParserOptions { MaxMimeDepth = 32 }, new MemoryStream(Encoding.UTF8.GetBytes(vacation.Reason)));
         part.Headers.Where(header => !header.Field.StartsWith("Content-", StringComparison.OrdinalIgnoreCase)).ToList()
             .ForEach(header => part.Headers.Remove(header));

@@ -5,7 +5,8 @@ namespace MailProxy.Transport.Connections;
 /// <summary>Accepted connections that wait for a call of AcceptAsync, like the backlog of a listening socket.</summary>
 internal sealed class AcceptQueue
 {
-    // After a failover, thousands of clients connect at once, while the thread that takes them may be late. Further connections are reset.
+    // The maximum number of waiting connections; further connections are reset. The queue is large because thousands of clients connect at once after a
+    // failover, and the accepting thread may fall behind.
     private const int Capacity = 10_000;
 
     private readonly Channel<ConnectionContext> _waiting = Channel.CreateBounded<ConnectionContext>(Capacity);

@@ -1,6 +1,6 @@
 namespace MailProxy.Transport.Connections;
 
-/// <summary>A connection as a stream, for libraries that know only streams.</summary>
+/// <summary>A connection as a stream, for libraries that work only with streams.</summary>
 internal sealed class ConnectionStream(ConnectionContext connection, IReceiveFeature input, IHomeThreadFeature home) : AsyncStream
 {
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
@@ -30,7 +30,8 @@ internal sealed class ConnectionStream(ConnectionContext connection, IReceiveFea
         base.Dispose(disposing);
     }
 
-    // Kestrel continues on the thread pool after it has waited for a slow client. From there, each read and write would change threads twice.
+    // Returns to the connection's thread to read. Kestrel continues on the thread pool after it has waited for a slow client. On the thread pool, each read and
+    // write would need two thread switches.
     private async ValueTask<int> ReadAtHomeAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
         await home.ReturnAsync().ConfigureAwait(false);

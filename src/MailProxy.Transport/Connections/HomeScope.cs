@@ -1,15 +1,16 @@
 namespace MailProxy.Transport.Connections;
 
 /// <summary>
-/// Call an async method while this object exists, and the method continues on the connection's thread after each await. See
-/// <see cref="HomeThread.BeginFromHome"/>.
+/// An async method that is called inside this scope continues on the connection's thread after each await. See <see cref="HomeThread.BeginFromHome"/>.
 /// </summary>
 public readonly ref struct HomeScope : IDisposable
 {
     private readonly SynchronizationContext? _before;
     private readonly bool _isSet;
 
-    /// <summary>Makes a synchronization <paramref name="context"/> current until dispose; null changes nothing.</summary>
+    /// <summary>
+    /// Makes <paramref name="context"/> the current synchronization context until the scope is disposed. Does nothing if the context is null.
+    /// </summary>
     internal HomeScope(SynchronizationContext? context)
     {
         if (context is not null)

@@ -1,9 +1,11 @@
 namespace MailProxy.Transport.Connections;
 
-/// <summary>Moves a session to its connection's thread, or away from that thread. On some transports, connections have no thread of their own.</summary>
+/// <summary>
+/// Switches a session to or from the thread that serves its connection (the home thread). On some transports, connections have no home thread.
+/// </summary>
 public static class HomeThread
 {
-    /// <summary>Continues on the connection's thread. Does nothing if the connection has no thread of its own.</summary>
+    /// <summary>Continues on the connection's thread. Does nothing if the connection is not tied to a thread.</summary>
     public static ValueTask ReturnHomeAsync(this ConnectionContext connection) =>
         HomeOf(connection)?.ReturnAsync() ?? ValueTask.CompletedTask;
 
@@ -20,7 +22,7 @@ public static class HomeThread
     /// </summary>
     public static HomeScope BeginFromHome(this ConnectionContext connection) => new(HomeOf(connection)?.Context);
 
-    /// <summary>The object that identifies the connection's thread; null if the connection has no thread of its own.</summary>
+    /// <summary>The object that identifies the connection's thread; null if the connection is not tied to a thread.</summary>
     public static object? Home(this ConnectionContext connection) => HomeOf(connection)?.Home;
 
     // The cast is tried first, because a search in Features is slower. Only wrapped connections need the search.

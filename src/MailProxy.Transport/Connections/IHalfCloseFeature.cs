@@ -1,7 +1,8 @@
 namespace MailProxy.Transport.Connections;
 
 /// <summary>
-/// A connection with this feature cancels <c>ConnectionClosed</c> as soon as the peer has finished sending, although the peer perhaps still reads.
+/// A connection with this feature cancels <c>ConnectionClosed</c> as soon as the peer has finished sending, even though the peer may still be reading (a
+/// half-close).
 /// </summary>
 public interface IHalfCloseFeature
 {

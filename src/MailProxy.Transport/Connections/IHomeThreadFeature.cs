@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Connections;
 
 /// <summary>
-/// A feature of connections that belong to a single thread. All reads and writes of such a connection complete on its thread. A session that has waited for a
-/// directory or DNS can use this feature to return to the thread. Returning is optional: a connection can be used from any thread, but is faster on its own
+/// A feature of connections that belong to a single thread. All reads and writes of such a connection complete on its thread. After awaiting the user directory
+/// or DNS, a session can use this feature to return to the thread. Returning is optional: a connection can be used from any thread, but is faster on its own
 /// thread.
 /// </summary>
 public interface IHomeThreadFeature

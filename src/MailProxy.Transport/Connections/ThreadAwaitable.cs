@@ -3,7 +3,7 @@ using System.Threading.Tasks.Sources;
 namespace MailProxy.Transport.Connections;
 
 /// <summary>
-/// An await of this object continues on the thread pool, or on the thread that serves a connection. The object has no state, so all awaits can share it.
+/// Code that awaits this object continues on the thread pool, or on the thread that serves a connection. The object has no state, so all awaits can share it.
 /// </summary>
 /// <param name="post">Runs the continuation on the thread pool or on the connection's thread.</param>
 internal sealed class ThreadAwaitable(Action<Action<object?>, object?> post) : IValueTaskSource

@@ -12,15 +12,17 @@ public sealed class GivenSockets
     private readonly List<(int Descriptor, IPEndPoint EndPoint)> _sockets;
 
     /// <param name="descriptors">Listening TCP sockets. They are never closed.</param>
-    /// <exception cref="IOException">A descriptor is something else.</exception>
+    /// <exception cref="IOException">A descriptor is not a listening TCP socket.</exception>
     public GivenSockets(IEnumerable<int> descriptors) => _sockets = [.. descriptors.Select(descriptor => (descriptor, ListeningSocket.Adopt(descriptor)))];
 
     public static GivenSockets None { get; } = new([]);
 
     public IEnumerable<IPEndPoint> EndPoints => _sockets.Select(socket => socket.EndPoint);
 
-    /// <summary>Returns the sockets that the environment names. The variables may be meant for the parent of this process, and are then ignored.</summary>
-    /// <exception cref="IOException">A descriptor is no listening TCP socket.</exception>
+    /// <summary>
+    /// Returns the sockets that the environment variable LISTEN_FDS announces. Returns none if LISTEN_PID names another process, such as the parent.
+    /// </summary>
+    /// <exception cref="IOException">A descriptor is not a listening TCP socket.</exception>
     public static GivenSockets OfProcess() => OperatingSystem.IsLinux() && NumberIn("LISTEN_PID") == Environment.ProcessId
         ? new GivenSockets(Enumerable.Range(FirstDescriptor, NumberIn("LISTEN_FDS")))
         : None;
@@ -28,7 +30,7 @@ public sealed class GivenSockets
     /// <summary>Returns the address of the socket that serves a listener, or null if the listener must open its own socket.</summary>
     public IPEndPoint? For(IPEndPoint listener) => Find(listener)?.EndPoint;
 
-    // "ListenStream=993" makes one socket for IPv6 and IPv4, which also serves a listener for all IPv4 addresses.
+    // With "ListenStream=993", systemd opens one dual-stack socket on [::]. That socket is also used for a listener on 0.0.0.0.
     internal (int Descriptor, IPEndPoint EndPoint)? Find(IPEndPoint listener)
     {
         var index = _sockets.FindIndex(socket => socket.EndPoint.Equals(listener));

@@ -45,12 +45,14 @@ public sealed class LinuxTransport : IMailTransport, IDisposable
 
     public string Name => "linux";
 
-    /// <summary>Listeners with the address of one of these sockets use it, and open none of their own.</summary>
+    /// <summary>
+    /// Sockets that a service manager has opened. A listener whose address matches one of them uses that socket instead of opening a new one.
+    /// </summary>
     public GivenSockets Given { get; init; } = GivenSockets.None;
 
     /// <summary>
-    /// The resources that all reactors use at the moment. Any thread may read these numbers. The numbers are read one after the other, so together they are no
-    /// exact snapshot.
+    /// The resources that all reactors use at the moment. Any thread may read these numbers. The numbers are read one after the other, so they are not an
+    /// atomic snapshot.
     /// </summary>
     public TransportUsage Usage => _reactors.Aggregate(new TransportUsage(TlsSessions: OpenSslSession.Alive), (sum, reactor) => sum + reactor.Usage);
 
@@ -73,7 +75,7 @@ public sealed class LinuxTransport : IMailTransport, IDisposable
     public ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
         endpoint is DnsEndPoint dns ? ConnectAsync(Home(), dns, cancellationToken) : new Dial(Home(), AddressOf(endpoint), cancellationToken).RunAsync();
 
-    /// <summary>Completes when each thread has answered. Never completes while a thread hangs.</summary>
+    /// <summary>A liveness check: completes when every reactor thread has run a callback. Never completes while a thread hangs.</summary>
     public Task PingAsync() => Task.WhenAll(_reactors.Select(reactor => reactor.RunAsync(static () => { })));
 
     /// <summary>Ends the threads and aborts open connections.</summary>
@@ -95,7 +97,7 @@ public sealed class LinuxTransport : IMailTransport, IDisposable
     private static IPEndPoint AddressOf(EndPoint endPoint) =>
         endPoint as IPEndPoint ?? throw new NotSupportedException($"The Linux transport supports IP addresses only, not {endPoint}.");
 
-    // The home is chosen before the name is looked up, because the code may continue on another thread afterwards.
+    // The caller chooses the reactor ("home") before the DNS lookup, because the code may continue on another thread after the lookup.
     private async ValueTask<ConnectionContext> ConnectAsync(Reactor home, DnsEndPoint dns, CancellationToken cancellationToken)
     {
         var addresses = await Dns.GetHostAddressesAsync(dns.Host, dns.AddressFamily, cancellationToken);

@@ -97,7 +97,7 @@ internal sealed class MemoryChannel(PipeReader reader, PipeWriter writer, EndPoi
 
     public override void DiscardReceived()
     {
-        // Only sockets need this. If a pipe is closed with unread octets, the peer still gets everything that was sent to it.
+        // Only sockets need to discard unread data. If a pipe is closed with unread octets, the peer still gets everything that was sent to it.
     }
 
     protected override void Dispose(bool disposing)

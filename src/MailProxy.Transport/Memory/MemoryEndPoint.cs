@@ -1,7 +1,7 @@
 namespace MailProxy.Transport.Memory;
 
 /// <summary>An address of a <see cref="MemoryTransport"/>.</summary>
-/// <param name="name">Any name. Upper and lower case differ.</param>
+/// <param name="name">Any name. Names are case-sensitive.</param>
 public sealed class MemoryEndPoint(string name) : EndPoint, IEquatable<MemoryEndPoint>
 {
     public string Name => name;

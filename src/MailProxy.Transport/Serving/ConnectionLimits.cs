@@ -1,7 +1,7 @@
 namespace MailProxy.Transport.Serving;
 
 /// <summary>
-/// Limits the connections of several servers together, in total and for each client network. Without limits, a flood of connections could use up all
+/// Connection limits that several servers share: one for the total, and one for each client network. Without limits, a flood of connections could use up all
 /// descriptors. Refused connections are not counted.
 /// </summary>
 /// <param name="perNetwork">The maximum number of connections from one IPv4 address or IPv6 /64.</param>

@@ -5,8 +5,10 @@ namespace MailProxy.Transport.Serving;
 /// sessions to end. After a grace period, StopAsync aborts the remaining connections.
 /// </summary>
 /// <param name="endPoint">The address on which to listen. Port 0 means any free port.</param>
-/// <param name="serve">Serves a connection until it ends or is handed over to an <see cref="IHandedOver"/>. When the token is cancelled, the session should say
-/// goodbye. The server disposes the connection.</param>
+/// <param name="serve">
+/// Serves a connection until it ends or is handed over to an <see cref="IHandedOver"/>. When the token is cancelled, the session should send its closing
+/// response, such as <c>* BYE</c>. The server disposes the connection.
+/// </param>
 public sealed class ConnectionServer(
     IMailTransport transport,
     EndPoint endPoint,
@@ -19,8 +21,8 @@ public sealed class ConnectionServer(
     // descriptors.
     private static readonly TimeSpan AcceptBackoff = TimeSpan.FromMilliseconds(100);
 
-    // The maximum number of clients that are told at the same time why they are refused. Beyond this number, clients are refused without a message, because a
-    // flood must not cost much.
+    // The maximum number of refusal messages that are being sent at one time. Further clients are refused without a message, so that a flood of connections
+    // stays cheap to handle.
     private const int MaxRefusalsAtOnce = 100;
 
     // The time limit for telling a client why it is refused.
@@ -265,11 +267,11 @@ public sealed class ConnectionServer(
     }
 
     /// <summary>
-    /// Returns the client's endpoint, so that a new connection is counted for the client's network. Null if a load balancer still has to send the endpoint.
+    /// Returns the endpoint whose network limit a new connection counts against. Null if the peer is a load balancer that has yet to send the client's address.
     /// </summary>
     internal EndPoint? CountedAs(ConnectionContext connection) => options.PeersSpeakForClients ? null : connection.RemoteEndPoint;
 
-    /// <summary>Counts a served connection for the network of the given client. Returns false if this network has reached its limit.</summary>
+    /// <summary>Counts a served connection against the network limit of the given client. Returns false if this network has reached its limit.</summary>
     internal bool TryCount(ServedConnection served, EndPoint? client)
     {
         if (options.Limits is not null && !options.Limits.TryExchange(served.Client, client))

@@ -3,8 +3,8 @@ namespace MailProxy.Transport.Serving;
 public sealed record ConnectionServerOptions
 {
     /// <summary>
-    /// The maximum number of connections that are served at the same time. The default suits a process that may open 65,536 files, because each connection
-    /// needs another one to a store.
+    /// The maximum number of connections that are served at the same time. The default suits a process that may open 65,536 files, because each client
+    /// connection also needs a connection to a store.
     /// </summary>
     public int MaxConnections { get; init; } = 30_000;
 

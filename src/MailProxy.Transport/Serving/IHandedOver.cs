@@ -1,7 +1,7 @@
 namespace MailProxy.Transport.Serving;
 
 /// <summary>
-/// A session that goes on although the method that served its connection has returned. The session ends with <see cref="ServedConnection.End"/>.
+/// A session that keeps running after its connection's handler method has returned. The session ends with <see cref="ServedConnection.End"/>.
 /// </summary>
 public interface IHandedOver
 {

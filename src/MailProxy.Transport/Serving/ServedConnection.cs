@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Serving;
 
 /// <summary>
-/// An accepted connection, as the server sees it. The connection normally ends when the method that serves it returns. This method can also hand the connection
-/// over and return earlier, because a session may last for days.
+/// An accepted connection, as the server sees it. The connection normally ends when the method that serves it returns. Because a session may last for days,
+/// that method can instead call <see cref="HandOver"/> and return early.
 /// </summary>
 public sealed class ServedConnection : IThreadPoolWorkItem
 {
@@ -15,8 +15,8 @@ public sealed class ServedConnection : IThreadPoolWorkItem
     public ConnectionContext Connection { get; }
 
     /// <summary>
-    /// The client's endpoint. The connection is counted for the limit of this client's network. The endpoint is stored here, so that the connection is removed
-    /// from the same count when it ends, even if its address has changed.
+    /// The endpoint whose network limit this connection counts against. It is stored so that the same counter is decremented when the connection ends, even if
+    /// the connection's address has changed.
     /// </summary>
     internal EndPoint? Client { get; set; }
 
@@ -26,8 +26,8 @@ public sealed class ServedConnection : IThreadPoolWorkItem
     internal IHandedOver? Rest { get; private set; }
 
     /// <summary>
-    /// Tells the server that the peer is a proxy for this client, so that the connection counts for the client's network. Returns false if the client's network
-    /// has reached its limit. In that case, the connection must not be served.
+    /// Tells the server that the peer is a proxy for this client, so that the connection counts against the limit of the client's network. Returns false if the
+    /// client's network has reached its limit. In that case, the connection must not be served.
     /// </summary>
     /// <param name="client">The client's IP endpoint. An endpoint without an IP address counts only in the total.</param>
     public bool TrySpeakFor(EndPoint? client) => _server.TryCount(this, client);

@@ -12,12 +12,14 @@ public interface ISpliceFollower
     void End();
 
     /// <summary>
-    /// Reads the next octets of a direction, and returns how many of them to pass on. These are all octets until <see cref="End"/> is called. After that, the
-    /// follower can also return a smaller number, and the other octets are dropped.
+    /// Reads the next octets of one direction, and returns how many of them to pass on. Until <see cref="End"/> is called, all octets are passed on. After
+    /// that, the result may be smaller, and the remaining octets are dropped.
     /// </summary>
     int Follow(bool isFromClient, ReadOnlySpan<byte> octets);
 
-    /// <summary>Returns the number of octets that may pass unchecked. Report such octets with <see cref="Pass"/>, not with <see cref="Follow"/>.</summary>
+    /// <summary>
+    /// Returns how many of the next octets the follower does not need to see. Report such octets with <see cref="Pass"/>, not with <see cref="Follow"/>.
+    /// </summary>
     long Unseen(bool isFromClient);
 
     /// <summary>Reports octets that were passed on without <see cref="Follow"/>.</summary>

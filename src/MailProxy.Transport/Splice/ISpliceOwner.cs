@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Splice;
 
 /// <summary>
-/// An object that is told when a splice (two joined connections) has ended. A task that the owner
-/// awaits would do the same, but would take several times the memory of an idle session, and such sessions last for days.
+/// Gets a callback when a splice (two joined connections) has ended. Awaiting a task instead would take several times as much memory as an idle session needs,
+/// and idle sessions last for days.
 /// </summary>
 public interface ISpliceOwner
 {

@@ -110,7 +110,7 @@ internal sealed class SplicePump(
         Moved += octets.Length;
         if (!wentAtOnce)
         {
-            // The write had to wait until the peer took the data, so the idle limit starts again at this moment.
+            // The write had to wait until the peer took the data, so the idle timeout restarts here.
             session.Touch();
         }
     }

@@ -23,8 +23,8 @@ internal sealed class SpliceSession(MailConnection client, MailConnection store,
     private int _end = NoEnd;
     private bool _isEnding;
 
-    // True while some octets from the store have perhaps not been sent to the client yet. The flag is true at first, because the client's connection can still
-    // have unsent output from before the splice.
+    // True while there may be octets from the store that have not been sent to the client yet. The flag is true at first, because the client's connection can
+    // still have unsent output from before the splice.
     private bool _isClientOwed = true;
     private bool _isAtBoundary;
 
@@ -77,7 +77,7 @@ internal sealed class SpliceSession(MailConnection client, MailConnection store,
         }
 
         Volatile.Write(ref _endingAt, Math.Max(1, sweep.Time.GetTimestamp()));
-        // Do not wait for a boundary if nobody looks for one, or if the store has already stopped sending.
+        // Do not wait for a boundary if no ISpliceFollower can find one, or if the store has already stopped sending.
         if (follower is null || IsOpaque() || Volatile.Read(ref _end) == (int)SpliceEnd.StoreClosed)
         {
             Stop();
@@ -124,7 +124,7 @@ internal sealed class SpliceSession(MailConnection client, MailConnection store,
         StopIfAtBoundary();
     }
 
-    /// <summary>Records activity, so that the idle limit begins again.</summary>
+    /// <summary>Records activity, which restarts the idle timeout.</summary>
     public void Touch() => Volatile.Write(ref _lastActivity, sweep.Time.GetTimestamp());
 
     /// <summary>Called when one direction has ended cleanly. The other direction can then continue for <see cref="SpliceSettings.HalfCloseLimit"/>.</summary>
@@ -230,8 +230,6 @@ public enum SpliceStand
     /// <summary>The splice can be stopped, and the client would understand a goodbye.</summary>
     Boundary,
 
-    /// <summary>
-    /// The follower cannot read the data, for example because it is compressed. From now on, nobody can tell where a command or message ends.
-    /// </summary>
+    /// <summary>The follower cannot read the data, for example because it is compressed. The ends of commands and messages can no longer be found.</summary>
     Opaque,
 }

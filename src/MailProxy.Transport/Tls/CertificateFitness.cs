@@ -88,7 +88,7 @@ public static class CertificateFitness
     }
 }
 
-/// <summary>The stages of a certificate as its end comes closer. Each stage after <see cref="Good"/> is logged once.</summary>
+/// <summary>How close a certificate is to expiry. Each stage after <see cref="Good"/> is logged once.</summary>
 public enum CertificateStage
 {
     /// <summary>The certificate need not be renewed yet: more than 30 days, or more than a quarter of its lifetime, are left.</summary>

@@ -1,12 +1,12 @@
 namespace MailProxy.Transport.Tls;
 
 /// <summary>
-/// Reads the certificates in a folder. A wrong file affects only its own names: the certificate that was read from it before stays in use. Only changed files
-/// are read again, because there may be thousands.
+/// Reads the certificates in a folder. An invalid file does not affect the other files, and the last valid certificate from that file stays in use. Only
+/// changed files are loaded again, because there may be thousands.
 /// </summary>
 internal sealed class CertificateFolder
 {
-    // The names that certbot, Kubernetes and cert-manager use in a folder for each certificate.
+    // The file names used by certbot, Kubernetes and cert-manager, which keep each certificate in its own subfolder.
     private static readonly (string Certificate, string Key)[] Usual = [("fullchain.pem", "privkey.pem"), ("tls.crt", "tls.key")];
 
     private Dictionary<string, (string Digest, ServerCertificate Certificate)> _known = [];
@@ -14,7 +14,7 @@ internal sealed class CertificateFolder
     /// <summary>One sentence for each certificate that the last call of <see cref="Load"/> could not use.</summary>
     public IReadOnlyList<string> Problems { get; private set; } = [];
 
-    /// <summary>Returns the files of all certificates, sorted by name. A folder that cannot be read has none.</summary>
+    /// <summary>Returns the files of all certificates, sorted by name. Returns an empty list if the folder cannot be read.</summary>
     public static IReadOnlyList<CertificateFiles> List(string? folder)
     {
         try
@@ -29,7 +29,9 @@ internal sealed class CertificateFolder
         }
     }
 
-    /// <summary>Returns the certificates. Those that clients would refuse come last, so that they never hide a good one for the same name.</summary>
+    /// <summary>
+    /// Returns the certificates. Those that clients would refuse come last, so that a valid certificate for the same host name takes precedence.
+    /// </summary>
     public IReadOnlyList<ServerCertificate> Load(string? folder, DateTimeOffset now)
     {
         var (next, problems) = (new Dictionary<string, (string Digest, ServerCertificate Certificate)>(), new List<string>());

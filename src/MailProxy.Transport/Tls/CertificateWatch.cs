@@ -6,7 +6,7 @@ namespace MailProxy.Transport.Tls;
 /// </summary>
 public sealed class CertificateWatch : IDisposable
 {
-    /// <summary>The time between two checks. Warnings come days in advance, so they need not be exact to the minute.</summary>
+    /// <summary>The time between two checks. Warnings come days before expiry, so a delay of some minutes does not matter.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMinutes(10);
 
     private readonly IReadOnlyList<UsedCertificate> _used;

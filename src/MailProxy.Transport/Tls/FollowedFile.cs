@@ -21,8 +21,8 @@ public sealed class FollowedFile<T> : IDisposable
     {
     }
 
-    /// <summary>Follows several files that belong together.</summary>
-    /// <param name="load">Reads the files. It gets the content that is in use, or null at first.</param>
+    /// <summary>Reads several files that belong together, and reloads them when one changes.</summary>
+    /// <param name="load">Reads the files. Its argument is the content in use, or null on the first call.</param>
     public FollowedFile(IReadOnlyList<string> paths, Func<T?, T> load, ILogger logger, TimeProvider time)
     {
         (_paths, _load, _logger) = (paths, load, logger);

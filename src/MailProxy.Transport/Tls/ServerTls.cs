@@ -9,7 +9,7 @@ public sealed class ServerTls(TlsServerSettings settings)
 {
     private volatile Generation _generation = new(settings);
 
-    /// <summary>The settings for new handshakes. The object stays the same until a reload, because transports cache data for each object.</summary>
+    /// <summary>The settings for new handshakes. The object stays the same until a reload, because transports use it as a cache key.</summary>
     public TlsServerSettings Current => _generation.Settings;
 
     /// <summary>

@@ -19,7 +19,8 @@ internal sealed class ServerTlsContext
         _protocols = settings.ApplicationProtocols.Count == 0 ? null : [.. settings.ApplicationProtocols.Select(name => new SslApplicationProtocol(name))];
         _ciphers = settings.Policy.ForSslStream();
 
-        // SslStream cannot choose between two certificates. Unless it is offline, it gets the OCSP answers by itself.
+        // SslStream cannot choose between an RSA and an ECDSA certificate, so it gets only the first. With offline set to false, SslStream fetches OCSP
+        // responses itself.
         _certificates = new(settings, own => SslStreamCertificateContext.Create(own[0], settings.IntermediatesOf(own[0]), offline: settings.Staples is null));
     }
 

@@ -10,7 +10,7 @@ public sealed class ServerTlsFiles : IDisposable
     // Kubernetes changes only a symbolic link two levels above the file.
     internal static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
-    // A folder may have thousands of certificates, which do not fit into a log line.
+    // The maximum number of certificates that one log line names. A folder may have thousands of certificates, too many to list.
     private const int NamesTold = 20;
 
     private readonly Lock _gate = new();
@@ -31,7 +31,10 @@ public sealed class ServerTlsFiles : IDisposable
     {
     }
 
-    /// <param name="provided">A certificate that is in no file; null for none. It is the default, unless the options name one by <c>Certificate</c>.</param>
+    /// <param name="provided">
+    /// A certificate that does not come from a file, such as one from ACME; null for none. It is the default certificate, unless the setting <c>Certificate</c>
+    /// names a file.
+    /// </param>
     public ServerTlsFiles(TlsOptions options, ServerCertificate? provided, ILogger logger, TimeProvider time)
     {
         (_options, _provided, _logger, _time) = (options, provided, logger, time);
@@ -46,7 +49,7 @@ public sealed class ServerTlsFiles : IDisposable
 
     public ServerTls Tls { get; }
 
-    /// <summary>The OCSP answers for all certificates. Handshakes use them only if the options ask for it.</summary>
+    /// <summary>The OCSP responses for all certificates. Handshakes use them only if the setting <c>OcspStapling</c> is on.</summary>
     public OcspStaples Staples { get; } = new();
 
     /// <summary>A sentence that says why the current files are not used; null if they are used.</summary>
@@ -56,7 +59,8 @@ public sealed class ServerTlsFiles : IDisposable
     public void Reload() => Check(isForced: true);
 
     /// <summary>
-    /// Uses other files. If one of the new files is invalid, throws <see cref="CertificateFileException"/>, and the previous files stay in use.
+    /// Switches to the files that the new options name. If one of the new files is invalid, throws <see cref="CertificateFileException"/>, and the previous
+    /// files stay in use.
     /// </summary>
     public void Use(TlsOptions next)
     {
@@ -78,7 +82,7 @@ public sealed class ServerTlsFiles : IDisposable
         }
     }
 
-    /// <summary>Replaces the certificate that is in no file. This works even while a file is invalid.</summary>
+    /// <summary>Replaces the certificate that was passed to the constructor. This works even while one of the files is invalid.</summary>
     public void Provide(ServerCertificate next)
     {
         lock (_gate)
@@ -170,7 +174,7 @@ public sealed class ServerTlsFiles : IDisposable
         return _folder.Problems.Count == 0 ? null : string.Join(" ", _folder.Problems.Take(NamesTold));
     }
 
-    // Throws if clients would refuse a new certificate, but accept the current certificate for the same names.
+    // Throws if a reload would replace a certificate that clients accept with one that they would refuse, for the same host names.
     private void RequireNoWorse(IReadOnlyList<ServerCertificate> next)
     {
         var now = _time.GetUtcNow();

@@ -1,6 +1,6 @@
 namespace MailProxy.Transport.Tls;
 
-/// <summary>Finds out from SslStream's exception why a handshake failed. On Linux, OpenSSL's error is among the exception's causes.</summary>
+/// <summary>Finds out from SslStream's exception why a handshake failed. On Linux, OpenSSL's error is one of the inner exceptions.</summary>
 internal static class SslStreamReason
 {
     // OpenSSL's error numbers say which library failed (ERR_GET_LIB) and why. libssl has the number 20.
@@ -22,7 +22,7 @@ internal static class SslStreamReason
             last = cause;
         }
 
-        // If the first octets are no TLS record, SslStream's exception has no cause and says "cannot determine the frame size".
+        // If the first octets are not a TLS record, SslStream's exception has no inner exception and says "cannot determine the frame size".
         return last == exception && last is AuthenticationException && last.Message.Contains("frame", StringComparison.OrdinalIgnoreCase)
             ? TlsReasons.PlainText : last.Message;
     }

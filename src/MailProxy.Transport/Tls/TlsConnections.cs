@@ -3,8 +3,8 @@ namespace MailProxy.Transport.Tls;
 public static class TlsConnections
 {
     /// <summary>
-    /// Returns the connection's TLS feature, or null if the connection does not support TLS. This method uses the indexer, because the interface's generic
-    /// method is several times slower. Sessions need the feature often.
+    /// Returns the connection's TLS feature, or null if the connection does not support TLS. Sessions call this often, so it uses the indexer of Features,
+    /// which is several times faster than the generic Get method.
     /// </summary>
     public static ITlsFeature? Tls(this ConnectionContext connection) => (ITlsFeature?)connection.Features[typeof(ITlsFeature)];
 }

@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Tls;
 
 /// <summary>
-/// Detects changed files by their content. Modification times are unreliable: they are too coarse, copies may keep the original's time, and links have times of
-/// their own.
+/// Detects changed files by their content. Modification times are unreliable: they are too coarse, copies may keep the original's time, and a symbolic link has
+/// a different time than its target.
 /// </summary>
 internal static class TlsFileDigest
 {

@@ -17,12 +17,12 @@ public sealed class TlsOptions
     public List<CertificateFiles> Additional { get; } = [];
 
     /// <summary>
-    /// Folder with further certificates, chosen by the host names in them: NAME.crt or NAME.pem with NAME.key, or a folder for each as certbot makes them. New,
-    /// changed and deleted files are noticed within 30 s.
+    /// Folder with further certificates, chosen by the host names in them. Each certificate is either NAME.crt or NAME.pem with NAME.key, or a subfolder as
+    /// certbot creates it. New, changed and deleted files are noticed within 30 s.
     /// </summary>
     public string? Folder { get; set; }
 
-    /// <summary>TLS versions that clients may use. Empty: both.</summary>
+    /// <summary>TLS versions that clients may use. Empty: TLS 1.2 and 1.3.</summary>
     [AllowedValues("1.2", "1.3")]
     public List<string> Versions { get; } = [];
 
@@ -40,7 +40,7 @@ public sealed class TlsOptions
     /// <summary>Choose the cipher by the order in Ciphers and CipherSuites, and not by the client's order.</summary>
     public bool PreferServerCiphers { get; set; }
 
-    /// <summary>Ask each certificate's CA whether it is revoked, and send the answer to clients (OCSP stapling). Stores refuse this setting.</summary>
+    /// <summary>Ask the CA whether each certificate is revoked, and send the answer to clients (OCSP stapling). Stores refuse this setting.</summary>
     public bool OcspStapling { get; set; }
 
     /// <summary>PEM file with the CAs that sign client certificates. Not set: clients are not asked for a certificate.</summary>
@@ -59,7 +59,7 @@ public sealed class TlsOptions
     /// <summary>True if the settings name a certificate, or a folder of them.</summary>
     public bool NamesCertificates => (Certificate ?? Folder) is not null;
 
-    /// <summary>Returns one sentence for each certificate in <see cref="Folder"/> that cannot be used. The other certificates work all the same.</summary>
+    /// <summary>Returns one sentence for each certificate in <see cref="Folder"/> that cannot be used. The other certificates still work.</summary>
     public IReadOnlyList<string> FindFolderProblems()
     {
         var folder = new CertificateFolder();
@@ -130,7 +130,9 @@ public sealed class TlsOptions
     public TlsServerSettings Load(IReadOnlyList<string> applicationProtocols) =>
         SettingsOf([.. LoadNamed(), .. new CertificateFolder().Load(Folder, DateTimeOffset.UtcNow)], applicationProtocols);
 
-    /// <summary>Reads the certificates that single settings name.</summary>
+    /// <summary>
+    /// Reads the certificates that the settings <see cref="Certificate"/> and <see cref="Additional"/> name, but not those in <see cref="Folder"/>.
+    /// </summary>
     internal IReadOnlyList<ServerCertificate> LoadNamed() => [.. Named.Select(ServerCertificate.Load)];
 
     internal TlsServerSettings SettingsOf(IReadOnlyList<ServerCertificate> certificates, IReadOnlyList<string> applicationProtocols)

@@ -3,8 +3,8 @@ using MailProxy.Transport.Linux;
 namespace MailProxy.Transport.Tls;
 
 /// <summary>The TLS versions and algorithms that a server allows. Null stands for OpenSSL's default.</summary>
-/// <param name="Ciphers">For TLS 1.2, as OpenSSL's cipher string.</param>
-/// <param name="CipherSuites">For TLS 1.3, separated by colons.</param>
+/// <param name="Ciphers">The ciphers of TLS 1.2, as an OpenSSL cipher string.</param>
+/// <param name="CipherSuites">The cipher suites of TLS 1.3, separated by colons.</param>
 /// <param name="Curves">The groups for the key exchange, separated by colons. SslStream ignores them.</param>
 /// <param name="PrefersOwnOrder">True if the server's order of ciphers decides, and not the client's. SslStream always uses the server's order.</param>
 [SuppressMessage("Security", "CA5398", Justification = "The operator chooses among the versions that are safe.")]

@@ -20,10 +20,12 @@ public sealed record TlsServerSettings(
 {
     public TlsPolicy Policy { get; init; } = TlsPolicy.Default;
 
-    /// <summary>The intermediates of single certificates, by thumbprint. A certificate that is not listed gets <see cref="Intermediates"/>.</summary>
+    /// <summary>
+    /// The intermediates for individual certificates, keyed by the certificate's thumbprint. A certificate that is not listed gets <see cref="Intermediates"/>.
+    /// </summary>
     public IReadOnlyDictionary<string, X509Certificate2Collection?> Chains { get; init; } = new Dictionary<string, X509Certificate2Collection?>();
 
-    /// <summary>The CAs' answers that are sent with the certificates; null to send none.</summary>
+    /// <summary>The OCSP responses to staple to handshakes; null to turn stapling off.</summary>
     public OcspStaples? Staples { get; init; }
 
     public X509Certificate2Collection? IntermediatesOf(X509Certificate2 certificate) => Chains.GetValueOrDefault(certificate.Thumbprint, Intermediates);

@@ -4,20 +4,20 @@ using Microsoft.AspNetCore.Components.Authorization;
 
 namespace MailProxy.WebConsole.Api;
 
-/// <summary>Sends requests of the admin API for the person who is signed in.</summary>
+/// <summary>Sends requests to the admin API on behalf of the signed-in user.</summary>
 public sealed class OperatorClient(IOperatorApi api, SharedAnswers shared, AuthenticationStateProvider authentication)
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
-    /// <summary>False if the person may only look.</summary>
+    /// <summary>False if the user has read-only access.</summary>
     public async Task<bool> MayChangeAsync() => (await UserAsync()).IsInRole(nameof(AdminRole.Operator));
 
-    /// <summary>True if the person has signed in with a token, and can therefore sign out.</summary>
+    /// <summary>True if the user has signed in with a token, and can therefore sign out.</summary>
     public async Task<bool> IsSignedInAsync() => ConsoleSignIn.IsSignedIn(await UserAsync());
 
     public async Task<string?> NameAsync() => (await UserAsync()).Identity?.Name;
 
-    /// <summary>Gets an answer that is at most a second old. All pages that show the same things share it.</summary>
+    /// <summary>Sends a GET request. The answer is cached for a second, and shared by all pages that send the same request.</summary>
     /// <exception cref="ApiException">The request failed.</exception>
     public async Task<T> GetAsync<T>(string path, params (string Name, string? Value)[] values)
     {
@@ -27,7 +27,7 @@ public sealed class OperatorClient(IOperatorApi api, SharedAnswers shared, Authe
         return JsonSerializer.Deserialize<T>(text, Json) ?? throw new ApiException("The answer is empty.");
     }
 
-    /// <summary>Returns the stores whose servers share the mailboxes.</summary>
+    /// <summary>Returns the stores that have several servers for the same mailboxes.</summary>
     public async Task<IReadOnlyList<ServersAnswer>> ServersAsync()
     {
         try
@@ -36,12 +36,12 @@ public sealed class OperatorClient(IOperatorApi api, SharedAnswers shared, Authe
         }
         catch (ApiException)
         {
-            // The request fails if there is no such store.
+            // The request fails if no store has several servers.
             return [];
         }
     }
 
-    /// <summary>Returns the lines of a command that tells its progress.</summary>
+    /// <summary>Runs a command, and returns its progress reports as they arrive.</summary>
     /// <exception cref="ApiException">The request failed.</exception>
     public async IAsyncEnumerable<JsonElement> FollowAsync(ApiRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

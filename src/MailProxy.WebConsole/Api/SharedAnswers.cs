@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace MailProxy.WebConsole.Api;
 
-/// <summary>Keeps answers for a second, so that many open pages cost the proxies no more than one.</summary>
+/// <summary>Caches the API's answers for a second, so that many open pages cause no more load on the proxies than one page does.</summary>
 public sealed class SharedAnswers(TimeProvider time)
 {
     private static readonly TimeSpan Keep = TimeSpan.FromSeconds(1);
@@ -23,7 +23,7 @@ public sealed class SharedAnswers(TimeProvider time)
 
     public void Forget() => _answers.Clear();
 
-    // A slow answer is shared until it has arrived.
+    // An entry does not expire while its request is still running, so a slow request is not sent twice.
     private bool IsOld((long At, Lazy<Task<string>> Answer) entry, long now) =>
         time.GetElapsedTime(entry.At, now) >= Keep && (!entry.Answer.IsValueCreated || entry.Answer.Value.IsCompleted);
 }

@@ -2,7 +2,7 @@ using MudBlazor;
 
 namespace MailProxy.WebConsole.Layout;
 
-/// <summary>The colours by day. console.css has those by night.</summary>
+/// <summary>The colours of the light theme. The dark theme's colours are in console.css.</summary>
 internal static class ConsoleTheme
 {
     public static MudTheme Theme { get; } = new()

@@ -6,9 +6,9 @@ internal static class Questions
 {
     private static readonly DialogOptions Options = new() { CloseOnEscapeKey = true, BackdropClick = true, MaxWidth = MaxWidth.ExtraSmall };
 
-    /// <summary>Returns true if the person says yes.</summary>
-    /// <param name="text">What will happen.</param>
-    /// <param name="yes">The text of the button.</param>
+    /// <summary>Shows a confirmation dialog. Returns true if the user confirms.</summary>
+    /// <param name="text">A description of what will happen if the user confirms.</param>
+    /// <param name="yes">The label of the confirmation button.</param>
     public static async Task<bool> AskAsync(this IDialogService dialogs, string title, string text, string yes)
     {
         var dialog = await dialogs.ShowAsync<Question>(title, new DialogParameters { [nameof(Question.Text)] = text, [nameof(Question.Yes)] = yes }, Options);

@@ -1,9 +1,9 @@
 namespace MailProxy.WebConsole.Parts;
 
-/// <summary>Numbers and short names as people read them.</summary>
+/// <summary>Formats numbers and identifiers for display.</summary>
 internal static class Words
 {
-    /// <summary>A reason of the metrics, such as <c>bad_credentials</c>, as words.</summary>
+    /// <summary>Turns a reason label from the metrics, such as <c>bad_credentials</c>, into plain words.</summary>
     public static string Of(string reason) => reason switch
     {
         "bad_credentials" => "wrong name or password",
@@ -40,12 +40,12 @@ internal static class Words
 
     public static string Count(int count, string one, string many) => $"{count.ToString("N0", CultureInfo.InvariantCulture)} {(count == 1 ? one : many)}";
 
-    /// <summary>Leaves out the sentences that tell a command. The page has a button for that.</summary>
+    /// <summary>Removes the sentences that suggest a command line, because the page offers a button instead.</summary>
     public static string WithoutCommands(string text) =>
         string.Join(' ', text.Split(". ").Where(sentence => !sentence.Contains("mailproxy ", StringComparison.Ordinal) && !sentence.Contains("--", StringComparison.Ordinal))
             .Select(sentence => sentence.TrimEnd('.') + "."));
 
-    /// <summary>A line of a command that tells its progress.</summary>
+    /// <summary>Turns one JSON line of a command's progress output into text for display.</summary>
     public static string OfProgress(JsonElement line)
     {
         string? Text(string name) => line.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null ? value.ToString() : null;

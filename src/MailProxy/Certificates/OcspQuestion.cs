@@ -6,13 +6,13 @@ using BouncyCertificate = Org.BouncyCastle.X509.X509Certificate;
 
 namespace MailProxy.Certificates;
 
-/// <summary>The question to a CA whether it has revoked a certificate, and the check of its answer (RFC 6960).</summary>
+/// <summary>Builds an OCSP request, which asks a CA whether it has revoked a certificate, and validates the response (RFC 6960).</summary>
 internal sealed class OcspQuestion
 {
     // The clock of the CA may be a little ahead of ours.
     private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(5);
 
-    // For an answer that does not say how long it is valid.
+    // The lifetime that is assumed for a response without nextUpdate.
     private static readonly TimeSpan UsualLifetime = TimeSpan.FromHours(2);
 
     private readonly BouncyCertificate _issuer;
@@ -22,7 +22,7 @@ internal sealed class OcspQuestion
     {
         _issuer = new BouncyCertificate(issuer.RawData);
 
-        // Responders must know SHA-1 (RFC 5019 2.1.1). The hash only names the issuer.
+        // SHA-1 is used because responders must support it (RFC 5019 2.1.1). The hash only identifies the issuer.
         _id = new CertificateID(CertificateID.DigestSha1, _issuer, new BouncyCertificate(certificate.RawData).SerialNumber);
     }
 
@@ -33,7 +33,7 @@ internal sealed class OcspQuestion
         return request.Generate().GetEncoded();
     }
 
-    /// <summary>Clients end a handshake with a wrong answer, so only an answer that they will accept has no problem.</summary>
+    /// <summary>Checks that clients will accept an OCSP response. A client aborts the handshake if the stapled response is invalid.</summary>
     public OcspVerdict Judge(byte[] answer, DateTimeOffset now)
     {
         try
@@ -45,14 +45,14 @@ internal sealed class OcspQuestion
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            // The library throws many kinds of exceptions for invalid data.
+            // Bouncy Castle throws many kinds of exceptions for invalid data.
             return new OcspVerdict("its answer is not valid OCSP");
         }
     }
 
     private OcspVerdict Judge(BasicOcspResp answer, DateTime now)
     {
-        // The CA signs the answer itself, or has given a certificate for this to its responder (RFC 6960 4.2.2.2).
+        // The response must be signed by the CA itself, or by a responder to which the CA has issued a certificate for OCSP signing (RFC 6960 4.2.2.2).
         var responders = answer.GetCerts().Where(responder =>
             responder.IsValid(now) && responder.GetExtendedKeyUsage()?.Contains(KeyPurposeID.id_kp_OCSPSigning) == true && IsSignedByIssuer(responder));
         if (!responders.Append(_issuer).Any(signer => answer.Verify(signer.GetPublicKey())))
@@ -82,6 +82,6 @@ internal sealed class OcspQuestion
     }
 }
 
-/// <param name="Problem">Why the answer cannot be sent to clients, as the rest of a sentence; null if it can.</param>
-/// <param name="End">The end of a good answer's validity.</param>
+/// <param name="Problem">Why the response cannot be sent to clients, as the rest of a sentence; null if it can.</param>
+/// <param name="End">The time at which a valid response expires.</param>
 internal sealed record OcspVerdict(string? Problem, DateTimeOffset End = default, bool IsRevoked = false);

@@ -4,17 +4,17 @@ using System.Security.Cryptography.X509Certificates;
 namespace MailProxy.Certificates;
 
 /// <summary>
-/// Gets the OCSP answers for the certificates in use, and gets them again when half of their time is over. Handshakes never wait for a CA: without a valid
-/// answer, they go on without one.
+/// Fetches the OCSP responses for the certificates in use, and refreshes each one halfway to its expiry. Handshakes never wait for a CA: if there is no valid
+/// response, nothing is stapled.
 /// </summary>
 internal sealed class OcspRefresh(ServerTls tls, ILogger logger, TimeProvider time) : IAsyncDisposable
 {
-    // How soon a new certificate, or the setting itself, is noticed.
+    // The polling interval. A new certificate, or a change of the setting OcspStapling, is noticed within this time.
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan AfterFailure = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    // An answer with the responder's certificate has about 2 kB.
+    // The maximum size of a response in octets. A response that includes the responder's certificate has about 2 kB.
     private const int LargestAnswer = 64 * 1024;
 
     private readonly CancellationTokenSource _stop = new();
@@ -32,7 +32,7 @@ internal sealed class OcspRefresh(ServerTls tls, ILogger logger, TimeProvider ti
         _stop.Dispose();
     }
 
-    /// <summary>Gets all answers that are due.</summary>
+    /// <summary>Fetches the responses that are missing or due for a refresh.</summary>
     internal async Task RefreshAsync()
     {
         var settings = tls.Current;

@@ -2,7 +2,7 @@ using MailProxy.Certificates.Acme;
 
 namespace MailProxy.Certificates;
 
-/// <summary>The certificates that a proxy shows to clients and to stores, and all that keeps them up to date.</summary>
+/// <summary>The certificates that a proxy presents to clients and to stores, and the services that keep them up to date.</summary>
 internal sealed class ProxyCertificates : IAsyncDisposable
 {
     private readonly AcmeRenewal? _acme;
@@ -33,7 +33,7 @@ internal sealed class ProxyCertificates : IAsyncDisposable
         _ocsp?.Start();
     }
 
-    /// <summary>Reads the files again, and repeats a failed order at once.</summary>
+    /// <summary>Reads the files again, and retries a failed ACME order at once.</summary>
     public void Reload()
     {
         Server?.Reload();

@@ -1,6 +1,8 @@
 namespace MailProxy.Certificates;
 
-/// <summary>Follows the files in <c>Stores:Tls</c>. If a changed file is invalid, the previous certificates stay in use.</summary>
+/// <summary>
+/// Loads the files named in <c>Stores:Tls</c>, and reloads them when they change. If a changed file is invalid, the previous certificates stay in use.
+/// </summary>
 internal sealed class StoreTlsFiles : IDisposable
 {
     private readonly ILogger _logger;
@@ -14,14 +16,14 @@ internal sealed class StoreTlsFiles : IDisposable
         _files = Follow(options);
     }
 
-    /// <summary>Always the same object, which has the present certificates.</summary>
+    /// <summary>The current certificates. After a reload, this is still the same object, with new content.</summary>
     public StoreTlsIdentity Identity { get; } = new(null, null);
 
     public string? Refusal => _files.Refusal;
 
     public void Reload() => _files.Reload();
 
-    /// <summary>Follows other files.</summary>
+    /// <summary>Switches to the files that the new options name.</summary>
     /// <exception cref="CertificateFileException">A file is invalid. Nothing has changed.</exception>
     public void Use(StoreTlsOptions next)
     {

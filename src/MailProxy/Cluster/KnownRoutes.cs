@@ -1,6 +1,9 @@
 namespace MailProxy.Cluster;
 
-/// <summary>While Consul does not answer, asks a proxy which store a user has. The proxy is the one to which the command's configuration belongs.</summary>
+/// <summary>
+/// A fallback for commands when Consul does not answer: asks a running proxy for users' routes. The proxy asked is the one whose configuration file the command
+/// uses.
+/// </summary>
 internal static class KnownRoutes
 {
     /// <summary>Returns a route for each user, or null if the proxy does not answer.</summary>

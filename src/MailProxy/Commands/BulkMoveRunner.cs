@@ -6,7 +6,7 @@ namespace MailProxy.Commands;
 /// </summary>
 internal static class BulkMoveRunner
 {
-    /// <param name="hangUp">Cancelled when a client of the admin API has gone. This counts like one Ctrl-C.</param>
+    /// <param name="hangUp">Cancelled when a client of the admin API has disconnected. This has the same effect as one Ctrl-C.</param>
     /// <returns>The exit code.</returns>
     public static async Task<int> RunAsync(
         BulkMoveArguments arguments, ParseResult parsed,
@@ -16,7 +16,7 @@ internal static class BulkMoveRunner
         using var finish = CancellationTokenSource.CreateLinkedTokenSource(hangUp);
         using var stop = new CancellationTokenSource();
 
-        // A command that runs in a node leaves the node's signals alone.
+        // If a node runs this command for a client of the admin API, the command must not handle the process's signals.
         using var interrupt = Terminal.IsRemote ? null : PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         using var terminate = Terminal.IsRemote ? null : PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
         try

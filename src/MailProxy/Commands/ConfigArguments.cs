@@ -63,7 +63,7 @@ internal sealed class ConfigArguments
 
     /// <summary>
     /// Returns the path of the configuration file, for commands that change something. If the operator did not name the file, its path is printed on standard
-    /// error, so that nobody changes the wrong cluster unnoticed.
+    /// error, so that the operator notices if it belongs to the wrong cluster.
     /// </summary>
     public string AnnouncedFile(ParseResult parsed)
     {

@@ -15,7 +15,7 @@ internal static class LoginsCommand
                 answers, () => isJson ? OperatorCommand.Json(new { minutes, unanswered = OperatorCommand.Unanswered(answers) }) : Text(minutes));
         });
 
-    // Returns every minute of the last hour, also those without logins.
+    // Adds up the logins of all proxies for each minute of the last hour, including minutes without logins.
     private static IReadOnlyList<AdminLoginMinute> Add(IReadOnlyList<AdminLogins> nodes, DateTimeOffset now)
     {
         var last = new DateTimeOffset(now.Ticks - (now.Ticks % TimeSpan.TicksPerMinute), TimeSpan.Zero);

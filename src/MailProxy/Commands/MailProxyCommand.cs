@@ -5,7 +5,7 @@ internal static class MailProxyCommand
 {
     private const string Description = "MailProxy: the proxy tier in front of mail store clusters.";
 
-    /// <param name="hangUp">Cancelled when the client has gone for which a node runs this command.</param>
+    /// <param name="hangUp">If a node runs this command for a client of the admin API, this token is cancelled when the client disconnects.</param>
     public static async Task<int> RunAsync(string[] args, CancellationToken hangUp = default)
     {
         var remote = new RemoteOptions();
@@ -23,8 +23,8 @@ internal static class MailProxyCommand
         InvokeAsync(new RootCommand(Description) { CreateProxy() }.Parse(args), Console.Out, Console.Error, CancellationToken.None);
 
     /// <summary>
-    /// Parses the command line of a client of the admin API. At a terminal, an argument <c>@FILE</c> stands for the words in that file. A client must not read
-    /// the node's files.
+    /// Parses the command line of a client of the admin API. Response files (<c>@FILE</c>) are not expanded, because a client must not be able to read the
+    /// node's files.
     /// </summary>
     public static ParseResult ParseRemote(IReadOnlyList<string> args) =>
         Create(new RemoteOptions()).Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });

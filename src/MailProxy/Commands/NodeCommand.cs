@@ -12,7 +12,8 @@ internal static class NodeCommand
         arguments.AddTo(command);
         Array.ForEach(subcommands, command.Subcommands.Add);
 
-        // The stores of 'dev' must not outlive it, however it ends.
+        // "mailproxy dev" starts its stores with this option. Their standard input closes when that process ends, even if it is killed, so they never outlive
+        // it.
         var endWithInput = new Option<bool>("--end-with-input") { Description = "Stop when standard input ends.", Hidden = true };
         command.Options.Add(endWithInput);
         command.SetAction((parsed, _) =>
@@ -27,7 +28,7 @@ internal static class NodeCommand
     {
         while (Console.In.Read() >= 0)
         {
-            // The text does not matter.
+            // The input is discarded, because only its end matters.
         }
     });
 }

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace MailProxy.Commands;
 
-/// <summary>What all operators' commands need: options, the configuration, requests to the proxies, error messages and JSON.</summary>
+/// <summary>Helpers that all operators' commands share: options, the configuration, requests to the proxies, error messages and JSON.</summary>
 internal static class OperatorCommand
 {
     private static readonly JsonSerializerOptions JsonSettings = new()
@@ -118,6 +118,6 @@ internal static class OperatorCommand
 
     public static string Json(object value) => JsonSerializer.Serialize(value, JsonSettings);
 
-    /// <summary>Returns an object on one line, for commands that print several.</summary>
+    /// <summary>Serializes an object as one line of JSON, for commands that print several objects.</summary>
     public static string JsonLine(object value) => JsonSerializer.Serialize(value, LineSettings);
 }

@@ -1,11 +1,14 @@
 namespace MailProxy.Commands;
 
-/// <summary>The proxy's configuration for operators' commands: from its file, or from the node that runs the command for a client.</summary>
+/// <summary>
+/// Provides the proxy's configuration to operators' commands. Normally it is read from the file. If a node runs the command for a client of the admin API, the
+/// node's running configuration is used.
+/// </summary>
 internal static class OperatorConfig
 {
     private static readonly AsyncLocal<ProxyConfig?> Running = new();
 
-    /// <summary>Uses a node's configuration in this method and in all methods that it calls from now on.</summary>
+    /// <summary>Makes <see cref="Load"/> return a node's running configuration for the rest of the caller's async flow.</summary>
     public static void Use(ProxyConfig running) => Running.Value = running;
 
     /// <exception cref="InvalidConfigurationException">The file has errors.</exception>

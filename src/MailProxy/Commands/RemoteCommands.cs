@@ -5,7 +5,7 @@ namespace MailProxy.Commands;
 /// <summary>The commands that a node runs for clients of its admin API.</summary>
 internal static class RemoteCommands
 {
-    // The value is true if the command changes something.
+    // The commands that clients may run. The value is true if the command changes something.
     private static readonly Dictionary<string, bool> Allowed = new()
     {
         ["proxies"] = false,
@@ -37,7 +37,7 @@ internal static class RemoteCommands
         ["user why"] = false,
     };
 
-    // These options name files on the node's machine, run a program there, or send requests to other machines.
+    // Clients may not use these options, because they name files on the node's machine, run a program there, or send requests to other machines.
     private static readonly string[] Local = ["--config", "--set", "--via", "--users", "--admin", "--api", "--api-token-file", "--api-authorities", "--api-certificate", "--api-key"];
 
     /// <summary>Returns the command without the program's name, e.g. <c>user move</c>.</summary>
@@ -52,7 +52,7 @@ internal static class RemoteCommands
         return string.Join(' ', names);
     }
 
-    /// <summary>Returns whether the command changes something, or null if it runs only on the machine itself.</summary>
+    /// <summary>Returns whether the command changes something, or null if it cannot be run through the admin API.</summary>
     public static bool? Find(ParseResult parsed) =>
         Allowed.TryGetValue(PathOf(parsed), out var isChange) ? isChange && !Given(parsed).Any(name => name is "--status" or "--dry-run") : null;
 
@@ -62,7 +62,10 @@ internal static class RemoteCommands
         : Given(parsed).FirstOrDefault(name => Local.Contains(name) && !name.StartsWith("--api", StringComparison.Ordinal)) is { } option
             ? $"{option} is about files or programs of the machine itself, so it does not work with --api." : null;
 
-    /// <summary>The same for a node that runs the command: it must not send the command on to another node.</summary>
+    /// <summary>
+    /// Like <see cref="Refusal"/>, but for the node that runs the command. Also refuses the <c>--api</c> options, so that the node does not forward the command
+    /// to another node.
+    /// </summary>
     public static string? RefusalAtNode(ParseResult parsed) =>
         Refusal(parsed) ?? (Given(parsed).Any(Local.Contains) ? "--api does not work in a command that already runs by --api." : null);
 

@@ -1,7 +1,8 @@
 namespace MailProxy.Commands;
 
 /// <summary>
-/// The options by which an operators' command runs on a proxy, and prints here: <c>mailproxy sessions --api https://proxy-1.internal:8443</c>.
+/// The options that run an operator's command on a remote proxy and print its output locally, as in <c>mailproxy sessions --api
+/// https://proxy-1.internal:8443</c>.
 /// </summary>
 internal sealed class RemoteOptions
 {
@@ -11,7 +12,7 @@ internal sealed class RemoteOptions
     private const string CertificateVariable = "MAILPROXY_API_CERTIFICATE";
     private const string KeyVariable = "MAILPROXY_API_KEY";
 
-    // Starting a remote command takes a moment, for example because it reads a large users' file.
+    // The timeout is long because a remote command can be slow to start, for example if it reads a large users' file.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private readonly Option<string?> _url = New<string?>("--api", $"Run the command on the proxy with this admin API, e.g. https://proxy-1.internal:8443. Default: {UrlVariable}.");
@@ -32,10 +33,10 @@ internal sealed class RemoteOptions
         root.Options.Add(_key);
     }
 
-    /// <summary>Returns the URL of the admin API, or null if the command runs here.</summary>
+    /// <summary>Returns the URL of the admin API, or null if the command runs locally.</summary>
     public string? Url(ParseResult parsed)
     {
-        // The variable is for operators. A node's own commands, and the node itself, must not follow it.
+        // MAILPROXY_API applies only to commands that can run remotely. All other commands, such as those that start a node, ignore the variable.
         var named = parsed.GetValue(_url);
         return named ?? (RemoteCommands.Find(parsed) is null ? null : Environment.GetEnvironmentVariable(UrlVariable) is { Length: > 0 } usual ? usual : null);
     }
@@ -56,7 +57,7 @@ internal sealed class RemoteOptions
         var input = "";
         if (RemoteCommands.PathOf(parsed) == "user test")
         {
-            // The password is typed here, and sent with the command.
+            // The password is read locally, and sent with the command.
             if (PasswordPrompt.Read("The user's password: ") is not { } typed)
             {
                 return await OperatorCommand.RefuseAsync("No password was given.");
@@ -87,7 +88,7 @@ internal sealed class RemoteOptions
     private static string? FileOf(ParseResult parsed, Option<FileInfo?> option, string variable) =>
         parsed.GetValue(option)?.FullName ?? (Environment.GetEnvironmentVariable(variable) is { Length: > 0 } usual ? usual : null);
 
-    // The arguments without the options of this class, whose values stand behind them or after "=".
+    // Returns the arguments without the --api options and their values. A value is either the next argument, or follows "=".
     private string[] WithoutOwn(string[] args)
     {
         string[] own = [_url.Name, _token.Name, _authorities.Name, _certificate.Name, _key.Name];

@@ -4,7 +4,7 @@ using MailProxy.Store.Mime;
 
 namespace MailProxy.Commands;
 
-/// <summary><c>mailproxy store convert ENGINE</c>: gives the data folder of a stopped store another engine. See docs/store-engines.md.</summary>
+/// <summary><c>mailproxy store convert ENGINE</c>: converts the data folder of a stopped store to another storage engine. See docs/store-engines.md.</summary>
 internal static class StoreConvertCommand
 {
     public static Command Create()

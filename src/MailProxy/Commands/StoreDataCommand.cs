@@ -6,7 +6,7 @@ using MailProxy.Store.Pairs;
 
 namespace MailProxy.Commands;
 
-/// <summary>What the commands below <c>mailproxy store</c> need: the store's configuration, lines of progress, and error messages.</summary>
+/// <summary>Helpers that the subcommands of <c>mailproxy store</c> share: the store's configuration, progress output, and error messages.</summary>
 internal static class StoreDataCommand
 {
     private const string NotServing = "This node of a pair does not serve now. Run the command on the node that serves.";
@@ -57,8 +57,8 @@ internal static class StoreDataCommand
     public static string DescribeAdded(string verb, TransferCounts counts) => $"{verb} {Describe(counts)}." + (counts.Renumbered == 0 ? "" : string.Create(
         CultureInfo.InvariantCulture, $"\nMailboxes that could not keep their UIDs: {counts.Renumbered:N0}. Mail programs fetch their messages again."));
 
-    /// <summary>Reaches the running store. If it does not run, opens its mail in this process.</summary>
-    /// <param name="addsMail">False if the command only reads. A data folder without mail is an error then.</param>
+    /// <summary>Connects to the running store. If the store is not running, opens its data folder in this process.</summary>
+    /// <param name="addsMail">False if the command only reads. In that case, a data folder without mail is an error.</param>
     public static async Task<IMailDesk> OpenDeskAsync(StoreConfig config, bool addsMail, ILogger logger, CancellationToken stop)
     {
         var store = config.Store;
@@ -67,7 +67,8 @@ internal static class StoreDataCommand
             return running;
         }
 
-        // A stopped node of a pair copies the other node's mail at its next start. That would delete any mail that is added here.
+        // This store runs on two nodes (a pair), and this node is stopped. At its next start it copies the other node's mail, which would delete any mail added
+        // here.
         if (addsMail && config.Pair.Role != PairRole.None)
         {
             throw new StoreUnusableException(NotServing);
@@ -98,7 +99,9 @@ internal static class StoreDataCommand
         return new(path, options);
     }
 
-    /// <summary>Refuses root in the folder of another user, because the store could not open the files that root makes.</summary>
+    /// <summary>
+    /// Throws if the command runs as root and the data folder belongs to another user. The store could not open the files that root would create there.
+    /// </summary>
     /// <exception cref="StoreUnusableException">The command must run as another user.</exception>
     public static void RequireOwner(StoreOptions store)
     {
@@ -108,7 +111,7 @@ internal static class StoreDataCommand
         }
     }
 
-    // The log of a node goes to standard output, which these commands need for their results.
+    // Logs to standard error. A node logs to standard output, but these commands print their results there.
     private sealed class ErrorLines : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)

@@ -3,7 +3,7 @@ using MailProxy.Store.Pairs;
 
 namespace MailProxy.Commands;
 
-/// <summary><c>mailproxy store promote</c>: lets a standby serve although it may lack mail. See docs/store-standby.md.</summary>
+/// <summary><c>mailproxy store promote</c>: makes a store's standby node take over, even if it may be missing mail. See docs/store-standby.md.</summary>
 internal static class StorePromoteCommand
 {
     public static Command Create()

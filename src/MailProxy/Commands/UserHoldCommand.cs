@@ -1,6 +1,6 @@
 namespace MailProxy.Commands;
 
-/// <summary><c>mailproxy user hold USER</c> lets a user's logins wait, and <c>mailproxy user release USER</c> ends that.</summary>
+/// <summary><c>mailproxy user hold USER</c> makes a user's new logins and mail wait until <c>mailproxy user release USER</c> is run.</summary>
 internal static class UserHoldCommand
 {
     public static Command CreateHold() => Create(

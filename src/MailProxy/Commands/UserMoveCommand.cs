@@ -75,7 +75,7 @@ internal static class UserMoveCommand
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(hangUp);
 
-        // A command that runs in a node leaves the node's signals alone.
+        // If a node runs this command for a client of the admin API, the command must not handle the process's signals.
         using var interrupt = Terminal.IsRemote ? null : PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         using var terminate = Terminal.IsRemote ? null : PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
         try

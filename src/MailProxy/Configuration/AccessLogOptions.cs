@@ -6,8 +6,8 @@ public sealed class AccessLogOptions
     private const string Server = "syslog://";
 
     /// <summary>
-    /// Where the proxy writes one JSON line for each session: a file with its whole path, journald, syslog (this machine's), or syslog://192.0.2.9:514. Empty:
-    /// nowhere.
+    /// Where the proxy writes one JSON line for each session: the absolute path of a file, journald, syslog (on this machine), or syslog://192.0.2.9:514.
+    /// Empty: nowhere.
     /// </summary>
     public string Target { get; set; } = "";
 
@@ -17,7 +17,7 @@ public sealed class AccessLogOptions
     /// </summary>
     public string NameKeyFile { get; set; } = "";
 
-    /// <summary>The host and port of a syslog server, or null if the target is another one.</summary>
+    /// <summary>The host and port of a syslog server, or null if the target is not a syslog:// URL.</summary>
     internal (string Host, int Port)? SyslogServer =>
         Target.StartsWith(Server, StringComparison.Ordinal) && Uri.TryCreate(Target, UriKind.Absolute, out var url) && url.Host.Length > 0
             ? (url.IdnHost, url.Port > 0 ? url.Port : 514) : null;

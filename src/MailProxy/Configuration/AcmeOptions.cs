@@ -7,7 +7,7 @@ public sealed class AcmeOptions
     internal const string ByHttp = "http-01";
     internal const string ByTls = "tls-alpn-01";
 
-    // The limit of Let's Encrypt.
+    // Let's Encrypt allows at most 100 host names in a certificate.
     private const int MostNames = 100;
 
     /// <summary>URL of the CA's ACME directory, e.g. https://acme-v02.api.letsencrypt.org/directory. Empty: no ACME.</summary>

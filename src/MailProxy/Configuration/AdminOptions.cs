@@ -23,7 +23,7 @@ public sealed class AdminOptions
     /// </summary>
     public string TokenFile { get; set; } = "";
 
-    /// <summary>File with a second token, for clients that may look at everything, but change nothing. Empty: none.</summary>
+    /// <summary>File with a second token, which gives read-only access. Empty: none.</summary>
     public string ReadTokenFile { get; set; } = "";
 
     /// <summary>PEM file with the certificate for the host in Url, and the intermediate certificates. Not set: no TLS.</summary>
@@ -49,10 +49,10 @@ public sealed class AdminOptions
 
     internal bool IsOn => Port >= 0;
 
-    /// <summary>The configuration file for commands that the node runs for its clients; null for the node's own file.</summary>
+    /// <summary>The configuration file for the commands that the node runs for clients of the admin API; null to use the node's own file.</summary>
     internal string? CommandFile { get; set; }
 
-    /// <summary>True if programs on this machine may use the API below <c>/api/</c> without a token. Only a development cluster is open.</summary>
+    /// <summary>True if programs on this machine may use the API below <c>/api/</c> without a token. Only the development cluster sets this.</summary>
     internal bool IsOpen { get; set; }
 
     /// <summary>TLS settings of the admin API; null if it has no certificate.</summary>

@@ -4,10 +4,10 @@ namespace MailProxy.Configuration;
 
 public sealed class AuthenticationOptions
 {
-    // These characters are rare in user names. A colon is not possible, because it ends the name in HTTP's Basic credentials.
+    // The characters allowed as MasterSeparator. They are rare in user names. A colon is not allowed, because it ends the name in HTTP's Basic credentials.
     private const string Separators = "*%!#$&/=?^|~,;";
 
-    // Some clients read lines of at most 1,000 octets. The greeting is one line, and the capabilities are only a part of it.
+    // The maximum length of ImapCapabilities. The capabilities are only a part of the greeting line, and some clients read lines of at most 1,000 octets.
     private const int LongestCapabilities = 700;
 
     /// <summary>

@@ -3,7 +3,7 @@ using MailProxy.Hosting.Systemd;
 namespace MailProxy.Configuration;
 
 /// <summary>
-/// Makes relative file names in a configuration absolute. Relative names start at the folder of the configuration file, not at the working directory.
+/// Makes relative file names in a configuration absolute. They are resolved against the folder of the configuration file, not against the working directory.
 /// </summary>
 internal static class ConfigPaths
 {

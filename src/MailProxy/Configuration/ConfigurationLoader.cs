@@ -13,7 +13,7 @@ internal static class ConfigurationLoader
     // A file with one of these names at its top level is a users' file, not a node's configuration.
     private static readonly string[] OfUsers = ["users", "domains", "aliases"];
 
-    /// <summary>Reads and validates a configuration. Relative paths in the file start at the file's folder.</summary>
+    /// <summary>Reads and validates a configuration. Relative paths in the file are resolved against the file's folder.</summary>
     /// <param name="overrides">The values of <c>--set</c>.</param>
     /// <param name="review">Finds problems in a valid configuration, which are then reported as warnings. Null to skip this step.</param>
     /// <exception cref="InvalidConfigurationException">The configuration has errors.</exception>
@@ -46,7 +46,7 @@ internal static class ConfigurationLoader
     public static T LoadWithoutValidation<T>(string file, IReadOnlyList<string> overrides)
         where T : class, INodeConfig, new() => Bind<T>(file, overrides, [], []).Config;
 
-    /// <summary>Finds out whether a file is the configuration of a proxy or of a store. The sections in the file show this.</summary>
+    /// <summary>Finds out from a file's sections whether it is the configuration of a proxy or of a store.</summary>
     /// <exception cref="InvalidConfigurationException">The file cannot be read.</exception>
     public static Type KindOf(string file)
     {

@@ -33,7 +33,7 @@ public sealed class KerberosOptions
     {
         try
         {
-            // A keytab begins with the number 5 and its version.
+            // A keytab begins with an octet of value 5, followed by the format's version (1 or 2).
             using var file = File.OpenRead(KeytabFile);
             return file.ReadByte() == 5 && file.ReadByte() is 1 or 2 ? null : $"'{KeytabFile}' is not a keytab. Make one with ktadd of kadmin, or with ktpass.";
         }

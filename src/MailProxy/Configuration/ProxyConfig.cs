@@ -19,9 +19,7 @@ public sealed class ProxyConfig : INodeConfig
     [RestartOnly]
     public TransportKind Transport { get; set; } = TransportKind.Auto;
 
-    /// <summary>
-    /// Before the node listens, it runs test sessions with itself until its code is compiled, but at most for this time. 0: no test sessions.
-    /// </summary>
+    /// <summary>Time limit for the warm-up. Before the node listens, it runs test sessions against itself until its code is compiled. 0: no warm-up.</summary>
     /// <remarks>
     /// Without test sessions before the start, a login in the first seconds costs several times as much CPU time as a later one (docs/performance.md). On an
     /// idle machine the test sessions take some seconds, so a limit above 5 minutes would be a mistake.
@@ -94,7 +92,7 @@ public sealed class ProxyConfig : INodeConfig
     [RestartOnly]
     public TelemetryOptions Telemetry { get; set; } = new();
 
-    /// <summary>One JSON line for each session, beside the log.</summary>
+    /// <summary>One JSON line for each session, in addition to the log.</summary>
     [RestartOnly]
     public AccessLogOptions AccessLog { get; set; } = new();
 
@@ -121,7 +119,7 @@ public sealed class ProxyConfig : INodeConfig
         ConfigPaths.Resolve(AccessLog, folder);
     }
 
-    /// <summary>Returns notes on valid settings that are perhaps not what the operator wants, one sentence each.</summary>
+    /// <summary>Returns notes on valid settings that may not be what the operator wants, one sentence each.</summary>
     public IEnumerable<string> FindNotes() => ForwardNotes().Concat(NeedsNoConsul
         ? [$"{nameof(Routing)}:{nameof(Routing.Mode)}: the proxy listens once Consul has answered. If you have no Consul, set this to static: the auth_http service names the servers."]
         : []);

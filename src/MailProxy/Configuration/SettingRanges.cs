@@ -6,8 +6,8 @@ using System.Reflection;
 namespace MailProxy.Configuration;
 
 /// <summary>
-/// Checks settings against their <c>[Range]</c>, which is also in the schemas and in docs/settings.md. This source file is compiled into each project that has
-/// settings.
+/// Checks settings against their <c>[Range]</c> attributes. The same ranges appear in the schemas and in docs/settings.md. This source file is compiled into
+/// each project that has settings.
 /// </summary>
 internal static class SettingRanges
 {

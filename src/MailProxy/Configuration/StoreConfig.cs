@@ -20,8 +20,8 @@ public sealed class StoreConfig : INodeConfig
     public TransportKind Transport { get; set; } = TransportKind.Auto;
 
     /// <summary>
-    /// After its start, while there are few clients, the node runs test sessions with itself until its code is compiled, but at most for this time. 0: no test
-    /// sessions.
+    /// Time limit for the warm-up. After its start, while there are few clients, the node runs test sessions against itself until its code is compiled. 0: no
+    /// warm-up.
     /// </summary>
     /// <remarks>Without test sessions, the first few thousand messages cost twice as much CPU time as later ones (docs/performance.md).</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:05:00"), RestartOnly]
@@ -53,7 +53,7 @@ public sealed class StoreConfig : INodeConfig
     [RestartOnly]
     public MoveOptions Moves { get; set; } = new();
 
-    /// <summary>A second node that has a copy of all mail, and takes over by itself.</summary>
+    /// <summary>A second node that has a copy of all mail, and takes over automatically.</summary>
     [RestartOnly]
     public PairOptions Pair { get; set; } = new();
 

@@ -13,7 +13,7 @@ public sealed class TelemetryOptions
     public List<string> Headers { get; set; } = [];
 
     /// <summary>Share of the logins that are traced. 0: none. 1: all.</summary>
-    /// <remarks>A trace of a login has about ten spans of 200 octets. At 1,000 logins a second, one of a hundred makes 20 kB/s.</remarks>
+    /// <remarks>A trace of a login has about ten spans of 200 octets. At 1,000 logins a second, tracing 1% of them produces 20 kB/s.</remarks>
     [Range(0.0, 1.0)]
     public double TracedLogins { get; set; } = 0.01;
 

@@ -2,15 +2,17 @@ namespace MailProxy.Dev;
 
 internal static class DevBanner
 {
-    /// <summary>False if the program is run by <c>dotnet</c>, which needs the path of <see cref="Library"/>.</summary>
+    /// <summary>
+    /// True if the program runs as its own executable. False if it runs through <c>dotnet</c>, which needs the path of <see cref="Library"/> as an argument.
+    /// </summary>
     public static bool IsOwnProgram => Path.GetFileNameWithoutExtension(Environment.ProcessPath) is not (null or "dotnet");
 
     public static string Library => Path.Combine(AppContext.BaseDirectory, "mailproxy.dll");
 
-    /// <summary>The program as people type it. It has the full path, because mailproxy is probably not on the PATH.</summary>
+    /// <summary>The command that starts this program. It has the full path, because mailproxy is probably not on the PATH.</summary>
     public static string Program => IsOwnProgram ? Environment.ProcessPath! : $"dotnet {Library}";
 
-    /// <param name="stores">The stores that run in processes of their own.</param>
+    /// <param name="stores">The stores that run in separate processes.</param>
     public static string Text(DevSettings settings, DevFiles files, IReadOnlyList<DevStoreProcess> stores) => $"""
 
         A mail cluster is running: {settings.Stores} {(settings.Stores == 1 ? "store" : "stores")} behind one proxy. Everything is on 127.0.0.1; Ctrl-C ends it.

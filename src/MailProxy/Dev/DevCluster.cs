@@ -4,7 +4,7 @@ using MailProxy.Http.Hosting;
 namespace MailProxy.Dev;
 
 /// <summary>
-/// A complete mail cluster: Consul agent, directory and proxy in this process, and each store in a process of its own. With <see cref="DevSettings.OneProcess"/>,
+/// A complete mail cluster: Consul agent, directory and proxy in this process, and each store in a separate process. With <see cref="DevSettings.OneProcess"/>,
 /// the stores run in this process too, and the cluster starts faster.
 /// </summary>
 internal sealed class DevCluster : INode

@@ -54,7 +54,7 @@ internal sealed class DevFiles
     /// <summary>The proxy's configuration file, which operators' commands read.</summary>
     public string ProxyConfiguration => Path.Combine(Folder, "proxy.json");
 
-    /// <summary>The configuration file of a store that runs in a process of its own.</summary>
+    /// <summary>The configuration file of a store that runs in a separate process.</summary>
     public string StoreConfiguration(int number) => Path.Combine(Folder, DevConfigs.StoreName(number) + ".json");
 
     public string StoreData(int number) => Path.Combine(Folder, DevConfigs.StoreName(number));
@@ -77,7 +77,7 @@ internal sealed class DevFiles
         return files;
     }
 
-    // The file is created with its final rights, so that other users of the machine can never read the token.
+    // The file is created with its final permissions, so that other users of the machine can never read the token.
     private static void WriteToken(string path)
     {
         if (File.Exists(path))

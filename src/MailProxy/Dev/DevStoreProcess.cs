@@ -2,13 +2,14 @@ using System.Diagnostics;
 
 namespace MailProxy.Dev;
 
-/// <summary>A store of the development cluster as a process of its own, so that people can kill it and see what happens.</summary>
+/// <summary>Runs a store of the development cluster in a separate process, so that people can kill it and see what happens.</summary>
 internal sealed class DevStoreProcess : IAsyncDisposable
 {
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(50);
 
-    // After Ctrl-C, the store may end before this process knows why.
+    // The delay before reporting that the store has ended. After Ctrl-C, the store may exit before this process starts its own shutdown, and that needs no
+    // report.
     private static readonly TimeSpan TellAfter = TimeSpan.FromSeconds(1);
 
     private readonly Process _process;
@@ -51,7 +52,7 @@ internal sealed class DevStoreProcess : IAsyncDisposable
     {
         await _stopping.CancelAsync();
 
-        // The end of its input tells the store to stop. Therefore it also stops if this process is killed.
+        // The store stops when its standard input is closed. This also makes it stop if this process is killed.
         _process.StandardInput.Close();
         using var limit = new CancellationTokenSource(StopLimit);
         try
@@ -83,7 +84,7 @@ internal sealed class DevStoreProcess : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The whole cluster stops.
+            // The whole cluster is stopping, so there is nothing to report.
         }
     }
 }

@@ -4,7 +4,7 @@ namespace MailProxy.Diagnostics;
 
 /// <summary>
 /// Uses the answers of all proxies to tell why a user cannot log in. Looks first for a cause that stops every login, then for a cause that stops logins from
-/// some addresses, and at last for a refused login.
+/// some addresses, and finally for a refused login.
 /// </summary>
 /// <param name="Cause">The cause, for scripts.</param>
 /// <param name="Sentence">The cause, and what the operator can do, as text.</param>

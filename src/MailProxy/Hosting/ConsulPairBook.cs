@@ -3,7 +3,9 @@ using MailProxy.Store.Pairs;
 
 namespace MailProxy.Hosting;
 
-/// <summary>Keeps the record of a store's pair in Consul, as JSON.</summary>
+/// <summary>
+/// For a store that runs on two nodes (a pair), keeps the record of which node serves and which is the standby. The record is stored in Consul, as JSON.
+/// </summary>
 internal sealed class ConsulPairBook(StoreConfig config) : IPairBook, IDisposable
 {
     private readonly PairKey _key = new(config.Consul, config.Node.Name, TimeProvider.System);

@@ -30,7 +30,7 @@ internal static class CredentialFiles
     /// <exception cref="CertificateFileException">A certificate cannot be used.</exception>
     public static HttpClient MoveClient(StoreConfig config) => PullClients.Create(StoreClientTls(config), config.Moves.PullConnections);
 
-    /// <summary>Reads the certificate that a store shows to other stores, and their CAs.</summary>
+    /// <summary>Reads the certificate that a store presents to other stores, and the CAs that sign those stores' certificates.</summary>
     public static SslClientAuthenticationOptions StoreClientTls(StoreConfig config)
     {
         var (certificate, key) = config.Moves.ClientCertificate.Length > 0

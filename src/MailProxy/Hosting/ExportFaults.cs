@@ -3,7 +3,8 @@ using System.Diagnostics.Tracing;
 namespace MailProxy.Hosting;
 
 /// <summary>
-/// Logs why data did not reach the OpenTelemetry collector. The OpenTelemetry library reports its problems only as events of .NET, which nobody would see.
+/// Logs why data did not reach the OpenTelemetry collector. The OpenTelemetry library reports its problems only through an EventSource, where operators would
+/// not see them.
 /// </summary>
 internal sealed class ExportFaults(string collector, ILogger logger, TimeProvider time) : EventListener
 {

@@ -8,7 +8,7 @@ internal interface INode : IAsyncDisposable
     /// <summary>One line for <c>systemctl status</c>: what the node does, and what needs repair.</summary>
     string Status => "Serving";
 
-    /// <summary>Completes when the node's threads have answered. Never completes while one of them hangs.</summary>
+    /// <summary>A liveness check: completes when all of the node's threads have responded. Never completes while one of them hangs.</summary>
     Task PingAsync() => Task.CompletedTask;
 
     /// <summary>
@@ -18,7 +18,7 @@ internal interface INode : IAsyncDisposable
     void Reload();
 
     /// <summary>
-    /// Stops the node. First, the node says that it is not ready. Then the node stops its listeners, then its sessions, and at last everything that the
+    /// Stops the node. First, the node says that it is not ready. Then the node stops its listeners, then its sessions, and finally everything that the
     /// sessions used.
     /// </summary>
     Task StopAsync();

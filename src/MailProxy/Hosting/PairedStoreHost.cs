@@ -2,7 +2,9 @@ using MailProxy.Store.Pairs;
 
 namespace MailProxy.Hosting;
 
-/// <summary>A node of a store's pair. It is the standby until its turn comes, and then runs a <see cref="StoreHost"/>.</summary>
+/// <summary>
+/// One node of a store that runs on two nodes (a pair). The node waits as the standby, and runs a <see cref="StoreHost"/> when it takes over.
+/// </summary>
 internal sealed class PairedStoreHost : INode
 {
     private readonly CancellationTokenSource _stop = new();
@@ -15,7 +17,7 @@ internal sealed class PairedStoreHost : INode
 
     private PairedStoreHost(StoreConfig config, ConfigSource<StoreConfig> source)
     {
-        // Files are read now: a standby must not find out at its takeover that it cannot serve.
+        // The files are checked at startup, so that the standby does not discover an error only when it has to take over.
         StoreHost.Try(config);
         (_loggers, _book) = (LoggingSetup.Create(config.Log), new(config));
         var logger = _loggers.CreateLogger<StoreHost>();

@@ -67,7 +67,8 @@ internal sealed class ProxyHost : INode
 
         if (_transport is LinuxTransport && !string.IsNullOrEmpty(config.Http.Listen))
         {
-            // Threads of their own, because a web request can take much more time than a mail command.
+            // HTTP gets a separate transport with separate threads, because a web request can take much longer than a mail command and would delay mail
+            // sessions.
             _httpTransport = new LinuxTransport(time, _logger, mayRing: config.Transport != TransportKind.Epoll) { Given = _given };
         }
 
@@ -299,7 +300,7 @@ internal sealed class ProxyHost : INode
         await (_admin?.StartAsync(cancellationToken) ?? Task.CompletedTask);
         await _tls.StartAsync(cancellationToken);
 
-        // At sockets from systemd, clients are waiting already.
+        // With systemd's socket activation, the warm-up is skipped, because clients are already waiting.
         var rehearsal = _given.EndPoints.Any() ? TimeSpan.Zero : _config.Rehearsal;
         var warmup = ProxyWarmup.RunAsync(_config, rehearsal, hasTls: _tls.Server is not null, _logger, _time, cancellationToken);
         await (_shared?.StartAsync() ?? Task.CompletedTask);

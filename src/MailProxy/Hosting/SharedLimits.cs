@@ -3,7 +3,7 @@ using MailProxy.Proxy.Submission;
 
 namespace MailProxy.Hosting;
 
-/// <summary>Counts in Redis what each user does at all proxies together, so that a user's limits hold for the whole cluster.</summary>
+/// <summary>Counts each user's sessions and rates across all proxies in Redis, so that a user's limits apply to the whole cluster.</summary>
 internal sealed class SharedLimits(RedisCounts counts) : ISharedSessions, ISharedRates
 {
     public async ValueTask<SessionCap?> EnterAsync(SessionPlace place, int perUser, int perUserAndAddress)

@@ -60,7 +60,7 @@ internal sealed class StoreHost : INode
     /// <summary>
     /// Starts a store in a process that it shares with other nodes. If <paramref name="source"/> is null, the store never reads its configuration again.
     /// </summary>
-    /// <param name="pair">The open store of a node that has a standby. The caller disposes it.</param>
+    /// <param name="pair">For a store that runs on two nodes (a pair): this node's storage, which is already open. The caller disposes it.</param>
     public static async Task<StoreHost> StartAsync(
         StoreConfig config, ConfigSource<StoreConfig>? source, ILoggerFactory loggers, bool ownsLoggers, TimeProvider time, CancellationToken cancellationToken,
         ServingNode? pair = null)
@@ -191,7 +191,8 @@ internal sealed class StoreHost : INode
     {
         var startTls = listener.Tls == ListenerTlsMode.StartTls ? _tls?.Tls : null;
 
-        // The Linux transport has only a few threads, which must never wait for the disk. Only LMTP and POP3 leave these threads before they do.
+        // The Linux transport has only a few threads, which must never wait for the disk. Only LMTP and POP3 sessions switch to the thread pool before disk
+        // I/O, so only they may use that transport.
         var transport = listener.Protocol is StoreProtocol.Lmtp or StoreProtocol.Pop3
             ? _sharedTransport ??= TransportFactory.Create(_config.Transport, _time, _logger)
             : new PortableTransport(_time);

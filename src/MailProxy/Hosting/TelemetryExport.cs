@@ -35,7 +35,7 @@ internal sealed class TelemetryExport : IDisposable
             _traces = Sdk.CreateTracerProviderBuilder()
                 .SetResourceBuilder(resource)
                 .AddSource(ProxyNode.TraceSource)
-                // The proxy itself chooses the logins.
+                // The proxy itself chooses which logins are traced, so the sampler must keep all of them.
                 .SetSampler(new AlwaysOnSampler())
                 .AddOtlpExporter(exporter => Configure(exporter, options, "traces"))
                 .Build();
@@ -62,7 +62,7 @@ internal sealed class TelemetryExport : IDisposable
         // By HTTP, each kind of data has its own path (https://opentelemetry.io/docs/specs/otlp/#otlphttp-request).
         exporter.Endpoint = options.Protocol == CollectorProtocol.Grpc ? collector : new Uri($"{options.Collector.TrimEnd('/')}/v1/{signal}");
 
-        // The exporter wants pairs like "name=value,name=value", with special characters as in URLs.
+        // The exporter wants pairs like "name=value,name=value", with special characters percent-encoded.
         exporter.Headers = string.Join(',', options.Headers.Select(header =>
             header.Split(':', 2) is [var name, var value] ? $"{name.Trim()}={Uri.EscapeDataString(value.Trim())}" : header));
     }

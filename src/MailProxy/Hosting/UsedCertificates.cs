@@ -14,7 +14,8 @@ internal static class UsedCertificates
     ];
 
     /// <summary>
-    /// Lists a store's certificates. The client certificate in the section Moves is not loaded: the store reads it from its file for each copy of a user.
+    /// Lists a store's certificates. The client certificate in the section Moves is not kept in memory: the store reads its file each time it copies a user's
+    /// mail.
     /// </summary>
     public static IReadOnlyList<UsedCertificate> Of(ServerTlsFiles? tls, StoreConfig config) =>
         [.. OfServer(tls), new("Moves:ClientCertificate", CertificateUse.Client, () => Read(config.Moves.ClientCertificate))];

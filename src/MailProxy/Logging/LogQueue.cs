@@ -11,7 +11,7 @@ namespace MailProxy.Logging;
 internal sealed class LogQueue : ILogEventSink, IDisposable
 {
     /// <summary>
-    /// Maximum number of waiting lines. The writing thread may hold 10,000 more. A busy node logs 10,000 lines in about ten seconds, and they take some
+    /// Maximum number of waiting lines. The writing thread may hold 10,000 more. A busy node logs 10,000 lines in about ten seconds. That many lines take a few
     /// megabytes.
     /// </summary>
     public const int Capacity = 10_000;
@@ -60,7 +60,7 @@ internal sealed class LogQueue : ILogEventSink, IDisposable
     {
         (_output, _time, _capacity) = (output, time, capacity);
 
-        // The last lines often tell why the process ends, so it must not end before they are written.
+        // The last lines often tell why the process ends, so the process must not end before they are written.
         AppDomain.CurrentDomain.ProcessExit += OnEnd;
         AppDomain.CurrentDomain.UnhandledException += OnEnd;
         new Thread(Run) { IsBackground = true, Name = "log" }.Start();

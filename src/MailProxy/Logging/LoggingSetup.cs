@@ -41,7 +41,7 @@ internal static class LoggingSetup
             return new StandardOutput(json ?? new MessageTemplateTextFormatter(Template, CultureInfo.InvariantCulture));
         }
 
-        // This logger writes all levels, because it gets only lines that have the configured level or a higher one.
+        // This logger needs no level filter, because lines below the configured level never reach it.
         var all = new LoggerConfiguration().MinimumLevel.Verbose();
         return new TerminalOutput(json is null
             ? all.WriteTo.Console(outputTemplate: Template, formatProvider: CultureInfo.InvariantCulture).CreateLogger()

@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 
 namespace MailProxy.Setup;
 
-/// <summary>Writes all files of a first proxy, and tells the operator the next commands.</summary>
+/// <summary>Writes all files for the first proxy of a new installation, and tells the operator which commands to run next.</summary>
 internal sealed class FirstSetup(InitAnswers answers, SetupFolder folder)
 {
     public const string SharedFolder = "/usr/share/mailproxy/";
@@ -48,7 +48,7 @@ internal sealed class FirstSetup(InitAnswers answers, SetupFolder folder)
         }
         catch (ListenFailedException exception)
         {
-            // The service has the right to use low ports, even if the operator does not.
+            // "Access denied" is ignored, because the service may bind ports below 1024 even if the operator may not.
             return exception.InnerException is SocketException { SocketErrorCode: SocketError.AccessDenied } ? null
                 : exception.InnerException is SocketException { SocketErrorCode: SocketError.AddressNotAvailable } ? exception.Message
                 : $"{exception.Message} If that is your mail server, give it one IP address of this machine, and the proxy another (--listen).";
@@ -71,7 +71,7 @@ internal sealed class FirstSetup(InitAnswers answers, SetupFolder folder)
         }
     }
 
-    // Root can read every file, but the service cannot read, for example, certbot's folders.
+    // Checks that the service can read the certificate and its key. Root can read every file, but the service cannot read certbot's folders, for example.
     private async Task<string?> RightsProblemAsync(CancellationToken stop)
     {
         if (!IsForService || !Environment.IsPrivilegedProcess || answers.Certificate is InitAnswers.SelfSigned or InitAnswers.Acme)

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace MailProxy.Setup;
 
-/// <summary>Finds the settings for a Dovecot or Cyrus that runs already. The proxy logs in with users' passwords, so that server needs no change.</summary>
+/// <summary>Finds the settings for an existing Dovecot or Cyrus server. The proxy logs in with users' passwords, so that server needs no change.</summary>
 internal static class ForeignStoreSetup
 {
     private const string Authorities = "stores-ca.pem";
@@ -19,7 +19,7 @@ internal static class ForeignStoreSetup
             Terminal.Error.WriteLine($"Warning: {answers.StoreAddress} does not answer at the ports of IMAP and POP3, so its certificate was not checked.");
         }
 
-        // Traffic to this machine's own address reaches no network.
+        // A store on this machine needs no TLS, because the traffic never leaves the machine.
         if (answers.IsStoreLocal && answers.StoreAuthorities is null && !answers.TrustsStore && !ports.Keys.All(service => service.EndsWith('s')))
         {
             return setup with { Tls = "none", Ports = ports.Where(port => !port.Key.EndsWith('s')).ToDictionary() };

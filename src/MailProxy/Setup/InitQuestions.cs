@@ -23,7 +23,7 @@ internal sealed class InitQuestions
         }
     }
 
-    /// <summary>Asks a question whose answer is yes or no. Without an answer, it is no.</summary>
+    /// <summary>Asks a question whose answer is yes or no. The default answer is no.</summary>
     public static bool Confirm(string question)
     {
         Terminal.Error.Write($"{question} [y/N] ");
@@ -103,7 +103,7 @@ internal sealed class InitQuestions
             ? null
             : $"'{text}' is neither the word file nor a URL. For LDAP or SQL, take file now, and change the section Directory afterwards.";
 
-    // certbot calls the key privkey.pem. Most other programs give it the certificate's name.
+    // Finds the certificate's key file. certbot names it privkey.pem. Most other programs use the certificate's file name with the extension .key.
     private static string? KeyBeside(string certificate) => File.ReadAllText(certificate).Contains("PRIVATE KEY", StringComparison.Ordinal)
         ? null
         : Array.Find([Path.ChangeExtension(certificate, ".key"), Path.Combine(Path.GetDirectoryName(certificate)!, "privkey.pem")], File.Exists)

@@ -3,7 +3,7 @@ namespace MailProxy.Setup;
 /// <summary>The text of a first proxy.json, with comments for the operator who changes it later.</summary>
 internal static class ProxyTemplate
 {
-    // The proxy listens for a protocol only if the store has one of the services for it.
+    // The proxy listens for a protocol only if the store offers one of the services that are listed for this protocol.
     private static readonly (string Protocol, int Port, string Tls, string[] Services)[] Listeners =
     [
         ("imap", 143, "starttls", ["imap", "imaps"]),
@@ -73,6 +73,6 @@ internal static class ProxyTemplate
 }
 
 /// <summary>How the proxy reaches its first store.</summary>
-/// <param name="Ports">By the names of their services, as in the configuration.</param>
+/// <param name="Ports">The store's ports, keyed by service name as in the configuration.</param>
 /// <param name="Section">The section <c>Stores</c> of the configuration, as JSON.</param>
 internal sealed record StoreSetup(string Id, IReadOnlyDictionary<string, int> Ports, string Tls, string Section);

@@ -2,16 +2,16 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace MailProxy.Setup;
 
-/// <summary>Makes the configuration of a reference store, and the certificates by which it and the proxy know each other.</summary>
+/// <summary>Makes the configuration of a reference store, and the certificates with which the store and the proxy authenticate each other.</summary>
 internal static class ReferenceStoreSetup
 {
     /// <summary>The files that the store's machine needs.</summary>
     public static readonly string[] Files = [SetupFolder.Store, "store.crt", "store.key", "internal-ca.pem"];
 
-    // The CA's key is not kept, so nobody could renew the certificates.
+    // The certificates are valid for 20 years, because the CA's key is not kept, and so they cannot be renewed.
     private static readonly TimeSpan Lifetime = TimeSpan.FromDays(20 * 365);
 
-    // On the proxy's machine, the standard ports belong to the proxy.
+    // This number is added to the store's ports if the store runs on the proxy's machine, because the proxy uses the standard ports there.
     private const int LocalOffset = 10_000;
 
     public static StoreSetup Make(InitAnswers answers, SetupFolder folder)

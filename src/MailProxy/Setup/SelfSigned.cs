@@ -3,10 +3,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace MailProxy.Setup;
 
-/// <summary>Makes requests for a server's certificate, and certificates that no CA has signed.</summary>
+/// <summary>Creates certificate requests for servers, and self-signed certificates.</summary>
 internal static class SelfSigned
 {
-    // A common name has at most 64 characters (RFC 5280 A.1). Clients use the alternative names.
+    // A common name has at most 64 characters (RFC 5280 A.1). The limit does no harm, because clients check the subject alternative names.
     private const int LongestCommonName = 64;
 
     /// <param name="key">An RSA or ECDSA key.</param>

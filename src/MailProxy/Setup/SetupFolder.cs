@@ -2,7 +2,7 @@ using MailProxy.Directory.Editing;
 
 namespace MailProxy.Setup;
 
-/// <summary>The files that <c>mailproxy init</c> writes. They reach their folder only after they have passed the check together.</summary>
+/// <summary>The files that <c>mailproxy init</c> writes. They are written to the target folder only after the whole set has been validated.</summary>
 /// <param name="mayReplace">True to replace a configuration that an operator has written.</param>
 internal sealed class SetupFolder(string path, bool mayReplace)
 {
@@ -15,7 +15,7 @@ internal sealed class SetupFolder(string path, bool mayReplace)
 
     public string PathOf(string name) => System.IO.Path.Combine(path, name);
 
-    /// <exception cref="IOException">The folder has a configuration that must stay.</exception>
+    /// <exception cref="IOException">The folder has a configuration that must not be replaced.</exception>
     public void RequireFree()
     {
         if (!mayReplace && Array.Find([Proxy, Store], name => File.Exists(PathOf(name)) && !IsExample(name)) is { } taken)
@@ -55,7 +55,7 @@ internal sealed class SetupFolder(string path, bool mayReplace)
 
     private async Task CheckAsync(CancellationToken stop)
     {
-        // Only its owner can open this folder.
+        // The files contain secrets. That is safe, because only the owner can open this temporary folder.
         var draft = System.IO.Directory.CreateTempSubdirectory("mailproxy-init-");
         try
         {
@@ -64,7 +64,8 @@ internal sealed class SetupFolder(string path, bool mayReplace)
                 await File.WriteAllTextAsync(System.IO.Path.Combine(draft.FullName, name), text, stop);
             }
 
-            // The first "mailproxy user add" makes the real users' file, because only then a domain is known.
+            // This users' file is only a placeholder for the check. The first "mailproxy user add" creates the real file, because no domain is known until
+            // then.
             await File.WriteAllTextAsync(System.IO.Path.Combine(draft.FullName, "users.json"), """{ "domains": ["example.org"], "users": [] }""", stop);
             await ProxyHost.TryAsync(ConfigurationLoader.Load<ProxyConfig>(System.IO.Path.Combine(draft.FullName, Proxy), []));
             if (_files.ContainsKey(Store))
@@ -82,7 +83,7 @@ internal sealed class SetupFolder(string path, bool mayReplace)
         }
     }
 
-    // The package installs this example as the first configuration.
+    // Returns true if the file is the unchanged example that the package installs as the initial configuration.
     private bool IsExample(string name)
     {
         using var example = new StreamReader(typeof(SetupFolder).Assembly.GetManifestResourceStream("proxy-single.json")!);

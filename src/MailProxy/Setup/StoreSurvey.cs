@@ -4,14 +4,14 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace MailProxy.Setup;
 
-/// <summary>What a mail server shows from outside: its open ports and its certificate.</summary>
-/// <param name="Ports">The standard ports that are open, by the names of their services.</param>
+/// <summary>The result of probing a mail server: its open ports and its certificate.</summary>
+/// <param name="Ports">The standard ports that are open, keyed by service name.</param>
 /// <param name="Certificate">The certificate of its IMAP service; null if it showed none.</param>
 internal sealed record StoreSurvey(IReadOnlyDictionary<string, int> Ports, X509Certificate2? Certificate, SslPolicyErrors Errors)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    // A greeting is one line, and so is the answer to STARTTLS.
+    // The maximum length of a line from the server, in octets. The greeting and the answer to STARTTLS are one line each.
     private const int LongestLine = 4_096;
 
     private static readonly Dictionary<string, int> Standard = new() { ["imap"] = 143, ["imaps"] = 993, ["pop3"] = 110, ["pop3s"] = 995, ["sieve"] = 4190 };
@@ -42,7 +42,7 @@ internal sealed record StoreSurvey(IReadOnlyDictionary<string, int> Ports, X509C
         }
         catch (Exception exception) when (exception is SocketException or IOException or AuthenticationException or OperationCanceledException)
         {
-            // What was found until here is the result.
+            // After an error, the result contains whatever was found so far.
         }
 
         return found;

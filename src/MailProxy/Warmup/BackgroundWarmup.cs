@@ -1,8 +1,8 @@
 namespace MailProxy.Warmup;
 
 /// <summary>
-/// Warms up a store while it already serves its users, because no other store has their mail. The warm-up ends when many clients connect, or when a large
-/// mailbox is loaded. Users then get the whole CPU.
+/// Warms up a store in the background. A store must serve its users at once, because no other store has their mail. The warm-up ends when many clients connect,
+/// or when a large mailbox is loaded. Users then get the whole CPU.
 /// </summary>
 internal sealed class BackgroundWarmup : IAsyncDisposable
 {

@@ -70,7 +70,9 @@ internal abstract class WarmupRunner : IAsyncDisposable
     }
 
     /// <summary>Adds a server on a free port, and the script for its test sessions.</summary>
-    /// <param name="transport">The server and its test clients both use this transport. Clients with other sockets would need more compiled code in memory.</param>
+    /// <param name="transport">
+    /// The server and its test clients both use this transport. A second transport for the clients would put more compiled code into memory.
+    /// </param>
     protected void Add(
         IMailTransport transport, Func<ServedConnection, CancellationToken, Task> serve, WarmupScript script, TlsClientSettings? tls, TimeProvider time)
     {

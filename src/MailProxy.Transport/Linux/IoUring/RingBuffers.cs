@@ -2,8 +2,8 @@ namespace MailProxy.Transport.Linux.IoUring;
 
 /// <summary>
 /// Buffers that the kernel fills when data arrives, so that a waiting connection needs no buffer of its own. The kernel takes free buffers from a separate
-/// ring. Each entry of this ring (struct io_uring_buf) has an address of 8 octets, a length of 4 and a number of 2. The ring's end is in the two spare octets
-/// of the first entry.
+/// ring. Each entry of that ring (struct io_uring_buf) has an address (8 octets), a length (4) and a buffer id (2). The ring's tail index is stored in the two
+/// spare octets of the first entry.
 /// </summary>
 internal sealed unsafe class RingBuffers : IDisposable
 {
@@ -54,7 +54,7 @@ internal sealed unsafe class RingBuffers : IDisposable
         *(uint*)(entry + LengthAt) = Size;
         *(ushort*)(entry + NumberAt) = number;
 
-        // The ring's end is written last, because the kernel may read the entry as soon as it sees the new end.
+        // The ring's tail index is written last, because the kernel may read the entry as soon as it sees the new tail.
         Volatile.Write(ref *(ushort*)(_entries + EndAt), ++_end);
     }
 

@@ -1,6 +1,6 @@
 namespace MailProxy.Transport.Linux.IoUring;
 
-/// <summary>A part of a ring that is shared with the kernel.</summary>
+/// <summary>A memory-mapped part of an io_uring, which the process shares with the kernel.</summary>
 internal sealed unsafe class RingMapping : SafeHandle
 {
     private readonly nint _length;

@@ -7,20 +7,21 @@ namespace MailProxy.Transport.Linux.IoUring;
 /// </summary>
 internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
 {
-    // The lower 24 bits of a completion's number identify its target, for example a socket. Bits 24 to 31 are the kind of wait. 24 bits are enough, because no
-    // reactor has 16 million targets.
+    // The lower 24 bits of a completion's user data identify its target, for example a socket. Bits 24 to 31 are the kind of wait. 24 bits are enough, because
+    // no reactor has 16 million targets.
     private const int WaitShift = 24;
     private const ulong WaitBits = 0xFFUL << WaitShift;
 
-    // Numbers of completions that belong to no target. Ignored marks a completion that has no effect. Cancellation marks the result of a cancellation.
+    // User data values for completions that belong to no target. Ignored marks a completion that has no effect. Cancellation marks the result of a
+    // cancellation.
     private const ulong Ignored = ulong.MaxValue;
     private const ulong Cancellation = Ignored - 1;
 
-    // A loop offers the submissions to the kernel at most this many times. Normally the kernel takes them all the first time.
+    // The maximum number of attempts in a loop that passes the submissions to the kernel. Normally the kernel takes them all at the first attempt.
     private const int MaxTries = 1000;
 
-    // The maximum number of octets that are copied to be sent with the next submission. A copy saves a system call, but for more octets the copy would take
-    // longer than the call.
+    // The maximum size in octets of data that is copied and sent with the next submission. The copy saves a system call, but copying more would take longer
+    // than the call.
     private const int MaxSend = 4 * 1024;
 
     private readonly Ring _ring = new();

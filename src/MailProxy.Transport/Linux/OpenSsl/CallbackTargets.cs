@@ -2,7 +2,7 @@ namespace MailProxy.Transport.Linux.OpenSsl;
 
 /// <summary>
 /// Finds the object to which an OpenSSL callback belongs. OpenSSL keeps only the object's number, and not a pointer, because OpenSSL's context may outlive the
-/// object. An outdated number is harmless, but an outdated pointer is not.
+/// object. A stale number is harmless, but a dangling pointer is not.
 /// </summary>
 internal static class CallbackTargets<T>
     where T : class

@@ -5,8 +5,8 @@ namespace MailProxy.Transport.Linux.OpenSsl;
 /// <summary>OpenSSL's callbacks for TLS clients, which run on the thread that uses the session.</summary>
 internal static unsafe class ClientCallbacks
 {
-    /// <summary>Sets the callback for new tickets, which passes them to an object.</summary>
-    /// <param name="target">The number of this object in <see cref="CallbackTargets{T}"/>.</param>
+    /// <summary>Sets the callback that passes new session tickets to a target object.</summary>
+    /// <param name="target">The number of the target object in <see cref="CallbackTargets{T}"/>.</param>
     public static void Set(SafeSslContext context, nint target)
     {
         _ = SSL_CTX_set_ex_data(context, ApplicationData, target);
@@ -15,8 +15,8 @@ internal static unsafe class ClientCallbacks
         SSL_CTX_sess_set_new_cb(context, (nint)newTicket);
     }
 
-    // TLS 1.3 servers send tickets after the handshake, so OpenSSL usually calls this during the first read. The result 1 keeps the reference to the ticket,
-    // and 0 releases it.
+    // TLS 1.3 servers send tickets after the handshake, so OpenSSL usually calls this during the first read. Returning 1 keeps the reference to the ticket, and
+    // returning 0 releases it.
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int OnNewTicket(nint session, nint ticket)
     {

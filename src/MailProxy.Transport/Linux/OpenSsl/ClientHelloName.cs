@@ -11,7 +11,7 @@ internal static class ClientHelloName
     // The maximum length of a host name in octets (RFC 1035 2.3.4). OpenSSL refuses a handshake with a longer name.
     private const int MaxOctets = 255;
 
-    /// <summary>Returns the first entry, or null if it is no host name in ASCII. The result null selects the default certificate.</summary>
+    /// <summary>Returns the first entry, or null if it is not an ASCII host name. For null, the default certificate is used.</summary>
     public static string? Read(ReadOnlySpan<byte> extension)
     {
         if (extension.Length < 5 || BinaryPrimitives.ReadUInt16BigEndian(extension) != extension.Length - 2 || extension[2] != HostName)

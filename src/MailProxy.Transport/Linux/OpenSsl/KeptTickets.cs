@@ -1,6 +1,6 @@
 namespace MailProxy.Transport.Linux.OpenSsl;
 
-/// <summary>The latest session tickets of a server. This class is thread-safe.</summary>
+/// <summary>A TLS client's cache of the latest session tickets from one server. This class is thread-safe.</summary>
 internal sealed class KeptTickets
 {
     /// <summary>
@@ -25,8 +25,7 @@ internal sealed class KeptTickets
     }
 
     /// <summary>
-    /// Returns the latest valid ticket, or null. The caller must dispose a ticket that is for one use only. Tickets for several uses stay in this object and
-    /// may be returned again.
+    /// Returns the latest valid ticket, or null. The caller must dispose a single-use ticket. Reusable tickets stay in the cache and may be returned again.
     /// </summary>
     /// <param name="now">The current time in seconds since 1970.</param>
     public KeptTicket? Take(long now)

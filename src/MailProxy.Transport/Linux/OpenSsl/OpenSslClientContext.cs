@@ -9,9 +9,9 @@ namespace MailProxy.Transport.Linux.OpenSsl;
 /// </summary>
 internal sealed unsafe class OpenSslClientContext
 {
-    // The time after which a server's certificate is verified again, because it may have expired. A resumed handshake checks no certificate, and brings the
-    // ticket for the next handshake. Without a time limit the certificate would never be checked again (RFC 8446 4.6.1). Two hours is also the usual lifetime
-    // of servers' tickets.
+    // The time after which a server's certificate is verified again, because it may have expired. A resumed handshake does not check the certificate, and yet
+    // provides a new ticket for the next handshake. Without a time limit the certificate would never be checked again (RFC 8446 4.6.1). Two hours is also the
+    // usual lifetime of servers' tickets.
     private static readonly TimeSpan VerifyAgainAfter = TimeSpan.FromHours(2);
 
     private static readonly ConditionalWeakTable<TlsClientSettings, OpenSslClientContext> Known = [];

@@ -3,7 +3,7 @@ using static MailProxy.Transport.Linux.OpenSsl.LibSsl;
 
 namespace MailProxy.Transport.Linux.OpenSsl;
 
-/// <summary>Gives a <see cref="TlsPolicy"/> to OpenSSL.</summary>
+/// <summary>Applies a <see cref="TlsPolicy"/> to an OpenSSL context.</summary>
 [SuppressMessage("Security", "CA5398", Justification = "The operator chooses among the versions that are safe.")]
 internal static unsafe class OpenSslPolicy
 {
@@ -15,13 +15,13 @@ internal static unsafe class OpenSslPolicy
         _ = SSL_CTX_set_options(context, policy.PrefersOwnOrder ? SSL_OP_CIPHER_SERVER_PREFERENCE : 0);
         var errors = new List<string>();
 
-        // Whatever the operator writes, the server proves its identity and the connection is encrypted.
+        // Ciphers without authentication (aNULL) or without encryption (eNULL) are always excluded, whatever the operator has configured.
         if (policy.Ciphers is { } ciphers && SSL_CTX_set_cipher_list(context, $"{ciphers}:!aNULL:!eNULL") != 1)
         {
             errors.Add($"{nameof(policy.Ciphers)}: '{ciphers}' selects no cipher of TLS 1.2. To list them: openssl ciphers -s -tls1_2");
         }
 
-        // OpenSSL would skip an unknown name in a list.
+        // Each name is tested separately, because OpenSSL silently skips unknown names in a list.
         if (policy.CipherSuites is { } suites
             && suites.Split(':').Append(suites).FirstOrDefault(name => name.Length == 0 || SSL_CTX_set_ciphersuites(context, name) != 1) is { } unknown)
         {
@@ -46,7 +46,7 @@ internal static unsafe class OpenSslPolicy
         return Apply(context, policy);
     }
 
-    /// <summary>Returns the cipher suites of both versions, in the server's order.</summary>
+    /// <summary>Returns the cipher suites of TLS 1.2 and 1.3, in the server's order of preference.</summary>
     public static List<TlsCipherSuite> SuitesOf(TlsPolicy policy)
     {
         using var context = SafeSslContext.Create(TLS_server_method());

@@ -20,7 +20,7 @@ internal sealed unsafe class OpenSslServerContext
     private readonly OcspStaples? _staples;
     private readonly TimeProvider _time;
 
-    // By OpenSSL's pointers to the certificates, which live as long as their contexts.
+    // The certificates' thumbprints. The key is OpenSSL's pointer to the certificate, which stays valid as long as the certificate's context exists.
     private readonly ConcurrentDictionary<nint, string> _thumbprints = new();
 
     private OpenSslServerContext(TlsServerSettings settings, TimeProvider time)
@@ -59,7 +59,9 @@ internal sealed unsafe class OpenSslServerContext
 
     public SafeSslContext Pick(string? serverName) => _certificates.Pick(serverName);
 
-    /// <summary>Returns the OCSP answer for OpenSSL's pointer to one of the certificates, or null if there is none.</summary>
+    /// <summary>
+    /// Returns the OCSP response to staple for a certificate, or null if there is none. The argument is OpenSSL's pointer to the certificate.
+    /// </summary>
     public byte[]? StapleOf(nint certificate) =>
         _thumbprints.TryGetValue(certificate, out var thumbprint) ? _staples?.Find(thumbprint, _time.GetUtcNow()) : null;
 

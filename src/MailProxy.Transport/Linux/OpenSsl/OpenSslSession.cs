@@ -93,7 +93,7 @@ internal sealed unsafe class OpenSslSession : IDisposable
             var written = SSL_write(_session, start, octets.Length);
             var result = written > 0 ? written : Failure(written);
 
-            // After the peer's close_notify, OpenSSL reports a failed write like the end of the data.
+            // After the peer's close_notify, OpenSSL reports a failed write as end of file (0), so that result is turned into an error.
             return result == 0 && !octets.IsEmpty ? -Errno.ConnectionReset : result;
         }
     }

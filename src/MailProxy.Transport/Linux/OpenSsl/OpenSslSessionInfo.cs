@@ -23,7 +23,7 @@ internal static unsafe class OpenSslSessionInfo
         var label = ChannelBindings.ExporterLabel;
         fixed (byte* target = octets, name = label)
         {
-            // The exporter has an empty context. In TLS 1.2, an empty context and no context give different results.
+            // An empty context is passed explicitly. In TLS 1.2, an empty context and no context give different results.
             return SSL_export_keying_material(session, target, (nuint)octets.Length, name, (nuint)label.Length, name, 0, usesContext: 1) == 1 ? octets : null;
         }
     }

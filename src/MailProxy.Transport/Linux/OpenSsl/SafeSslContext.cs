@@ -21,8 +21,8 @@ internal sealed unsafe class SafeSslContext : SafeHandleZeroOrMinusOneIsInvalid
         }
 
         _ = SSL_CTX_ctrl(context, SSL_CTRL_SET_MIN_PROTO_VERSION, TLS1_2_VERSION, 0);
-        // Idle sessions release their empty buffers. An idle session needs 13.9 KB without empty buffers, and 47 KB with them (OpenSSL 3.0). Most of the 13.9
-        // KB cannot be released: 7.6 KB for the SSL object, 1.9 for ciphers, 0.9 for the session, and 0.9 for handshake keys.
+        // Idle sessions release their empty buffers, which reduces an idle session from 47 KB to 13.9 KB (OpenSSL 3.0). Most of the 13.9 KB cannot be released:
+        // 7.6 KB for the SSL object, 1.9 for ciphers, 0.9 for the session, and 0.9 for handshake keys.
         _ = SSL_CTX_ctrl(context, SSL_CTRL_MODE, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS, 0);
         // OpenSSL reads each TLS record with one system call, not with two (header and body). This saves a third of the system calls for small records.
         _ = SSL_CTX_ctrl(context, SSL_CTRL_SET_READ_AHEAD, 1, 0);

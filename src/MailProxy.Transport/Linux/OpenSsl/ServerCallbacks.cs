@@ -9,7 +9,7 @@ internal static unsafe class ServerCallbacks
     /// <param name="target">The number of the context in <see cref="CallbackTargets{T}"/>.</param>
     /// <param name="hasProtocols">True to negotiate the application protocol (ALPN).</param>
     /// <param name="hasTickets">True to encrypt and decrypt session tickets.</param>
-    /// <param name="hasStaples">True to send OCSP answers to clients that ask for them.</param>
+    /// <param name="hasStaples">True to send OCSP responses to clients that ask for them.</param>
     public static void Set(SafeSslContext context, nint target, bool hasProtocols, bool hasTickets, bool hasStaples)
     {
         _ = SSL_CTX_set_ex_data(context, ApplicationData, target);
@@ -52,7 +52,7 @@ internal static unsafe class ServerCallbacks
             }
             catch (CryptographicException)
             {
-                // OpenSSL refuses the certificate for this name. An exception in a callback would end the process.
+                // OpenSSL has refused the certificate for this host name. The error is returned, because an exception in a callback would crash the process.
                 return SSL_CLIENT_HELLO_ERROR;
             }
         }
@@ -60,7 +60,7 @@ internal static unsafe class ServerCallbacks
         return SSL_CLIENT_HELLO_SUCCESS;
     }
 
-    // RFC 6066 8. OpenSSL frees the copy of the answer.
+    // Staples the OCSP response to the handshake (RFC 6066 8). OpenSSL gets a copy of the response, and frees that copy.
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int OnStatusRequest(nint session, nint unused)
     {

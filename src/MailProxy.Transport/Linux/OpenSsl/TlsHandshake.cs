@@ -101,7 +101,7 @@ internal sealed class TlsHandshake(
         {
             readResult(_session!);
             socket.Tls = _session;
-            // OpenSSL may already have read the peer's first octets, for which no event will come.
+            // OpenSSL may already have buffered the peer's first application data. No event will report that data, so the next read must not wait for one.
             socket.ExpectData();
         }
         else

@@ -54,7 +54,7 @@ internal sealed class BufferPool(Reactor owner)
         }
     }
 
-    /// <summary>Counts a buffer as returned that is left to the garbage collector. Any thread may call this.</summary>
+    /// <summary>Counts a buffer as returned, but leaves it to the garbage collector instead of reusing it. Any thread may call this.</summary>
     public void Forget() => Count(-1);
 
     private void Count(int change)

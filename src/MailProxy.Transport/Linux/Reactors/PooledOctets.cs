@@ -74,7 +74,7 @@ internal struct PooledOctets
         }
     }
 
-    /// <summary>Drops the octets, and leaves their buffer to the garbage collector, because somebody may still read it.</summary>
+    /// <summary>Drops the octets, and leaves their buffer to the garbage collector, because other code may still be reading the buffer.</summary>
     public void Forget(BufferPool pool)
     {
         if (_buffer is not null)

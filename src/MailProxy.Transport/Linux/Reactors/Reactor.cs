@@ -79,7 +79,7 @@ internal sealed unsafe class Reactor : IDisposable
         }
     }
 
-    /// <summary>The number of the current round over the sockets. A connection that has done much in one round waits for the next.</summary>
+    /// <summary>The number of the current round over the sockets. A connection that has used up its share of one round waits for the next round.</summary>
     public int Turn { get; private set; }
 
     /// <summary>True if the reactor's thread has ended, the descriptors are closed and the queue is gone.</summary>
@@ -96,7 +96,7 @@ internal sealed unsafe class Reactor : IDisposable
     /// <summary>The synchronization context that continues awaits on this thread.</summary>
     public SynchronizationContext Context { get; }
 
-    /// <summary>An await of this object continues on this thread.</summary>
+    /// <summary>Code that awaits this object continues on the reactor's thread.</summary>
     public ThreadAwaitable Awaitable { get; }
 
     /// <summary>Pipes within the kernel, for large transfers.</summary>
@@ -112,7 +112,8 @@ internal sealed unsafe class Reactor : IDisposable
     {
         get
         {
-            // The clock of another thread has this number in Linux: the inverted thread id, and 6 for "one thread, time that it was scheduled".
+            // Linux builds the id of a thread's CPU clock from the inverted thread id, shifted left by 3 bits. The low bits are 6, which means "the time for
+            // which this one thread was scheduled".
             var time = stackalloc nint[2];
             return _threadId == 0 || _hasEnded || Libc.ClockTime((~_threadId << 3) | 6, time) != 0
                 ? TimeSpan.Zero : TimeSpan.FromSeconds(time[0]) + TimeSpan.FromMicroseconds(time[1] / 1000);

@@ -1,6 +1,6 @@
 namespace MailProxy.Transport.Linux.Reactors;
 
-/// <summary>Continues awaits on a reactor's thread. Only sessions that ask for this context use it.</summary>
+/// <summary>A synchronization context that runs continuations on a reactor's thread. Sessions use it only if they ask for it.</summary>
 internal sealed class ReactorContext(Reactor reactor) : SynchronizationContext
 {
     public override void Post(SendOrPostCallback d, object? state) => reactor.Post(d, state);

@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Linux.Reactors;
 
 /// <summary>
-/// Finds event targets by number. epoll and io_uring return the number with each event. The lower half of the number is an index, and the upper half counts the
-/// uses of this index. An event for a descriptor that has just been closed finds no target, even if its index is in use again.
+/// Finds event targets by number. epoll and io_uring return the number with each event. The lower half of the number is an index, and the upper half is a
+/// generation counter for that index. So an event for a descriptor that has just been closed finds no target, even if its index is in use again.
 /// </summary>
 internal sealed class SlotTable
 {

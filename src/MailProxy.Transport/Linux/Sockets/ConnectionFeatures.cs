@@ -4,7 +4,9 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace MailProxy.Transport.Linux.Sockets;
 
-/// <summary>The features of a connection. The standard features take no memory for a dictionary. Only features that are added later need one.</summary>
+/// <summary>
+/// The features of a connection. The standard features need no dictionary, which saves memory. A dictionary is needed only for features that are added later.
+/// </summary>
 internal sealed class ConnectionFeatures(LinuxConnection connection) : IFeatureCollection
 {
     private FeatureCollection? _others;

@@ -290,7 +290,8 @@ internal sealed class LinuxConnection : ConnectionContext, IHomeThreadFeature, I
     {
         Socket.Close(isReset);
 
-        // The socket notifies one waiter of each direction. A shutdown may have taken the place of a pending write, which would then never end.
+        // The reader and the writer are notified directly, because the socket notifies only one waiter per direction. A shutdown may have replaced a pending
+        // write as that waiter, and the write would then never complete.
         if (_parts?.Pipes is { } pipes)
         {
             pipes.Reader.OnReady();

@@ -327,7 +327,7 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
         NotifyWriter();
     }
 
-    /// <summary>Remembers that the peer has answered, so Nagle's algorithm will not delay the next write.</summary>
+    /// <summary>Records that the peer has answered. Earlier data is then acknowledged, so Nagle's algorithm will not delay the next write.</summary>
     protected void OnAnswer() => _isAnswerDue = false;
 
     // Called before each write. Nagle's algorithm (RFC 9293 3.7.4) delays data only while earlier data is unacknowledged. In a dialogue each side waits for the

@@ -44,7 +44,9 @@ internal static unsafe class ListeningSocket
         }
     }
 
-    /// <summary>Prepares a socket that another process has opened, and returns its address. Throws <see cref="IOException"/> if it is of another kind.</summary>
+    /// <summary>
+    /// Prepares a socket that another process has opened, and returns its address. Throws <see cref="IOException"/> if it is not a listening TCP socket.
+    /// </summary>
     public static IPEndPoint Adopt(int descriptor)
     {
         var (isListening, length) = (0, sizeof(int));
@@ -55,7 +57,7 @@ internal static unsafe class ListeningSocket
                 $"Descriptor {descriptor} from the service manager is no listening TCP socket. In the socket unit, use only ListenStream=PORT, and Accept=no.");
         }
 
-        // Programs that this process starts must not get the socket.
+        // Child processes must not inherit the socket.
         Require(Libc.Control(descriptor, Libc.SetDescriptorFlags, Libc.DescriptorCloseOnExec) == 0);
         Require(Libc.Control(descriptor, Libc.SetStatusFlags, Libc.NonBlocking) == 0);
         SocketOptions.NoDelay(descriptor);
@@ -63,7 +65,7 @@ internal static unsafe class ListeningSocket
         return bound;
     }
 
-    /// <summary>Gives each reactor its own descriptor of one socket. The socket goes on listening when these descriptors are closed.</summary>
+    /// <summary>Duplicates a listening socket's descriptor, once for each reactor. The socket keeps listening when the duplicates are closed.</summary>
     public static List<SafeDescriptor> Share(int descriptor, int count) =>
         [.. Enumerable.Range(0, count).Select(_ => SafeDescriptor.Of(Libc.Control(descriptor, Libc.DuplicateCloseOnExec, 0)))];
 

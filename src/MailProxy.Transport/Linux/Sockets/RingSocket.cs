@@ -24,7 +24,7 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
 
     public override bool HasEarlyOctets => _kept is { Early.IsEmpty: false };
 
-    // While the kernel works on a request for octets, a direct call could get later octets than the request.
+    // While an io_uring receive is pending, a direct system call could return the data out of order.
     public override bool MayReceiveNow => (_requests & RingWait.Octets) == 0;
 
     private bool HasUnsent => _kept is { Unsent.IsEmpty: false };
@@ -185,7 +185,7 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
             return octets.Length;
         }
 
-        // Data that was passed to the ring must be sent first, so no direct system call may overtake it.
+        // Data that was passed to the ring must be sent first. A direct system call would otherwise send the data out of order.
         return !HasSentAll() ? WouldBlock : _error != 0 ? -_error : base.SendClear(octets, isEndNext);
     }
 

@@ -77,7 +77,8 @@ internal sealed class SocketPipeReader(LinuxConnection connection) : PipeReader,
         Interlocked.MemoryBarrier();
         if (cancellationToken.IsCancellationRequested)
         {
-            // The token was cancelled after the check above. The token's callback may have run before the read was pending, so it runs again.
+            // The token was cancelled after the check above. Its callback may have run before the read was pending, and then had no effect. So the callback is
+            // posted again.
             PostTokenCancelled();
         }
 
@@ -91,7 +92,8 @@ internal sealed class SocketPipeReader(LinuxConnection connection) : PipeReader,
         var (reactor, socket) = (connection.Reactor, connection.Socket);
         if (target.IsEmpty)
         {
-            // If the last receive filled its memory, the socket probably has more. That data stays there, so that the next call can take much of it at once.
+            // An empty target only waits for data. If the last receive filled its buffer, the socket probably has more, so the call returns at once. The data
+            // stays in the socket, so that the next call can receive a large piece.
             return reactor.IsCurrent && socket.IsReadable ? ValueTask.FromResult(0) : WaitForDataAsync(cancellationToken);
         }
 
@@ -101,8 +103,8 @@ internal sealed class SocketPipeReader(LinuxConnection connection) : PipeReader,
             return ReceiveSlowlyAsync(target, cancellationToken);
         }
 
-        // Receiving into the caller's memory saves two copies, which matters for large transfers. The socket is asked even if no data was reported, because a
-        // caller that wants to use the connection again must learn at once that the peer has closed it.
+        // Receiving into the caller's memory saves two copies, which matters for large transfers. The socket is read even if no event has reported data. A
+        // caller that wants to reuse the connection must learn at once if the peer has closed it.
         var received = socket.Receive(target.Span);
         _hasEnded = received == 0;
         return received >= 0 ? ValueTask.FromResult(received)

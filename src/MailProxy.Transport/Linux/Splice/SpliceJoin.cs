@@ -6,7 +6,7 @@ namespace MailProxy.Transport.Linux.Splice;
 /// </summary>
 internal sealed class SpliceJoin : ISplice
 {
-    // The time without data after which a session's sockets begin to check for dead peers. Most sessions of scripts and phones end earlier, and need no system
+    // The idle time after which TCP keep-alive is turned on for a session's sockets. Most sessions of scripts and phones end earlier, which saves the system
     // calls for keep-alive.
     private static readonly TimeSpan KeepAliveAge = TimeSpan.FromSeconds(5);
 
@@ -85,7 +85,7 @@ internal sealed class SpliceJoin : ISplice
         _isEnding = true;
         Follower?.End();
         LimitBy(_settings.BoundaryLimit);
-        // If no follower looks for a boundary, or the store has already stopped sending, there is no boundary to wait for.
+        // There is no boundary to wait for if no ISpliceFollower can find one, or if the store has already stopped sending.
         if (Follower is null or { Stand: SpliceStand.Opaque } || _end == SpliceEnd.StoreClosed)
         {
             Stop(SpliceEnd.Cancelled);
@@ -97,7 +97,7 @@ internal sealed class SpliceJoin : ISplice
     }
 
     /// <summary>
-    /// Stops the splice if it should end, and if everything up to a boundary between two commands was sent. Returns true if the splice has stopped.
+    /// Stops the splice if it was asked to end and all data up to a boundary between two commands has been sent. Returns true if the splice has stopped.
     /// </summary>
     public bool StopIfAtBoundary()
     {
@@ -109,7 +109,7 @@ internal sealed class SpliceJoin : ISplice
         return HasStopped;
     }
 
-    /// <summary>Records activity, so that the idle limit begins again.</summary>
+    /// <summary>Records activity, which restarts the idle timeout.</summary>
     public void Touch() => _lastActivity = Client.Reactor.Now;
 
     /// <summary>Called when one direction has ended cleanly. The other direction must then end within <see cref="SpliceSettings.HalfCloseLimit"/>.</summary>

@@ -7,7 +7,8 @@ namespace MailProxy.Transport.Linux.Splice;
 /// </summary>
 internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWaiter
 {
-    // The piece size in octets at which a large transfer begins. Up to this size, copying is cheaper than splice(2) with its two calls and its page handling.
+    // The piece size in octets at which the leg switches to splice(2) for a large transfer. Up to this size, copying is cheaper than splice(2) with its two
+    // calls and its page handling.
     private const int SmallPiece = 16 * 1024;
 
     // A piece with fewer octets than this ends a large transfer.

@@ -6,7 +6,8 @@ namespace MailProxy.Transport.Tls.Tickets;
 /// </summary>
 internal static class TicketPolicy
 {
-    // This text is part of the identifier, so that tickets of other programs are invalid here. Change the number if the method Of uses other values.
+    // This text is part of the identifier, so that tickets of other programs are invalid here. Change the version number whenever the method Of changes what it
+    // hashes.
     private const string Rule = "MailProxy 1";
 
     /// <summary>

@@ -2,14 +2,14 @@ using System.Text.Json.Nodes;
 
 namespace MailProxy.Certificates.Acme;
 
-/// <param name="Wait">The time that the server asks for before the next request; null if it names none.</param>
+/// <param name="Wait">The delay that the server asks for before the next request; null if it asks for none.</param>
 internal sealed record AcmeAnswer(HttpStatusCode Status, string Body, string? Location, TimeSpan? Wait)
 {
     public bool IsSuccess => (int)Status is >= 200 and < 300;
 
     public JsonNode Json => Parse() ?? throw new AcmeException("the server's answer is not JSON. Is Acme:Server the URL of its directory?");
 
-    /// <summary>Returns a property that the answer must have.</summary>
+    /// <summary>Returns a required JSON property as text. Throws <see cref="AcmeException"/> if the property is missing.</summary>
     public static string Text(JsonNode? json, string name) =>
         json?[name]?.ToString() ?? throw new AcmeException($"the server's answer has no '{name}'. Is Acme:Server the URL of its directory?");
 
@@ -30,7 +30,7 @@ internal sealed record AcmeAnswer(HttpStatusCode Status, string Body, string? Lo
     }
 }
 
-/// <param name="wait">The time that the CA asks for before the next attempt; null if it names none.</param>
+/// <param name="wait">The delay that the CA asks for before a retry; null if it asks for none.</param>
 internal sealed class AcmeException(string message, TimeSpan? wait = null) : Exception(PrintableText.Of(message, limit: 600))
 {
     public TimeSpan? Wait => wait;

@@ -8,10 +8,10 @@ using System.Text.Json.Nodes;
 namespace MailProxy.Certificates.Acme;
 
 /// <summary>Sends the signed requests of one account to an ACME server (RFC 8555 6). Errors are <see cref="AcmeException"/>s.</summary>
-/// <param name="account">A P-256 key.</param>
+/// <param name="account">The account's key, on the curve P-256.</param>
 internal sealed class AcmeClient(AcmeOptions options, ECDsa account) : IDisposable
 {
-    // A server may refuse any nonce, and then sends a new one (RFC 8555 6.5).
+    // The maximum number of attempts for a request. A server may reject any nonce, and then sends a new nonce for the retry (RFC 8555 6.5).
     private const int NonceAttempts = 10;
 
     private const int LargestAnswer = 1024 * 1024;
@@ -41,7 +41,7 @@ internal sealed class AcmeClient(AcmeOptions options, ECDsa account) : IDisposab
     /// <param name="name">An entry of the server's directory, such as <c>newOrder</c>.</param>
     public string UrlOf(string name) => AcmeAnswer.Text(_directory, name);
 
-    /// <param name="payload">Null to read the resource (RFC 8555 6.3).</param>
+    /// <param name="payload">The JSON body; null for a POST-as-GET request, which only reads the resource (RFC 8555 6.3).</param>
     public async Task<AcmeAnswer> PostAsync(string url, JsonObject? payload, CancellationToken stop)
     {
         for (var attempt = 1; ; attempt++)

@@ -5,14 +5,14 @@ using MailProxy.Setup;
 
 namespace MailProxy.Certificates.Acme;
 
-/// <summary>One order of a certificate, from the account to the download (RFC 8555 7.4).</summary>
+/// <summary>Runs one certificate order, from signing in to the account to downloading the certificate (RFC 8555 7.4).</summary>
 internal sealed class AcmeOrder(AcmeClient client, AcmeOptions options, IReadOnlyList<string> names, TimeProvider time)
 {
     private static readonly TimeSpan ShortestPoll = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPoll = TimeSpan.FromSeconds(15);
 
     /// <summary>Returns the certificate, its intermediates and its key, as one PEM text.</summary>
-    /// <param name="publish">Gives the answers to the challenges to all proxies, because the CA may connect to any of them.</param>
+    /// <param name="publish">Shares the challenge responses with all proxies, because the CA may connect to any of them.</param>
     public async Task<string> RunAsync(Func<IReadOnlyList<AcmeChallenge>, Task> publish, CancellationToken stop)
     {
         await client.SignInAsync(stop);
@@ -34,7 +34,7 @@ internal sealed class AcmeOrder(AcmeClient client, AcmeOptions options, IReadOnl
         var open = new List<(string Authorization, string Url, AcmeChallenge Challenge)>();
         foreach (var url in authorizations.Select(entry => $"{entry}"))
         {
-            // The CA remembers for some weeks that a name was proved.
+            // An authorization may already be valid, because the CA remembers a successful validation for some weeks. The name then needs no challenge.
             var authorization = (await client.PostAsync(url, null, stop)).Json;
             if (AcmeAnswer.Text(authorization, "status") != "valid")
             {

@@ -4,19 +4,20 @@ using MailProxy.Setup;
 namespace MailProxy.Certificates.Acme;
 
 /// <summary>
-/// Keeps a proxy's certificate valid. All proxies look at the same state. The first that finds the certificate due orders a new one, and the others take it
-/// from the state.
+/// Renews a proxy's certificate by ACME. All proxies poll the same <see cref="AcmeState"/>. The first proxy to find that renewal is due orders a new
+/// certificate, and the other proxies read that certificate from the state.
 /// </summary>
 internal sealed class AcmeRenewal : IAsyncDisposable
 {
-    // The time between two looks at the state: while the certificate is good, and while another proxy may get a new one at any moment.
+    // The intervals for polling the shared state. Calm applies until renewal is due. Eager applies after that, because another proxy may get a new certificate
+    // at any moment.
     private static readonly TimeSpan Calm = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Eager = TimeSpan.FromSeconds(2);
 
-    // If a proxy dies in the middle of an order, another one takes over after this time. An order is given up after half of it.
+    // If a proxy dies in the middle of an order, another proxy takes over after this time. The order itself times out after half of this time.
     private static readonly TimeSpan Turn = TimeSpan.FromMinutes(10);
 
-    // The pause doubles after each failure. Let's Encrypt allows five failures an hour.
+    // The delay before a failed order is retried. It doubles after each failure, because Let's Encrypt allows only five failures an hour.
     private static readonly TimeSpan FirstPause = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan LongestPause = TimeSpan.FromHours(6);
 
@@ -43,16 +44,16 @@ internal sealed class AcmeRenewal : IAsyncDisposable
         var copy = _storage.ReadCopy();
         (_pem, _current) = (copy.Pem, copy.Load());
 
-        // After an operator has added a name, the old certificate serves until the new one is there.
+        // If an operator has added a host name, no certificate for the new list of names exists yet. The old certificate is used until the new one is issued.
         First = _current ?? _storage.ReadLatestCertificate() ?? Placeholder();
     }
 
-    /// <summary>The certificate to begin with: the copy from the last run, or else a self-signed one.</summary>
+    /// <summary>The certificate to use at startup: the copy saved by the last run, or else a self-signed certificate.</summary>
     public ServerCertificate First { get; }
 
     public string? Notice => (_problem ?? (_current is not null ? null : "waiting for the first certificate")) is { } problem ? $"ACME: {problem}" : null;
 
-    /// <param name="provide">Gets each new certificate.</param>
+    /// <param name="provide">Called with each new certificate.</param>
     public async Task StartAsync(Action<ServerCertificate> provide, CancellationToken cancellationToken)
     {
         _provide = provide;
@@ -60,7 +61,7 @@ internal sealed class AcmeRenewal : IAsyncDisposable
         _running = Task.Run(RunAsync, CancellationToken.None);
     }
 
-    /// <summary>Ends the pause after a failed order, because an operator may have removed the cause.</summary>
+    /// <summary>Retries a failed order without waiting for the delay, because an operator may have fixed the cause.</summary>
     public void TryNow() => _asked.Release();
 
     public async ValueTask DisposeAsync()
@@ -94,7 +95,7 @@ internal sealed class AcmeRenewal : IAsyncDisposable
             }
             catch (Exception exception) when (!_stop.IsCancellationRequested)
             {
-                // Whatever has failed, the next look must come. Otherwise the certificate would expire.
+                // The loop must survive every error. Otherwise the certificate would never be renewed, and would expire.
                 Tell(exception.Message);
             }
         }
@@ -110,14 +111,14 @@ internal sealed class AcmeRenewal : IAsyncDisposable
         _problem = problem;
     }
 
-    // Returns the problem, or null if there is none.
+    // Reads the shared state, and orders a certificate if renewal is due. Returns the problem, or null if there is none.
     private async Task<string?> LookAsync(bool isAsked)
     {
         var (state, index) = await _storage.ReadAsync(_stop.Token);
         Take(state);
         if (UntilDue > TimeSpan.Zero)
         {
-            // If Consul has lost the state, or has missed the last order, the other proxies need this one's certificate.
+            // If Consul has lost the state or missed the last order, this proxy uploads its own copy, because the other proxies need the certificate.
             if (_config.Routing.Mode == RoutingMode.Consul && (index == 0 || state.Pem != _pem))
             {
                 await _storage.WriteAsync(_storage.ReadCopy(), index, _stop.Token);
@@ -126,7 +127,7 @@ internal sealed class AcmeRenewal : IAsyncDisposable
             return null;
         }
 
-        // If the state names this proxy, its last run ended in the middle of an order.
+        // If the state names this proxy as the orderer, the proxy's previous run ended in the middle of an order. It may then order again at once.
         var mayOrder = state.NotBefore <= _time.GetUtcNow() || state.Orderer == _config.Node.Name || (isAsked && state.Orderer is null);
         state = mayOrder ? await OrderAsync(state, index) : state;
         Take(state);
@@ -168,10 +169,10 @@ internal sealed class AcmeRenewal : IAsyncDisposable
             var pem = await new AcmeOrder(client, _config.Acme, _names, _time).RunAsync(PublishAsync, limit.Token);
             done = done with { Pem = pem, Failures = 0, Problem = null };
 
-            // The certificate is kept first, because Consul may fail now, and CAs limit the number of certificates.
+            // The certificate is saved locally before it is written to Consul. That write may fail, and ordering again would count against the CA's rate limit.
             Take(done);
 
-            // If this machine's clock is wrong, a new certificate may seem due at once.
+            // The next order is postponed, because with a wrong clock on this machine, the new certificate could seem due for renewal at once.
             done = done with { NotBefore = _time.GetUtcNow() + Third };
         }
         catch (Exception exception) when (!_stop.IsCancellationRequested)

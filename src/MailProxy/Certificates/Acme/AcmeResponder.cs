@@ -7,13 +7,13 @@ using MailProxy.Setup;
 
 namespace MailProxy.Certificates.Acme;
 
-/// <summary>Answers the CA's challenges, whichever proxy has made the order.</summary>
+/// <summary>Answers the CA's challenges, no matter which proxy placed the order.</summary>
 internal sealed class AcmeResponder : IAsyncDisposable
 {
     // RFC 8737 6.1.
     private const string AcmeIdentifier = "1.3.6.1.5.5.7.1.31";
 
-    // Everybody can connect, so Consul is asked at most four times a second.
+    // Anyone can connect to this port, so requests are batched, and Consul is read at most four times a second.
     private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(250);
 
     private readonly AcmeStorage _storage;
@@ -50,7 +50,7 @@ internal sealed class AcmeResponder : IAsyncDisposable
         return SslStreamCertificateContext.Create(SelfSigned.Create(key, [open.Name], _time.GetUtcNow(), TimeSpan.FromDays(1), proof), null, offline: true);
     }
 
-    // Each caller gets a reading that begins after its call, so it never misses a challenge that was just published.
+    // Concurrent callers share one read of the state. That read begins after their calls, so no caller misses a challenge that was just published.
     private Task<IReadOnlyList<AcmeChallenge>> ChallengesAsync()
     {
         lock (_gate)
@@ -73,7 +73,7 @@ internal sealed class AcmeResponder : IAsyncDisposable
         }
         catch (Exception exception) when (exception is ConsulException or AcmeException or ObjectDisposedException)
         {
-            // The renewal has the same problem, and reports it.
+            // AcmeRenewal runs into the same error and reports it, so nothing is logged here.
             return [];
         }
     }

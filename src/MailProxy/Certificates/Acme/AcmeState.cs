@@ -2,7 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace MailProxy.Certificates.Acme;
 
-/// <summary>What the proxies know together about one certificate.</summary>
+/// <summary>The state of one ACME certificate, which all proxies share.</summary>
 internal sealed record AcmeState
 {
     /// <summary>The key of the account at the CA, as PEM; null before the first order.</summary>
@@ -11,7 +11,7 @@ internal sealed record AcmeState
     /// <summary>The certificate, its intermediates and its key, as PEM; null before the first order has succeeded.</summary>
     public string? Pem { get; init; }
 
-    /// <summary>No proxy begins an order before this time, because another one is ordering, or because the last order failed.</summary>
+    /// <summary>No proxy begins an order before this time, because another proxy is ordering, or because the last order failed.</summary>
     public DateTimeOffset NotBefore { get; init; }
 
     /// <summary>The proxy that is ordering; null if none is.</summary>
@@ -26,7 +26,7 @@ internal sealed record AcmeState
     public string? Problem { get; init; }
 
     /// <summary>Returns null if there is no certificate yet.</summary>
-    /// <exception cref="System.Security.Cryptography.CryptographicException">The text has no certificate that fits its key.</exception>
+    /// <exception cref="System.Security.Cryptography.CryptographicException"><see cref="Pem"/> has no certificate that matches its key.</exception>
     public ServerCertificate? Load()
     {
         if (Pem is null)
@@ -39,7 +39,7 @@ internal sealed record AcmeState
         return new ServerCertificate(X509Certificate2.CreateFromPem(Pem, Pem), [.. all.Skip(1)], "Acme");
     }
 
-    // A record's own text would show the keys.
+    // The ToString that the compiler generates for a record would reveal the private keys.
     public override string ToString() => "***";
 }
 

@@ -4,7 +4,9 @@ using MailProxy.Routing.Disk;
 
 namespace MailProxy.Certificates.Acme;
 
-/// <summary>Keeps the <see cref="AcmeState"/> encrypted: in Consul for all proxies, and in a file for this one. Without Consul, there is only the file.</summary>
+/// <summary>
+/// Stores the <see cref="AcmeState"/> in encrypted form: in Consul for all proxies, and as a copy in a local file. Without Consul, only the file is used.
+/// </summary>
 internal sealed class AcmeStorage : IDisposable
 {
     // The stored form is: a version (1 octet), the nonce, the tag, and the state as JSON, encrypted by AES-256-GCM.
@@ -20,7 +22,7 @@ internal sealed class AcmeStorage : IDisposable
 
     public AcmeStorage(ProxyConfig config, IReadOnlyList<string> names, TimeProvider time)
     {
-        // Proxies with other names or another CA have another state, so they never replace each other's certificate.
+        // The state's id depends on the CA, the key type and the host names. So proxies that differ in these settings never overwrite each other's certificate.
         var wanted = Encoding.UTF8.GetBytes(string.Join('\n', [config.Acme.Server, config.Acme.KeyType, .. names.Order(StringComparer.Ordinal)]));
         var id = Convert.ToHexStringLower(SHA256.HashData(wanted).AsSpan(0, 8));
         var (material, problem) = KeyFile.Read(config.Acme.KeyFile);
@@ -29,7 +31,7 @@ internal sealed class AcmeStorage : IDisposable
         _consul = config.Routing.Mode == RoutingMode.Consul ? new ConsulClient(config.Consul, time) : null;
     }
 
-    /// <summary>Returns this proxy's copy. A copy that is missing or cannot be read counts as an empty state.</summary>
+    /// <summary>Returns the local copy of the state. A copy that is missing or cannot be read counts as an empty state.</summary>
     public AcmeState ReadCopy() => Read(_file);
 
     /// <summary>Returns the newest certificate in the folder, even if it is for other names or from another CA; null if there is none.</summary>
@@ -40,13 +42,15 @@ internal sealed class AcmeStorage : IDisposable
     /// <exception cref="IOException">The file cannot be written.</exception>
     public void WriteCopy(AcmeState state) => ReplacedFile.Write(_file, file => file.Write(Seal(state)));
 
-    /// <summary>Returns the state with its index in Consul. If Consul has none, perhaps because it lost its data, returns the copy and the index 0.</summary>
+    /// <summary>
+    /// Returns the state and its ModifyIndex in Consul. If Consul has no state, for example after data loss, returns the local copy and the index 0.
+    /// </summary>
     public async Task<(AcmeState State, ulong Index)> ReadAsync(CancellationToken stop) =>
         _consul is not null && (await _consul.Kv.GetAsync(_key, new ConsulQuery(Consistent: true), stop)).Value is { } stored
             ? (Open(stored.Value) ?? throw new AcmeException($"Acme:KeyFile does not open {_key} in Consul. All proxies need the same file."), stored.ModifyIndex)
             : (ReadCopy(), 0);
 
-    /// <summary>Returns the new index, or null if another proxy has written meanwhile.</summary>
+    /// <summary>Writes the state with check-and-set. Returns the new index, or null if another proxy has changed the state since it was read.</summary>
     public async Task<ulong?> WriteAsync(AcmeState state, ulong index, CancellationToken stop)
     {
         if (_consul is not null)

@@ -22,7 +22,7 @@ internal sealed class AdminAccess : IDisposable
     /// <summary>The token that clients must send; null if they need none.</summary>
     public AdminToken? Token => _token?.Current;
 
-    /// <summary>The token of clients that may only look; null if there is none.</summary>
+    /// <summary>The token of clients with read-only access; null if there is none.</summary>
     public AdminToken? ReadToken => _readToken?.Current;
 
     /// <summary>Gives the TLS options for each handshake; null if the admin API does not use TLS.</summary>

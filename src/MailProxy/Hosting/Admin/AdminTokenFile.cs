@@ -5,7 +5,7 @@ internal static class AdminTokenFile
     // Maximum size of the file. A larger file cannot be a token, so it is not read.
     private const int MostOctets = 4096;
 
-    /// <summary>Returns the reason why the file cannot be used; null if it can. The message never quotes the file, which may have a secret.</summary>
+    /// <summary>Returns the reason why the file cannot be used; null if it can. The message never quotes the file, which may contain a secret.</summary>
     public static string? Problem(string path)
     {
         try

@@ -21,14 +21,14 @@ internal sealed class ProxyAdmin(
     HttpTier http,
     KnownProxies? known) : IAdminNode
 {
-    // Stores without sessions are tested when an operator looks. In a large cluster, there are hardly any.
+    // The maximum number of stores that one report tests. Only stores without sessions are tested, and a large cluster has hardly any.
     private const int MostTested = 20;
 
     private readonly UserInspection _users = new(name, proxy, directory);
 
     public AdminNode Report()
     {
-        // Somebody looks at the cluster. The death of a store with sessions is noticed by itself.
+        // An operator has asked for the status, so stores without sessions are tested. Other stores need no test: their sessions would reveal a failure.
         var byStore = proxy.Sessions.ByStore();
         foreach (var store in router.Stores.Where(store => store.State == StoreState.Online && !byStore.ContainsKey(store.Id)).Take(MostTested))
         {

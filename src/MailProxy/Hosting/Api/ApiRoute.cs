@@ -1,18 +1,18 @@
 namespace MailProxy.Hosting.Api;
 
-/// <summary>A request of the API, and the operator's command that answers it.</summary>
-/// <param name="Path">Below <c>/api/v1</c>. Names in braces are part of the path, and fill the gaps of the command with the same names.</param>
-/// <param name="Command">The command line. A gap that is not in the path is a parameter of the query, and must be there.</param>
-/// <param name="Options">Options of the command that the query may have, as in <c>?deadline=600</c>.</param>
+/// <summary>An endpoint of the API, and the operator's command that handles it.</summary>
+/// <param name="Path">The path below <c>/api/v1</c>. The value of a placeholder, such as <c>{node}</c>, replaces the same placeholder in the command.</param>
+/// <param name="Command">The command line. A placeholder that does not occur in the path is a required query parameter.</param>
+/// <param name="Options">The command's options that may be given as query parameters, as in <c>?deadline=600</c>.</param>
 internal sealed record ApiRoute(string Method, string Path, string Command, string Summary, params string[] Options)
 {
-    /// <summary>True if the command tells how far it is, one JSON object on each line.</summary>
+    /// <summary>True if the command reports its progress, as one JSON object per line.</summary>
     public bool TellsProgress { get; init; }
 
-    /// <summary>True if the answer is always a stream of events, because nobody wants only its end.</summary>
+    /// <summary>True if the answer is always a stream of events, because the final result alone would be useless.</summary>
     public bool IsLive { get; init; }
 
-    /// <summary>All requests, in the order of the documentation.</summary>
+    /// <summary>All endpoints, in the order of the documentation.</summary>
     public static IReadOnlyList<ApiRoute> All { get; } =
     [
         new("GET", "/proxies", "proxies", "List the proxies, and what needs care."),
@@ -51,8 +51,8 @@ internal sealed record ApiRoute(string Method, string Path, string Command, stri
         new("POST", "/users/{user}/move/abort", "user move {user} --abort", "Undo a move that was interrupted.") { TellsProgress = true },
     ];
 
-    /// <summary>Returns the command line for a request, or the reason why there is none.</summary>
-    /// <param name="inPath">The values of the gaps in the path.</param>
+    /// <summary>Returns the command line for a request, or the reason why the request is invalid.</summary>
+    /// <param name="inPath">Returns the value of a placeholder in the path.</param>
     /// <param name="query">The parameters of the query.</param>
     public (string[] Arguments, string? Problem) Fill(Func<string, string?> inPath, IReadOnlyCollection<KeyValuePair<string, string>> query)
     {
@@ -81,6 +81,6 @@ internal sealed record ApiRoute(string Method, string Path, string Command, stri
         return ([.. arguments], null);
     }
 
-    /// <summary>The names in the braces of a text.</summary>
+    /// <summary>Returns the names of the placeholders (<c>{name}</c>) in a text.</summary>
     public static IEnumerable<string> GapsOf(string text) => text.Split('{').Skip(1).Select(part => part.Split('}')[0]);
 }

@@ -3,7 +3,7 @@ namespace MailProxy.Hosting.Api;
 /// <summary>Logs each command that changes something: who ran it, and the state before and after.</summary>
 internal sealed class AuditLog(IRouter router, IUserDirectory directory, ILogger logger)
 {
-    // Changes come back from Consul within a second.
+    // How long to wait until this node sees the new state after a command. Changes normally arrive from Consul within a second.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 

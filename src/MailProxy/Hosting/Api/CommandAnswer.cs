@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace MailProxy.Hosting.Api;
 
-/// <summary>The answer to a request that does not follow the command while it runs: the command's JSON, or what went wrong.</summary>
+/// <summary>The answer to a request without streaming: the command's JSON output, or its error.</summary>
 /// <param name="Json">The output; null if the command failed.</param>
 /// <param name="Problem">Null if the command did not fail.</param>
 internal sealed record CommandAnswer(string? Json, AdminProblem? Problem)
@@ -13,7 +13,7 @@ internal sealed record CommandAnswer(string? Json, AdminProblem? Problem)
 
     /// <summary>Waits for the end of a command.</summary>
     /// <param name="isChange">True if the command changes something.</param>
-    /// <param name="tellsProgress">True if only the last line of the output counts.</param>
+    /// <param name="tellsProgress">True if the command prints progress lines. Only its last line is then returned.</param>
     public static async Task<CommandAnswer> ReadAsync(IAsyncEnumerable<(string Name, string Text)> events, bool isChange, bool tellsProgress)
     {
         var (output, errors, exit) = (new StringBuilder(), new StringBuilder(), 1);
@@ -32,7 +32,7 @@ internal sealed record CommandAnswer(string? Json, AdminProblem? Problem)
         var json = output.ToString().Trim();
         json = tellsProgress ? json.Split('\n')[^1] : json;
 
-        // A command that only looks has exit code 1 if a proxy did not answer. Its JSON says so.
+        // A read-only command exits with 1 if a proxy did not answer. Its JSON is returned anyway, because the JSON reports that problem.
         if (json.Length > 0 && (exit == 0 || !isChange))
         {
             return new(json, null);

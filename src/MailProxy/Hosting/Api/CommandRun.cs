@@ -7,7 +7,9 @@ namespace MailProxy.Hosting.Api;
 
 /// <summary>Runs operators' commands in this process, with the configuration of this node. Logs each command that changes something.</summary>
 /// <param name="configuration">The options that name the configuration file, which some commands print.</param>
-/// <param name="running">Returns the configuration with which the node runs. The file may have an error, or settings that need a restart.</param>
+/// <param name="running">
+/// Returns the configuration in use. The file may differ from it, because the file may have errors or changes that need a restart.
+/// </param>
 [SuppressMessage("Reliability", "CA1001", Justification = "A token source without a timer has nothing to dispose, and a late command still reads its token.")]
 internal sealed class CommandRun(IReadOnlyList<string> configuration, Func<ProxyConfig> running, AuditLog audit, TimeProvider time)
 {
@@ -25,12 +27,12 @@ internal sealed class CommandRun(IReadOnlyList<string> configuration, Func<Proxy
 
     /// <summary>Runs the command, and returns its output while it runs. The last event has the exit code.</summary>
     /// <param name="client">The address of the client, for the audit line.</param>
-    /// <param name="hangUp">Cancelled when the client has gone. The command then ends as after Ctrl-C.</param>
+    /// <param name="hangUp">Cancelled when the client has disconnected. The command then ends as after Ctrl-C.</param>
     public IAsyncEnumerable<(string Name, string Text)> RunAsync(AdminCommand command, ParseResult parsed, IPAddress? client, CancellationToken hangUp)
     {
         var events = Channel.CreateUnbounded<(string, string)>();
 
-        // The move of a single user takes seconds, so it may end by itself. Other commands begin nothing new.
+        // When the node stops, "user move" may run to its end, because it takes only seconds. Other commands are told at once to start no new work.
         var nodeStops = RemoteCommands.PathOf(parsed) == "user move" ? _stop.Token : _finish.Token;
         var running = Task.Run(() => RunAndAuditAsync(command, parsed, client, events.Writer, hangUp, nodeStops), CancellationToken.None);
         _running[running] = true;
@@ -38,7 +40,7 @@ internal sealed class CommandRun(IReadOnlyList<string> configuration, Func<Proxy
         return events.Reader.ReadAllAsync(CancellationToken.None);
     }
 
-    /// <summary>Lets running commands finish what they have begun, but not longer than the limit.</summary>
+    /// <summary>Lets running commands finish the work that they have started. Cancels the commands when the time limit is reached.</summary>
     public async Task EndAsync(TimeSpan limit)
     {
         await _finish.CancelAsync();

@@ -4,7 +4,7 @@ using MailProxy.WebConsole.Api;
 
 namespace MailProxy.Hosting.Api;
 
-/// <summary>Answers the requests of the web console, by the same rules as those that come by HTTP.</summary>
+/// <summary>Answers the requests of the web console, with the same rules that apply to HTTP requests.</summary>
 internal sealed class ConsoleApi(CommandRun commands, ConsoleSignIn signIn) : IOperatorApi
 {
     public async Task<string> SendAsync(ApiRequest request, ClaimsPrincipal who, CancellationToken cancellationToken)
@@ -39,7 +39,7 @@ internal sealed class ConsoleApi(CommandRun commands, ConsoleSignIn signIn) : IO
             }
             else if (name == AdminCommandEvents.Out)
             {
-                // Other commands write one object on several lines.
+                // A command without progress output writes one JSON object across several lines, so the lines are collected.
                 output.Append(text);
             }
         }

@@ -92,7 +92,7 @@ internal sealed class OperatorApi(CommandRun commands)
     {
         var query = context.Request.Query.Select(entry => KeyValuePair.Create(entry.Key, entry.Value.ToString())).ToList();
 
-        // ASP.NET decodes everything in a path except the slash, which users' names may have.
+        // ASP.NET decodes everything in a path except %2F (a slash). User names may contain slashes, so %2F is decoded here.
         var (arguments, problem) = route.Fill(
             gap => (context.Request.RouteValues[gap] as string)?.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase), query);
         if (problem is not null)
@@ -115,7 +115,7 @@ internal sealed class OperatorApi(CommandRun commands)
             return;
         }
 
-        // Only mailproxy --api says who runs the command.
+        // Only "mailproxy --api" sends the operator's name. Other clients get a generic name in the audit log.
         command = command.Operator.Length > 0 ? command : command with { Operator = "an HTTP client" };
         var events = commands.RunAsync(command, parsed, context.Connection.RemoteIpAddress, context.RequestAborted);
         await (streams ? StreamAsync(context, events, tellsProgress) : AnswerAsync(context, events, RemoteCommands.Find(parsed) == true, tellsProgress));
@@ -127,11 +127,11 @@ internal sealed class OperatorApi(CommandRun commands)
         context.Response.ContentType = EventStream;
         context.Response.Headers.CacheControl = "no-store";
 
-        // The client learns at once that the request goes on, even if there is nothing to tell for minutes.
+        // The headers are sent at once, so that the client knows that the request is running, even if no output comes for minutes.
         await context.Response.Body.FlushAsync();
         await foreach (var (name, text) in events)
         {
-            // A command that tells its progress writes a JSON object on each line, which needs no quotes.
+            // Progress lines are already JSON objects, so they are not quoted as JSON strings.
             var data = name == AdminCommandEvents.Exit ? text
                 : tellsProgress && name == AdminCommandEvents.Out ? text.TrimEnd() : JsonSerializer.Serialize(text);
             if (!context.RequestAborted.IsCancellationRequested)

@@ -19,7 +19,7 @@ internal sealed class CloseRate(int leastRate)
         _due += Math.Max(left * (step / time), leastRate * step.TotalSeconds);
         var count = Math.Min(left, (int)_due);
 
-        // After a time without sessions, the node must not end many sessions at once.
+        // At most one unused session carries over to the next step. Otherwise a period without sessions would be followed by a burst.
         _due = Math.Min(_due - count, 1);
         return count;
     }

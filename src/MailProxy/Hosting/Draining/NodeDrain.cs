@@ -14,7 +14,8 @@ internal sealed class NodeDrain(LiveSessions sessions, NodeListeners listeners, 
     // Sessions are ended in steps of 100 ms. Going through 100,000 sessions takes a few milliseconds.
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
 
-    // Most logins take less time. At sockets from systemd, new clients wait meanwhile, so it must be short.
+    // How long a drain waits for logins in progress; most logins take less time. The wait must be short, because with systemd's socket activation, new clients
+    // are kept waiting during it.
     private static readonly TimeSpan LoginTime = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate = new();
@@ -118,7 +119,7 @@ internal sealed class NodeDrain(LiveSessions sessions, NodeListeners listeners, 
         }
     }
 
-    // A mail program whose login fails shows an error. One whose session ends just connects again.
+    // Waits for logins in progress. A mail program shows an error if its login is interrupted, but just reconnects if an established session ends.
     private async Task WaitForLoginsAsync(DrainPlan plan, long since, CancellationToken stop)
     {
         var end = time.GetElapsedTime(since) + LoginTime;

@@ -27,8 +27,9 @@ internal abstract class NodeReload<TConfig>(string name, TConfig first, ConfigSo
     public void Follow() => _follower = source is null ? null : new ConfigFollower(source.File, () => _ = RunAsync(isAsked: false), logger, time);
 
     /// <summary>Reads the configuration again. Never throws: errors are logged and returned.</summary>
-    /// <param name="isAsked">True if an operator has asked for the reload. For an operator, certificates, keys and passwords are read again even if the
-    /// configuration has not changed.</param>
+    /// <param name="isAsked">
+    /// True if an operator has asked for the reload. In that case, certificates, keys and passwords are read again even if the configuration has not changed.
+    /// </param>
     public async Task<AdminReload> RunAsync(bool isAsked)
     {
         await _turn.WaitAsync();

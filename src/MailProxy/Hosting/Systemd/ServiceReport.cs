@@ -2,13 +2,13 @@ using Microsoft.Extensions.Hosting.Systemd;
 
 namespace MailProxy.Hosting.Systemd;
 
-/// <summary>Tells systemd that a node is ready, how it is, and that it does not hang (sd_notify(3)). Without systemd, this class does nothing.</summary>
+/// <summary>Tells systemd when a node is ready, and sends status and watchdog messages (sd_notify(3)). Without systemd, this class does nothing.</summary>
 internal sealed class ServiceReport : IAsyncDisposable
 {
-    // The shortest WatchdogSec that makes sense is several times longer.
+    // The time between two watchdog messages. Any sensible WatchdogSec is several times longer.
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    // systemd ignores messages of more than 4,096 octets, and a character has up to four.
+    // The maximum length of the status in characters. systemd ignores messages of more than 4,096 octets, and a character takes up to four octets.
     private const int LongestStatus = 1_000;
 
     private readonly SystemdNotifier _notifier = new();
@@ -35,7 +35,7 @@ internal sealed class ServiceReport : IAsyncDisposable
         _end.Dispose();
     }
 
-    // A line end would begin another message, and the text can have names from files.
+    // Control characters are replaced, because a line feed would begin another message, and the status may contain names read from files.
     private static string StatusOf(INode node) => "STATUS=" + string.Concat(node.Status.Take(LongestStatus).Select(letter => char.IsControl(letter) ? ' ' : letter));
 
     private async Task ReportAsync(INode node, TimeProvider time)

@@ -3,8 +3,8 @@ using System.Buffers;
 namespace MailProxy.Logging.Access;
 
 /// <summary>
-/// Lines of the access log that wait for the target. All lines share one buffer, which is used again and again. Thousands of lines a second would otherwise
-/// keep the garbage collector busy.
+/// Lines of the access log that are waiting to be written. All lines share one reusable buffer. Allocating thousands of lines a second would keep the garbage
+/// collector busy.
 /// </summary>
 internal sealed class AccessBatch
 {
@@ -12,7 +12,7 @@ internal sealed class AccessBatch
     private readonly List<AccessLine> _lines = [];
     private int _written;
 
-    /// <summary>Where the next line is written, as JSON in UTF-8 without a line feed. <see cref="Add"/> ends it.</summary>
+    /// <summary>Write the next line here, as JSON in UTF-8 without a line feed. Then call <see cref="Add"/> to end the line.</summary>
     public IBufferWriter<byte> Text => _text;
 
     /// <summary>All lines that are not written yet, each with a line feed.</summary>
@@ -20,7 +20,7 @@ internal sealed class AccessBatch
 
     public int Count => _lines.Count - _written;
 
-    /// <param name="session">The session's id, or an empty text if the line is about lost lines.</param>
+    /// <param name="session">The session's id, or an empty string for a line that reports dropped lines.</param>
     public void Add(DateTimeOffset at, string session, string user)
     {
         var start = _lines.Count == 0 ? 0 : _lines[^1].End + 1;
@@ -31,7 +31,7 @@ internal sealed class AccessBatch
     /// <summary>The first line that is not written yet.</summary>
     public (AccessLine Line, string Json) First => (_lines[_written], Encoding.UTF8.GetString(_text.WrittenSpan[_lines[_written].Start.._lines[_written].End]));
 
-    /// <summary>Forgets the first lines, because they are written.</summary>
+    /// <summary>Removes the first <paramref name="count"/> lines, after they have been written.</summary>
     public void Remove(int count)
     {
         _written += count;

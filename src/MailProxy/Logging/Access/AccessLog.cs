@@ -3,17 +3,18 @@ using MailProxy.Proxy.Sessions;
 namespace MailProxy.Logging.Access;
 
 /// <summary>
-/// Writes one JSON line for each session. Sessions never wait for the target: if it is too slow, lines are dropped, and a later line tells how many.
+/// Writes one JSON line for each session. Sessions never wait for the output (a file, journald or syslog). If the output is too slow, lines are dropped, and a
+/// later line tells how many.
 /// </summary>
 internal sealed class AccessLog : IDisposable
 {
-    /// <summary>The most sessions that wait for the thread that writes. They take about 10 MB, and that thread may hold as many again.</summary>
+    /// <summary>The maximum number of session records in the queue. They take about 10 MB. The writer thread may hold the same number again.</summary>
     internal const int MostWaiting = 20_000;
 
-    // Lines are written together, because opening the file costs more than a line.
+    // Lines are collected for this time and written as a batch, because opening the file costs more than writing a line.
     private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(100);
 
-    // After an error, such as a full disk.
+    // The delay before a retry after a write error, such as a full disk.
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     // Before the process ends, it waits until the last lines are written, but not longer than this.
@@ -137,7 +138,8 @@ internal sealed class AccessLog : IDisposable
         }
     }
 
-    // Waits until there are sessions. Returns false if the log was disposed and all are written. If lines were dropped, gap is the text that says so.
+    // Waits until the queue has session records. Returns false if the log was disposed and all records are written. If lines were dropped, "gap" gets a message
+    // that says how many.
     private bool TryTake(out string? gap)
     {
         lock (_gate)

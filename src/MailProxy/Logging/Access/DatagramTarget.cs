@@ -3,7 +3,7 @@ namespace MailProxy.Logging.Access;
 /// <summary>Sends each line as a datagram to journald or syslog.</summary>
 /// <param name="name">The target's name in error messages.</param>
 /// <param name="dial">Connects a new socket.</param>
-/// <param name="textOf">Puts a line into the form that the target expects.</param>
+/// <param name="textOf">Formats a line for the target.</param>
 internal sealed class DatagramTarget(string name, Func<Socket> dial, Func<AccessLine, string, string> textOf) : IAccessTarget
 {
     // RFC 5424 6.2.1: facility 2 (mail), severity 6 (informational).

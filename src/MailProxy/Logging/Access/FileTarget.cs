@@ -17,7 +17,7 @@ internal sealed class FileTarget(string path) : IAccessTarget
             }
             catch (IOException)
             {
-                // The disk is full. The lines are written again later, so a part of them must not stay.
+                // The disk is full. The partial write is undone, because the whole batch will be written again later.
                 file.SetLength(end);
                 throw;
             }

@@ -4,7 +4,8 @@ using System.Text.Encodings.Web;
 namespace MailProxy.Logging.Access;
 
 /// <summary>
-/// Writes properties of a JSON object. A session's line has up to 28 of them, and <see cref="Utf8JsonWriter"/> needs three times as many instructions.
+/// Writes JSON properties directly, for speed. A session's line has up to 28 properties, and <see cref="Utf8JsonWriter"/> would need three times as many CPU
+/// instructions.
 /// </summary>
 internal static class JsonProperties
 {
@@ -21,8 +22,8 @@ internal static class JsonProperties
             output.Write(start);
             output.Write("\""u8);
 
-            // The lines are read by programs and people, and never become a part of a web page.
-            // Encoding.UTF8 replaces half a surrogate pair, for which the JSON encoder would throw.
+            // The relaxed encoder is safe here, because the lines never become part of a web page. The value goes through Encoding.UTF8 first, which replaces
+            // unpaired surrogates. The JSON encoder would throw on them.
             output.Write(JsonEncodedText.Encode(Encoding.UTF8.GetBytes(value.ToString()), JavaScriptEncoder.UnsafeRelaxedJsonEscaping).EncodedUtf8Bytes);
             output.Write("\""u8);
             return;
@@ -36,7 +37,7 @@ internal static class JsonProperties
         output.Advance(start.Length + length + 2);
     }
 
-    /// <summary>Writes nothing if there is no text.</summary>
+    /// <summary>Writes a text property, unless its value is null or empty.</summary>
     public static void WriteIfAny(this IBufferWriter<byte> output, ReadOnlySpan<byte> start, string? value)
     {
         if (!string.IsNullOrEmpty(value))
@@ -53,7 +54,7 @@ internal static class JsonProperties
         output.Advance(start.Length + length);
     }
 
-    /// <summary>Writes seconds with three decimals, such as 3.500. .NET's own way for numbers with a point is ten times slower.</summary>
+    /// <summary>Writes seconds with three decimals, such as 3.500. .NET's own formatting of decimal fractions is ten times slower.</summary>
     public static void WriteSeconds(this IBufferWriter<byte> output, ReadOnlySpan<byte> start, TimeSpan value)
     {
         var milliseconds = (value.Ticks + (TimeSpan.TicksPerMillisecond / 2)) / TimeSpan.TicksPerMillisecond;

@@ -3,14 +3,14 @@ using Microsoft.Win32.SafeHandles;
 namespace MailProxy.Logging.Access;
 
 /// <summary>
-/// Keeps a growing file out of Linux's page cache, so that the same few pages are used again. In a virtual machine, a new page can cost more CPU time than
-/// all the lines in it.
+/// Keeps a growing file out of Linux's page cache, so that the same few pages are used again. In a virtual machine, allocating a new page can cost more CPU
+/// time than producing all the log lines in it.
 /// </summary>
 internal static class PageCache
 {
     private const long StepOctets = 1024 * 1024;
 
-    // Linux frees a page only when it is on the disk, which takes a moment. So each call also covers the last 4 MiB before the new data.
+    // Linux frees a page only after it has been written to disk, which takes a moment. So each call also covers the last 4 MiB before the new data.
     private const long ReachOctets = 4 * StepOctets;
 
     // POSIX_FADV_DONTNEED

@@ -7,7 +7,7 @@ namespace MailProxy.Logging.Access;
 /// <param name="hash">Replaces users' names; null to write them as they are.</param>
 internal sealed class SessionJson(string node, UserNameHash? hash)
 {
-    // In characters. An IPv6 address with the name of its network interface is the longest.
+    // The maximum length of an address in characters. The longest case is an IPv6 address with the name of its network interface.
     private const int LongestAddress = 80;
 
     private static readonly byte[][] PhaseStarts = [.. Enum.GetNames<SessionPhase>().Select(name => Encoding.UTF8.GetBytes($"\"{name}\":"))];
@@ -42,7 +42,8 @@ internal sealed class SessionJson(string node, UserNameHash? hash)
         var time = _start.AsSpan("{\"time\":\"".Length);
         if (second != _second)
         {
-            // Thousands of lines have the same second, and a date takes as long to write as half of a line.
+            // The date is formatted only when the second changes. Thousands of lines share a second, and formatting a date takes as long as writing half a
+            // line.
             _second = second;
             at.UtcDateTime.TryFormat(time, out _, "yyyy-MM-ddTHH:mm:ss.000Z", CultureInfo.InvariantCulture);
         }
@@ -67,7 +68,7 @@ internal sealed class SessionJson(string node, UserNameHash? hash)
         output.WriteIfAny(",\"error\":"u8, session.Failure);
         if (hash is null)
         {
-            // The detail often contains the name that the client typed.
+            // The detail is written only if names are not hashed, because it often contains the user name that the client sent.
             output.WriteIfAny(",\"errorDetail\":"u8, session.FailureDetail);
         }
 
@@ -101,7 +102,7 @@ internal sealed class SessionJson(string node, UserNameHash? hash)
         }
     }
 
-    // Most clients come to the same address of this node.
+    // The text of the last local address is cached, because most clients connect to the same address of this node.
     private string TextOf(IPEndPoint? local)
     {
         if (local is not null && !local.Equals(_local.EndPoint))
@@ -114,7 +115,8 @@ internal sealed class SessionJson(string node, UserNameHash? hash)
 
     private string? Hidden(string? name) => name is null || hash is null ? name : hash.Of(name);
 
-    // If a pin chose the store, the text names the pin's key in Consul, and the key contains the user's name.
+    // Replaces the user's name in a text by its hash. If the user is pinned to a store, the text names the pin's key in Consul, and that key contains the
+    // user's name.
     private string? Without(SessionRecord session, string? text) =>
         hash is null || string.IsNullOrEmpty(session.User) ? text : text?.Replace(session.User, hash.Of(session.User), StringComparison.OrdinalIgnoreCase);
 }
