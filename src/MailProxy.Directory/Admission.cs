@@ -1,8 +1,7 @@
 namespace MailProxy.Directory;
 
 /// <summary>
-/// Lets a limited number of callers work at the same time. A limited number of further callers can wait. If both limits are reached, a new caller is refused at
-/// once.
+/// Limits how many callers work at the same time, and how many more can wait in a queue. If the queue is full, a new caller is refused at once.
 /// </summary>
 internal sealed class Admission(int atOnce, int waiting) : IDisposable
 {

@@ -28,8 +28,8 @@ public sealed record AuthenticationRequest(
     public bool IsVouched { get; init; }
 
     /// <summary>
-    /// True if an operator, and not a client, asks for the state of the account. The operator learns whether the password is locked or has expired.
-    /// <see cref="IsVouched"/> must be true as well.
+    /// True if this is not a login, but an operator's query for the state of the account. The result then also says whether the password is locked or has
+    /// expired. <see cref="IsVouched"/> must be true as well.
     /// </summary>
     public bool IsInspection { get; init; }
 
@@ -42,8 +42,8 @@ public sealed record AuthenticationRequest(
     public Action<string>? Trace { get; init; }
 
     /// <summary>
-    /// Makes a request for an operator who asks for the state of an account. The request has a trace that does nothing, because requests with a trace bypass
-    /// the cache.
+    /// Creates the request for an operator's query about the state of an account. To bypass the cache, the request has a <see cref="Trace"/> callback that does
+    /// nothing.
     /// </summary>
     internal static AuthenticationRequest ForInspection(string user, string protocol) =>
         new(user, "", new Secret([]), "PLAIN", protocol, null, IsEncrypted: true) { IsVouched = true, IsInspection = true, Trace = static _ => { } };

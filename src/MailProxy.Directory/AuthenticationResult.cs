@@ -7,12 +7,12 @@ namespace MailProxy.Directory;
 /// The reason for the outcome, such as the server or the rule that decided. The reason is written to the log, but clients never see it. The reason contains no
 /// secret.
 /// </param>
-/// <param name="Refusal">The directory's own words for a refusal, or null if the client gets the usual answer for this outcome.</param>
+/// <param name="Refusal">The directory's custom refusal message, or null if the client gets the usual answer for this outcome.</param>
 public sealed record AuthenticationResult(AuthenticationOutcome Outcome, DirectoryUser? User = null, string Detail = "", RefusalWords? Refusal = null)
 {
     /// <summary>
-    /// If one user logs in on behalf of another: the user whose password was checked. Null for a normal login. The login must obey the access rules of both
-    /// users.
+    /// The user whose password was checked, if that user logs in on behalf of another user. Null for a normal login. The login must obey the access rules of
+    /// both users.
     /// </summary>
     public DirectoryUser? Actor { get; init; }
 
@@ -24,17 +24,16 @@ public sealed record AuthenticationResult(AuthenticationOutcome Outcome, Directo
 
     /// <summary>
     /// True if the directory answered with data that the proxy cannot use, such as an unknown password scheme. Some administrators write such data to lock an
-    /// account. So the login must fail, even if the cache still has an older answer that would accept it.
+    /// account. So the login must fail, even if the cache still has an earlier successful login.
     /// </summary>
     public bool HasAnswered { get; init; }
 
     /// <summary>
-    /// True if an operator asked about an account, but its state and store are not known. Some directories reveal a user's state and store only to a client
-    /// with the right password.
+    /// True if the directory cannot tell an operator the account's state and mail store. Some directories reveal these only when they get the user's password.
     /// </summary>
     public bool IsUntold { get; init; }
 
-    /// <summary>The name that the log shows for a refused login. Null if the log shows the name that the client wrote (<see cref="TypedName"/>).</summary>
+    /// <summary>The text to log in place of the user name of a refused login. Null to log the name that the client sent (<see cref="TypedName"/>).</summary>
     public string? LoggedName { get; init; }
 
     /// <summary>

@@ -1,7 +1,7 @@
 namespace MailProxy.Directory;
 
 /// <summary>
-/// Computes pauses that double with each failure in a row. The pauses are partly random, so that nodes that failed at the same time retry at different times.
+/// Exponential backoff with jitter: the pause doubles with each consecutive failure. The jitter keeps nodes that failed together from retrying together.
 /// </summary>
 internal static class Backoff
 {
@@ -9,7 +9,7 @@ internal static class Backoff
     private const int MostDoublings = 20;
 
     /// <summary>Returns the pause before the next attempt.</summary>
-    /// <param name="failures">The number of failures in a row before this one: 0 for the first failure.</param>
+    /// <param name="failures">The number of consecutive failures, not counting the latest: 0 after the first failure.</param>
     public static TimeSpan After(int failures, TimeSpan first, TimeSpan longest, double chance)
     {
         var full = first * (1L << Math.Clamp(failures, 0, MostDoublings));

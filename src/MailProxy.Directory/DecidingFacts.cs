@@ -1,8 +1,8 @@
 namespace MailProxy.Directory;
 
 /// <summary>
-/// The facts about a connection on which a directory's answer depends. A cached answer is used again only if these facts are the same. The credentials, the
-/// protocol and the use of TLS are not listed here, because the answers of every directory depend on them.
+/// The properties of a connection that can change a directory's answer, and so are part of the cache key. The credentials, the protocol and the use of TLS are
+/// not listed here, because the answers of every directory depend on them.
 /// </summary>
 [Flags]
 public enum DecidingFacts

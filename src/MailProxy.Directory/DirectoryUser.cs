@@ -1,7 +1,7 @@
 namespace MailProxy.Directory;
 
 /// <param name="Name">The user's canonical name: <c>local@domain</c> in lower case.</param>
-/// <param name="Home">The id of the user's store, or null if the directory names none.</param>
+/// <param name="Home">The id of the mail store that has the user's mailbox, or null if the directory names none.</param>
 /// <param name="Attributes">Further values that the directory returned for the user, such as the quota. Their names are in lower case.</param>
 /// <param name="Address">
 /// The address of the user's store, or null if the directory names none. Some directories name an address instead of a store's id.
@@ -17,7 +17,9 @@ public sealed record StoreAddress(string Host, int Port)
     public override string ToString() => Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 }
 
-/// <summary>The directory's credentials for the user's store, which the proxy sends in place of the client's own.</summary>
+/// <summary>
+/// Credentials that the directory supplies for the login to the user's mail store. The proxy sends them in place of the client's credentials.
+/// </summary>
 /// <param name="Name">The user name for the store, or null if the proxy sends the user's canonical name.</param>
 /// <param name="Secret">The password for the store, or null if the proxy sends the client's password.</param>
 public sealed record StoreCredentials(string? Name, SealedSecret? Secret);

@@ -3,8 +3,8 @@ using System.Security.Authentication;
 namespace MailProxy.Directory;
 
 /// <summary>
-/// Facts about the client's connection. Some directories use these facts to decide about a login, or send them to another service. A fact is computed only when
-/// it is read, because most logins need no facts.
+/// Facts about the client's connection. Some directories use these facts to decide about a login, or send them to another service. The properties are computed
+/// lazily, because most logins do not need them.
 /// </summary>
 public interface IClientFacts
 {

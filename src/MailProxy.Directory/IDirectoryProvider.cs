@@ -10,8 +10,8 @@ public interface IDirectoryProvider : IUserDirectory, IAsyncDisposable
     ValueTask StartAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// A problem to report, even though the directory answers: one sentence, or null if there is none. For example, the users' file has an error, and its last
-    /// good version stays in use.
+    /// A one-sentence warning about a problem that does not stop the directory from answering, or null. For example, the users' file has an error, so its last
+    /// valid version stays in use.
     /// </summary>
     string? Notice { get; }
 

@@ -13,10 +13,7 @@ public interface IUserDirectory
 
     ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken);
 
-    /// <summary>
-    /// Returns the salt and the rounds with which a user's SCRAM keys are made from the password. A SCRAM client needs the salt and the rounds before it can
-    /// log in.
-    /// </summary>
+    /// <summary>Returns the salt and the iteration count of a user's SCRAM keys. A SCRAM client needs both to derive the keys from the password.</summary>
     ValueTask<ChallengeResult> ChallengeAsync(ChallengeRequest request, CancellationToken cancellationToken) =>
         ValueTask.FromResult(StoredKeys.NotShown("this directory"));
 
@@ -32,8 +29,8 @@ public interface IUserDirectory
     int Forget(string user) => 0;
 
     /// <summary>
-    /// Returns the state of an account, for operators. The method compares no password, uses no cached answer and does not count as a login attempt. If the
-    /// user can log in only from some addresses, or cannot use this protocol, the outcome is NotAuthorized, and the result names the user.
+    /// Returns the state of an account, for operators. The method compares no password, uses no cached answer and does not count as a login attempt. The
+    /// outcome is NotAuthorized if the user is restricted to certain networks or may not use this protocol. The result then still contains the user.
     /// </summary>
     ValueTask<AuthenticationResult> InspectAsync(string user, string protocol, CancellationToken cancellationToken) =>
         AuthenticateAsync(AuthenticationRequest.ForInspection(user, protocol), cancellationToken);

@@ -1,6 +1,6 @@
 namespace MailProxy.Directory;
 
-/// <summary>A file with random bytes that is the same on all proxies.</summary>
+/// <summary>Reads a secret key from a file of random bytes. All proxies have the same file.</summary>
 public static class KeyFile
 {
     private const int LeastOctets = 32;

@@ -3,7 +3,8 @@ namespace MailProxy.Directory;
 public static class LoginName
 {
     /// <summary>
-    /// Returns "a blank in front" or "a blank at its end", or null if the name has neither. Blanks at the ends are easy to overlook, and no login accepts them.
+    /// Describes leading or trailing white space in a name, for an error message. Returns null if there is none. Such white space is easy to overlook, and no
+    /// login accepts it.
     /// </summary>
     public static string? BlankOf(string name)
     {

@@ -3,7 +3,7 @@ namespace MailProxy.Directory;
 /// <param name="Users">The user with this address, or all users behind an alias. The list is empty if the address was not found.</param>
 public sealed record LookupResult(LookupOutcome Outcome, IReadOnlyList<DirectoryUser> Users, string Detail = "")
 {
-    /// <summary>The foreign addresses among the members of an alias or group. Mail for foreign addresses goes through the relay for other domains.</summary>
+    /// <summary>The members of an alias or group whose domains are not local. Their mail goes through the outbound relay.</summary>
     public IReadOnlyList<string> Elsewhere { get; init; } = [];
 }
 
@@ -12,7 +12,9 @@ public enum LookupOutcome
     /// <summary>The address belongs to a user, or is an alias for one or more users.</summary>
     Found,
 
-    /// <summary>The domain is local, but nobody has the address. The address of a disabled user is found, because disabled users still get mail.</summary>
+    /// <summary>
+    /// The domain is local, but nobody has the address. A disabled user gives <see cref="Found"/> instead, because disabled users still get mail.
+    /// </summary>
     NoSuchUser,
 
     NotOurDomain,

@@ -8,7 +8,7 @@ public readonly record struct MasterName(string User, string Master)
     /// <summary>
     /// Splits a name at its first separator, as Dovecot does. Returns null if the name has no separator, or if one of the two names would be empty.
     /// </summary>
-    /// <param name="separator">The character between the two users, or an empty text if names are never split.</param>
+    /// <param name="separator">The character between the two user names, or an empty text if names are never split.</param>
     public static MasterName? Of(string name, string separator)
     {
         ArgumentNullException.ThrowIfNull(name);

@@ -77,7 +77,7 @@ public class ProviderOptions
             _ => [$"{path}:{nameof(Provider)}: '{Provider}' is not a provider; there are: {Known}"],
         };
 
-    /// <summary>The characters that can separate the user from a detail in an address, such as <c>+</c> in <c>bob+shop@example.org</c>.</summary>
+    /// <summary>The characters that separate the user from a subaddress, such as <c>+</c> in <c>bob+shop@example.org</c>.</summary>
     internal string Delimiters => RecipientDelimiter ?? ChainDelimiter ?? AddressName.UsualDelimiters;
 
     /// <summary>The chain's setting <c>RecipientDelimiter</c>, or null if no chain sets it.</summary>

@@ -1,8 +1,8 @@
 namespace MailProxy.Directory;
 
 /// <summary>
-/// A secret that is encrypted while it is cached, perhaps for hours. Only the client's own password decrypts the secret, so nobody else who reads the memory
-/// can use it. Each session decrypts a copy for itself, and clears this copy after use.
+/// A secret that is encrypted while it is cached, which can be for hours. Only the client's own password decrypts the secret, so nobody else who reads the
+/// memory can use it. Each session decrypts a copy for itself, and clears this copy after use.
 /// </summary>
 public sealed class SealedSecret
 {
@@ -16,7 +16,7 @@ public sealed class SealedSecret
 
     private SealedSecret(byte[] octets) => _sealed = octets;
 
-    /// <summary>Encrypts a copy of the secret. The caller must clear the original secret.</summary>
+    /// <summary>Encrypts a copy of the secret. The caller must wipe the original from memory.</summary>
     /// <param name="by">The client's password, which is needed to decrypt the secret.</param>
     public static SealedSecret Seal(ReadOnlySpan<byte> secret, Secret by)
     {

@@ -5,7 +5,7 @@ namespace MailProxy.Directory;
 /// </summary>
 public sealed class Secret(byte[] octets) : IDisposable
 {
-    /// <summary>The secret in UTF-8, or nothing after the object was disposed.</summary>
+    /// <summary>The secret in UTF-8, or empty after the object was disposed.</summary>
     public ReadOnlyMemory<byte> Octets { get; private set; } = octets;
 
     public override string ToString() => "***";

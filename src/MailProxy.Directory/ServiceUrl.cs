@@ -2,8 +2,8 @@ namespace MailProxy.Directory;
 
 /// <summary>
 /// A URL of an HTTP service, and whether it works. After a failure, the URL is paused: it gets no requests for a while. The pause doubles with each further
-/// failure in a row. The URL counts as down if it cannot be reached or fails for three different users. A failure for a single user may have its cause in that
-/// user's data.
+/// failure in a row. The URL counts as down if it cannot be reached or fails for three different users. Failures for a single user are not enough, because that
+/// user's data may be the cause.
 /// </summary>
 /// <param name="name">The URL as log lines show it, without secrets.</param>
 /// <param name="problem">The reason why the URL cannot be used yet, or null if it can.</param>
@@ -62,9 +62,7 @@ internal class ServiceUrl(Uri url, string name, TimeSpan shortestPause, TimeSpan
     }
 
     /// <summary>Records that the service can be reached. Returns true if the URL had failed before.</summary>
-    /// <param name="hasAnswered">
-    /// True if the service has answered a request, so that the next pause is short again. False if it has only accepted a connection.
-    /// </param>
+    /// <param name="hasAnswered">True if the service has answered a request, which resets the backoff. False if it has only accepted a connection.</param>
     public bool Restore(bool hasAnswered = true)
     {
         if (_problem is null && _failures == 0)

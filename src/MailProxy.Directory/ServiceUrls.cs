@@ -1,7 +1,7 @@
 namespace MailProxy.Directory;
 
 /// <summary>The URLs of an HTTP service. A URL that failed is tested in the background, so that the node becomes ready again even if nobody logs in.</summary>
-/// <param name="probe">Tests a URL and records the result in it. The function throws only when it is cancelled.</param>
+/// <param name="probe">Tests a URL and records the result in the URL's object. The function throws only when it is cancelled.</param>
 internal sealed class ServiceUrls<T>(IReadOnlyList<T> urls, Func<T, CancellationToken, Task> probe, TimeProvider time) : IAsyncDisposable
     where T : ServiceUrl
 {
@@ -28,8 +28,8 @@ internal sealed class ServiceUrls<T>(IReadOnlyList<T> urls, Func<T, Cancellation
     }
 
     /// <summary>
-    /// Returns the URLs for a login, in the order in which they are tried. A URL that failed is left out for some time. If this is the case for all URLs,
-    /// the method returns the one that is due next, so that every login tries at least one URL.
+    /// Returns the URLs for a login, in the order in which they are tried. URLs that are paused after a failure are left out. If all URLs are paused, the
+    /// method returns the URL whose pause ends first, so that every login tries at least one URL.
     /// </summary>
     public IReadOnlyList<T> Candidates()
     {

@@ -6,7 +6,7 @@ public static class TypedName
     // The log shows at most this many characters of a name, which is enough for nearly every address.
     private const int Longest = 128;
 
-    /// <summary>The text that stands in the log in place of a secret name.</summary>
+    /// <summary>The text that is logged in place of a user name that must not be shown.</summary>
     public const string Hidden = "(not shown)";
 
     /// <summary>

@@ -11,8 +11,10 @@ namespace MailProxy.Directory;
 public static class UserDirectoryFactory
 {
     /// <summary>Creates the directory. Until <see cref="IDirectoryProvider.StartAsync"/> is called, the directory answers "temporarily unavailable".</summary>
-    /// <param name="shared">The object that counts wrong passwords for all nodes together in Redis, or null if each node counts for itself.</param>
-    /// <param name="masterSeparator">The character between the two users in a <see cref="MasterName"/>, or an empty text if there are no master users.</param>
+    /// <param name="shared">The object that counts wrong passwords for all nodes together in Redis, or null if each node uses only its own counts.</param>
+    /// <param name="masterSeparator">
+    /// The character between the two user names in a <see cref="MasterName"/>, or an empty text if there are no master users.
+    /// </param>
     public static IDirectoryProvider Create(
         DirectoryOptions options, ILoggerFactory loggers, TimeProvider time, RedisCounts? shared = null, string masterSeparator = "")
     {

@@ -1,7 +1,7 @@
 namespace MailProxy.Directory.Editing;
 
 /// <summary>
-/// Lets only one command at a time change a file. The file is replaced as a whole, so that a reader never sees half of it, even after a crash. The file keeps
+/// Lets only one command at a time change a file. The file is replaced atomically, so that a reader never sees half of it, even after a crash. The file keeps
 /// its mode and owner. A second command waits for the first, so that no change is lost.
 /// </summary>
 public sealed class FileLock : IDisposable
@@ -79,7 +79,7 @@ public sealed class FileLock : IDisposable
             return;
         }
 
-        // The owner and the group are set before the mode. In the other order, the group of the user who runs the command could read the file for a moment.
+        // The owner and the group are set before the mode. Otherwise the file would be readable for a moment by the group of the user who runs the command.
         if (!System.IO.File.Exists(_path))
         {
             // The service must be able to read the file, so the file gets the group of its folder. The folder /etc/mailproxy belongs to the service's group.

@@ -1,6 +1,6 @@
 namespace MailProxy.Directory.Editing;
 
-/// <summary>The user and group that own a file. .NET has no API for them, so this type calls Linux itself.</summary>
+/// <summary>The user and group that own a file. .NET has no API for them, so this type calls the Linux API directly.</summary>
 public readonly record struct FileOwner(uint User, uint Group)
 {
     // Constants of the system call statx(2), which are the same on all architectures.

@@ -49,7 +49,7 @@ internal sealed class TextChanges(ReadOnlyMemory<byte> octets)
             yield return (place.LastEnd, place.LastEnd, ",");
         }
 
-        // New values are inserted after all existing values and comments. Only white space and the closing bracket come after them.
+        // New values are inserted after all existing values and comments. Only white space and the closing bracket follow the new values.
         var tail = place.Close;
         while (tail > place.LastEnd && octets.Span[tail - 1] is (byte)' ' or (byte)'\t' or (byte)'\r' or (byte)'\n')
         {

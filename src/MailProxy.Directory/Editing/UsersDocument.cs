@@ -4,8 +4,8 @@ using System.Text.Json.Serialization;
 namespace MailProxy.Directory.Editing;
 
 /// <summary>
-/// The users' file, for a command that changes it. Comments, order and white space stay as they are. After a change, the file is checked in the same way as
-/// when the directory reads it.
+/// An editable copy of the JSON file that lists the users. Edits preserve comments, order and white space. The edited file is validated in the same way as when
+/// the directory loads it.
 /// </summary>
 public sealed class UsersDocument
 {
@@ -33,7 +33,7 @@ public sealed class UsersDocument
 
     private UsersDocument(ReadOnlyMemory<byte> octets, string defaultDomain, string delimiters)
     {
-        // Editors on Windows begin a file with a byte order mark, and expect the mark when they open the file again.
+        // A byte order mark is preserved, because editors on Windows write it and expect to find it again.
         var start = octets.Span.StartsWith("\uFEFF"u8) ? 3 : 0;
         (_mark, _configuredDomain, _delimiters) = (octets[..start].ToArray(), defaultDomain, delimiters);
         _changes = new TextChanges(octets[start..]);

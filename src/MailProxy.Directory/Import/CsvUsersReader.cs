@@ -3,7 +3,7 @@ namespace MailProxy.Directory.Import;
 /// <summary>Reads users from a CSV file that a spreadsheet or a database has written. The first line of the file must name the columns.</summary>
 public static class CsvUsersReader
 {
-    // The possible headings of the column with the user's name. If a file has several of these headings, the first one in this list is used. "name" is the
+    // The possible headings of the column with the user's name. If a file has several of these headings, the first match in this list is used. "name" comes
     // last, because a column with this heading often contains the person's name.
     private static readonly string[] Names = ["email", "emailaddress", "mail", "address", "username", "user", "login", "name"];
     private static readonly string[] Passwords = ["password", "passwd", "hash"];
@@ -88,8 +88,7 @@ public static class CsvUsersReader
         return users.ToFile();
     }
 
-    // Searches the headings for each of these names in turn. Returns the index of the first column that is found, or -1. The comparison ignores upper and lower
-    // case, blanks, "-" and "_".
+    // Returns the index of the column for the first name that matches a heading, or -1. The comparison ignores case, blanks, "-" and "_".
     private static int Find(string[] headings, string[] names)
     {
         var known = Array.ConvertAll(headings, heading => string.Concat(heading.Where(char.IsAsciiLetterOrDigit)).ToLowerInvariant());

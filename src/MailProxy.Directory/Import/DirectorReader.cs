@@ -54,7 +54,7 @@ public static partial class DirectorReader
             notes.Add(line, $"{host} was removed while the Director ran, and is left out");
         }
 
-        // If the file lists the servers of the running Director, the servers in its configuration are ignored.
+        // The output of "doveadm director dump" or "status" lists the servers actually in use. If the file has such output, the configured servers are ignored.
         var hasState = hasDump || hasStatus;
         if (!hasState)
         {

@@ -80,8 +80,8 @@ internal sealed class DoveconfSettings
     }
 
     /// <summary>
-    /// Returns the ports and the logins that the Director uses for its servers, as the meta values that a store has in Consul. The result is empty if the file
-    /// has no settings.
+    /// Returns the ports and the login method that the Director uses for its servers, in the form of a mail store's metadata in Consul. The result is empty if
+    /// the file has no settings.
     /// </summary>
     public IReadOnlyDictionary<string, string> Meta(LineNotes notes)
     {
@@ -90,7 +90,7 @@ internal sealed class DoveconfSettings
             return new Dictionary<string, string>();
         }
 
-        // For LMTP, a Director has only one port number: its own port is also the port of its servers.
+        // A Director forwards LMTP to the same port number on which it listens itself.
         var lmtp = _settings.LastOrDefault(
             setting => setting.Block.StartsWith("service lmtp/inet_listener", StringComparison.Ordinal) && setting is { Key: "port", Value: not "0" });
         var fields = Fields().ToList();
@@ -159,7 +159,7 @@ internal sealed class DoveconfSettings
         {
             for (var index = octets.Length - 1; index >= 0 && ++octets[index] == 0; index--)
             {
-                // The last octet passed 255 and became 0, so the loop also adds 1 to the octet before it.
+                // This octet wrapped from 255 to 0, so the loop carries 1 to the octet before it.
             }
 
             hosts.Add(new IPAddress(octets).ToString());

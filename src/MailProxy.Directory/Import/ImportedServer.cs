@@ -10,6 +10,6 @@ public sealed record ImportedServer(string Host)
 
     public bool IsDown { get; init; }
 
-    /// <summary>The meta values of a store in Consul: <c>tls</c>, <c>login</c>, and the port of each protocol.</summary>
+    /// <summary>The metadata for registering this server as a mail store in Consul: <c>tls</c>, <c>login</c>, and the port of each protocol.</summary>
     public IReadOnlyDictionary<string, string> Meta { get; init; } = new Dictionary<string, string>();
 }

@@ -7,7 +7,7 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
 {
     private const string Nets = "allow_nets";
 
-    // Dovecot's fields for mail folders and user ids. A proxy does not need them, so no note is written about them.
+    // Dovecot's fields for mail folders and user ids. A proxy does not need them, so the import's report does not mention them.
     private static readonly string[] OfStores = ["userdb_uid", "userdb_gid", "userdb_home", "userdb_mail"];
 
     private readonly Dictionary<string, int> _lines = new(StringComparer.Ordinal);
@@ -28,7 +28,7 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
     /// <summary>Counts a field that is not imported. The import's report lists the fields that are not imported.</summary>
     public void Ignore(string what) => _ignored[what] = _ignored.GetValueOrDefault(what) + 1;
 
-    /// <summary>Adds a note about this line that the import shows to the operator.</summary>
+    /// <summary>Adds a note for the operator about a line of the imported file.</summary>
     public void Note(int line, string text) => _notes.Add(line, text);
 
     /// <param name="port">The server's port, or null if the server has the usual port for each protocol.</param>
@@ -101,7 +101,7 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
     /// <summary>Adds the password to a user. If the password cannot be used to log in, the method adds an error and returns null.</summary>
     /// <param name="written">The password as the file writes it, with or without a scheme.</param>
     /// <param name="usual">
-    /// The usual password scheme of this file format, or null if there is none. The usual scheme is used only if neither the password nor the operator names a
+    /// The default password scheme of this file format, or null if there is none. The default is used only if neither the password nor the operator names a
     /// scheme.
     /// </param>
     public ImportedUser? WithPassword(ImportedUser user, string written, string? usual, bool isElsewhere = false)
@@ -121,7 +121,7 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
             return null;
         }
 
-        // If a password names its scheme, or begins with "$" (crypt(3)), the operator's scheme is ignored.
+        // If a password names its scheme, or begins with "$" (crypt(3)), the scheme in the import options is ignored.
         if ((Readable(written) ?? (written[0] == '$' ? Readable($"{{CRYPT}}{written}") : null)) is { } stored)
         {
             return user with { Password = stored };
@@ -146,7 +146,8 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
     }
 
     /// <summary>
-    /// Adds to the user what Dovecot's passdb fields contain: the mail server, <c>allow_nets</c> and <c>nologin</c>. Other passdb fields are only counted.
+    /// Copies these Dovecot passdb fields to the user: the mail server, <c>allow_nets</c> and <c>nologin</c>. Other passdb fields are only counted for the
+    /// import's report.
     /// </summary>
     public ImportedUser WithFields(ImportedUser user, IReadOnlyList<KeyValuePair<string, string>> fields, ProxyFields proxy)
     {
@@ -194,7 +195,7 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
 /// <summary>The operator's options for an import. They supply what the imported file does not say.</summary>
 /// <param name="DefaultDomain">The domain that is added to names without a domain. Null if every name must have a domain.</param>
 /// <param name="Scheme">
-/// The scheme of passwords for which the file names no scheme: for example <c>SHA512-CRYPT</c>, or <c>PLAIN</c> for passwords in clear. Null means the usual
+/// The scheme of passwords for which the file names no scheme: for example <c>SHA512-CRYPT</c>, or <c>PLAIN</c> for passwords in clear. Null means the default
 /// scheme of the file format.
 /// </param>
 public sealed record ImportOptions(string? DefaultDomain, string? Scheme)

@@ -5,7 +5,7 @@ namespace MailProxy.Directory.Import;
 /// <summary>Reads the fields by which a Dovecot passdb sends a user to another server. Adds a note for each field that MailProxy does not support.</summary>
 internal sealed class ProxyFields
 {
-    /// <summary>The note for a user who has a different name at the mail server.</summary>
+    /// <summary>The note that the import reports if a user has a different name on the mail server.</summary>
     public const string OtherName =
         "the server knows the user by another name. The proxy logs in by the name in its directory; an auth_http service can name another";
 
@@ -51,13 +51,13 @@ internal sealed class ProxyFields
     public string? Port { get; private set; }
 
     /// <summary>
-    /// How the server's port uses TLS: <c>none</c>, <c>starttls</c> or <c>implicit</c>. A store in Consul has the same values in its meta data.
+    /// How the server's port uses TLS: <c>none</c>, <c>starttls</c> or <c>implicit</c>. A mail store's metadata in Consul uses the same values.
     /// </summary>
     public string Tls { get; private set; } = "none";
 
     /// <summary>
-    /// How the proxy logs in to the server, with the same values as in the meta data of a store in Consul. If the fields contain no password, Dovecot sends the
-    /// user's own password.
+    /// How the proxy logs in to the server, as a value for a mail store's metadata in Consul. If the fields contain no password, Dovecot sends the user's own
+    /// password.
     /// </summary>
     public string Login { get; private set; } = "password";
 

@@ -2,7 +2,7 @@ using MailProxy.Directory.Editing;
 
 namespace MailProxy.Directory.Import;
 
-/// <summary>Adds imported users to a users' file. Users who are already in the file change only if the operator asks for it.</summary>
+/// <summary>Adds imported users to a users' file. Users who are already in the file are changed only if <paramref name="replaces"/> is true.</summary>
 /// <param name="replaces">True if a user who is already in the file gets the imported password and store. The user's other values stay.</param>
 public sealed class UsersMerge(UsersDocument document, bool replaces)
 {
@@ -48,7 +48,7 @@ public sealed class UsersMerge(UsersDocument document, bool replaces)
         return Report();
     }
 
-    /// <summary>Sets the stores of users who are already in the file. If a user already has a store, it is replaced only if the operator asks for it.</summary>
+    /// <summary>Sets the stores of users who are already in the file. If a user already has a store, it is replaced only if <c>replaces</c> is true.</summary>
     public MergeReport SetHomes(IReadOnlyList<ImportedUser> users)
     {
         foreach (var user in users)

@@ -52,7 +52,7 @@ internal sealed class CramMd5Hash : PasswordHash
         return CryptographicOperations.FixedTimeEquals(states, _states);
     }
 
-    // MD5's block function (RFC 1321 3.4). .NET also has this function, but does not return the state after one block.
+    // MD5's block function (RFC 1321 3.4). It is implemented here because .NET does not expose MD5's internal state after one block.
     private static void StateAfter(ReadOnlySpan<byte> key, byte pad, Span<byte> state)
     {
         Span<uint> words = stackalloc uint[16];

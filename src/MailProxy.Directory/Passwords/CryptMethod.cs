@@ -1,6 +1,6 @@
 namespace MailProxy.Directory.Passwords;
 
-/// <summary>The hash methods of crypt(5), each with the beginning of its hashes.</summary>
+/// <summary>The hash methods of crypt(5). A hash's prefix identifies its method.</summary>
 internal enum CryptMethod
 {
     /// <summary>MailProxy does not know or does not accept the method of the hash.</summary>

@@ -41,7 +41,7 @@ internal static partial class CryptSetting
         return CryptMethod.Unknown;
     }
 
-    /// <summary>Returns a setting for crypt(3) that is quick to compute. The setting is used to test whether the system's library supports a method.</summary>
+    /// <summary>Returns a low-cost setting (the salt argument of crypt(3)), which is used to test whether the system's library supports a method.</summary>
     public static string Probe(CryptMethod method) => method switch
     {
         CryptMethod.Des => "ab",
@@ -70,8 +70,8 @@ internal static partial class CryptSetting
     [GeneratedRegex(@"^\$2[aby]\$(?<n>[0-9]{2})\$[./0-9A-Za-z]{53}\z")]
     private static partial Regex Bcrypt();
 
-    // Accepts yescrypt hashes of the flavour j whose cost is limited: N is 2^7 to 2^14, and r is 8 (written 5) or 32 (written T). Such a hash takes at most 64
-    // MiB of memory. Debian writes j9T, which takes 16 MiB.
+    // Accepts yescrypt hashes of the flavour "j" with a limited cost: the parameter N is 2^7 to 2^14, and r is 8 (encoded as "5") or 32 (encoded as "T"). Such
+    // a hash takes at most 64 MiB of memory. Debian writes j9T, which takes 16 MiB.
     [GeneratedRegex(@"^\$y\$j[4-9AB][5T]\$[./0-9A-Za-z]{1,86}\$[./0-9A-Za-z]{43}\z")]
     private static partial Regex Yescrypt();
 }

@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Passwords;
 
 /// <summary>
-/// If the user is unknown, the password is compared with this hash, so that the refusal takes as long as for a wrong password. The hash is used only until the
-/// hash of a real user is known.
+/// A dummy hash against timing attacks. If the user is unknown, the password is compared with this hash, so that the refusal takes as long as for a wrong
+/// password. Once a real user's hash is known, that hash is used instead.
 /// </summary>
 internal static class DefaultDecoy
 {

@@ -36,8 +36,8 @@ internal sealed class DigestHash : PasswordHash
     }
 
     /// <summary>
-    /// Returns true if the stored text is a salted digest in the form that slappasswd and doveadm write. This check is fast and allocates no memory.
-    /// <see cref="TryParse"/> accepts all these texts, and also some for which this method returns false.
+    /// Returns true if the stored text is a salted digest in the form that slappasswd and doveadm write. This check is fast and allocates no memory. If the
+    /// result is false, the text may still be valid: only <see cref="TryParse"/> can tell.
     /// </summary>
     public static bool IsUsual(ReadOnlySpan<byte> stored)
     {
@@ -74,8 +74,8 @@ internal sealed class DigestHash : PasswordHash
 
     /// <param name="encoding">The encoding that follows the scheme's name, such as HEX in <c>{SHA256.HEX}</c>, or null if none follows.</param>
     /// <param name="hexSize">
-    /// The length of the digest, or 0 if the value is never hexadecimal. If no encoding is named, a value that is twice as long as the digest is read as
-    /// hexadecimal. The command doveadm does the same.
+    /// The length of the digest in octets, or 0 if the value is never hexadecimal. As in doveadm, a value without a named encoding is read as hexadecimal if it
+    /// has twice this length.
     /// </param>
     private static byte[]? Decode(string value, string? encoding, int hexSize) =>
         EncodedText.Decode(value, encoding ?? (hexSize > 0 && value.Length == hexSize * 2 ? "HEX" : "B64"));

@@ -1,13 +1,13 @@
 namespace MailProxy.Directory.Passwords;
 
 /// <summary>
-/// Keeps hashes of real users. If an unknown user logs in, the password is compared with one of these hashes, so that the refusal takes as long as for a wrong
-/// password. This class is for directories that can only be asked for one user at a time.
+/// Keeps a sample of real users' password hashes, against timing attacks. If an unknown user logs in, the password is compared with one of these hashes, so
+/// that the refusal takes as long as for a wrong password. This class is for directories that cannot list all their users.
 /// </summary>
 internal sealed class LearntDecoys
 {
     /// <summary>
-    /// The number of hashes that are kept. Most directories have only a few password schemes. Among 64 hashes, each scheme has about the same share as in the
+    /// The number of hashes in the sample. Most directories use only a few password schemes, so in 64 hashes each scheme has about the same share as in the
     /// whole directory.
     /// </summary>
     private const int Places = 64;
@@ -15,7 +15,7 @@ internal sealed class LearntDecoys
     private readonly byte[] _key = RandomNumberGenerator.GetBytes(32);
     private readonly PasswordHash?[] _hashes = new PasswordHash?[Places];
 
-    /// <summary>Keeps a user's hash if the position for this name is still free.</summary>
+    /// <summary>Adds a user's hash to the sample, unless the array slot for this name is already taken.</summary>
     public void Learn(string name, PasswordHash hash) => Interlocked.CompareExchange(ref _hashes[PlaceOf(name)], hash, null);
 
     /// <summary>
@@ -35,7 +35,7 @@ internal sealed class LearntDecoys
         return DefaultDecoy.Value;
     }
 
-    // The position depends on a secret key, so that nobody outside can find out which names share a hash.
+    // The slot depends on a secret key, so that an attacker cannot find out which names share a slot.
     private int PlaceOf(string name) =>
         (int)(BitConverter.ToUInt32(HMACSHA256.HashData(_key, Encoding.UTF8.GetBytes(name.ToLowerInvariant()))) % Places);
 }

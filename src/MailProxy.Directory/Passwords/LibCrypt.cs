@@ -6,7 +6,7 @@ internal static class LibCrypt
     // The size of the library's working memory (struct crypt_data). libxcrypt needs 32,768 octets, and glibc before 2.38 needs 131,232.
     private const int DataOctets = 160 * 1024;
 
-    // One buffer holds the password, the setting and the library's working memory. The password and the setting each end with a zero.
+    // One buffer holds the password, the setting (crypt's salt argument) and the library's working memory. The password and the setting are NUL-terminated.
     private const int SettingAt = PasswordLimits.CryptPasswordOctets + 1;
     private const int DataAt = SettingAt + PasswordLimits.StoredCharacters + 16;
 
@@ -19,8 +19,7 @@ internal static class LibCrypt
     private static readonly Lazy<CryptR?> Function = new(Load);
     private static readonly ConcurrentDictionary<CryptMethod, bool> Known = new();
 
-    // Buffers for the calls to crypt_r(3). Each buffer is cleared after a comparison, and used again for a later one. The number of buffers is the highest
-    // number of comparisons that ran at the same time.
+    // A pool of buffers for crypt_r(3). Each buffer is cleared after use. The pool grows to the highest number of concurrent comparisons.
     private static readonly ConcurrentBag<byte[]> Buffers = [];
 
     [UnmanagedFunctionPointer(CallingConvention.Cdecl)]

@@ -1,15 +1,14 @@
 namespace MailProxy.Directory.Passwords;
 
 /// <summary>
-/// Compares passwords. A slow hash takes up to two seconds of CPU time, so it is computed on the thread pool, and not on the caller's thread, which may serve
-/// connections. Fast hashes are computed at once, on the caller's thread. Each processor runs at most one comparison at a time. A limited number of further
-/// comparisons can wait.
+/// Compares passwords with hashes. A slow hash takes up to two seconds of CPU time, so it is computed on the thread pool: the caller's thread may be serving
+/// connections. Fast hashes are computed on the caller's thread. At most one comparison per processor runs at a time, and the others wait in a bounded queue.
 /// </summary>
 internal sealed class PasswordChecks(int atOnce, int waiting) : IAsyncDisposable
 {
     /// <summary>
-    /// The maximum number of comparisons that wait. Mail programs accept a wait of ten seconds, in which four processors compute 4,096 hashes of 10 ms each.
-    /// Each waiting comparison takes about a kilobyte of memory.
+    /// The maximum number of comparisons that wait. Mail programs accept a wait of ten seconds. In that time, four processors compute about 4,096 hashes of 10
+    /// ms each. Each waiting comparison takes about a kilobyte of memory.
     /// </summary>
     public const int DefaultWaiting = 4096;
 

@@ -12,7 +12,7 @@ public abstract class PasswordHash
     public string Scheme { get; }
 
     /// <summary>
-    /// True if a comparison takes only microseconds. A quick comparison is made on the caller's thread, because a change of threads would take longer.
+    /// True if a comparison takes only microseconds. Such a comparison runs on the caller's thread, because switching threads would take longer.
     /// </summary>
     internal virtual bool IsCheap => false;
 

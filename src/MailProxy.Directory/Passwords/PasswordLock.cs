@@ -10,11 +10,11 @@ namespace MailProxy.Directory.Passwords;
 /// </summary>
 internal static class PasswordLock
 {
-    // A locked password begins with a mark, such as "LOCKED:" in "LOCKED:{SSHA}...". This is the mark's maximum length in characters. A text with a longer
-    // beginning is a password in clear, and the brace is a part of the password.
+    // The maximum length, in characters, of a prefix that locks a password, such as "LOCKED:" in "LOCKED:{SSHA}...". If more characters come before the brace,
+    // the whole text counts as a cleartext password.
     private const int LongestMark = 16;
 
-    // The length in characters of the shortest hashes in crypt(5). They are made by the traditional method, DES.
+    // The length in characters of a traditional DES hash, the shortest hash in crypt(5).
     private const int ShortestCrypt = 13;
 
     /// <param name="stored">The password as the directory has it.</param>

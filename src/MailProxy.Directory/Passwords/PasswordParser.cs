@@ -13,7 +13,7 @@ public static class PasswordParser
         "PLAIN, MD5, SMD5, PLAIN-MD5, LDAP-MD5, CRAM-MD5, SHA, SSHA, SHA256, SSHA256, SHA384, SSHA384, SHA512, SSHA512, CRYPT, MD5-CRYPT, SHA256-CRYPT, SHA512-CRYPT, BLF-CRYPT, "
         + "PBKDF2, PBKDF2-SHA1, PBKDF2-SHA256, PBKDF2-SHA512, PBKDF2_SHA256, SCRAM-SHA-1, SCRAM-SHA-256, ARGON2, ARGON2ID, ARGON2I";
 
-    /// <summary>Reads a stored password and checks its whole form, so that an error in the form is found here, and not at a login.</summary>
+    /// <summary>Parses a stored password and validates its whole format, so that a format error is found here and not at a login.</summary>
     /// <param name="error">The text that says what is wrong and what to do. The text contains no part of the stored password except its scheme.</param>
     public static bool TryParse(string stored, [NotNullWhen(true)] out PasswordHash? hash, [NotNullWhen(false)] out string? error)
     {
@@ -76,7 +76,7 @@ public static class PasswordParser
             _ when CramMd5Hash.IsScheme(scheme) => CramMd5Hash.TryParse(scheme, value),
             _ when Argon2Hash.IsScheme(scheme) => Argon2Hash.TryParse(scheme, value),
 
-            // PHP writes Argon2 hashes without a scheme. Many administrators put {CRYPT} before an Argon2 hash, although crypt(3) does not know Argon2.
+            // PHP writes Argon2 hashes without a {SCHEME} prefix. Many administrators then add {CRYPT}, although crypt(3) does not support Argon2.
             "CRYPT" when value.StartsWith("$argon2", StringComparison.Ordinal) => Argon2Hash.TryParse("ARGON2", value),
             _ => CryptHash.TryParse(scheme, value),
         };

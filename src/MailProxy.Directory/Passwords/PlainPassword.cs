@@ -10,7 +10,7 @@ internal sealed class PlainPassword : PasswordHash
 {
     private static readonly Secret SealingKey = new(RandomNumberGenerator.GetBytes(32));
 
-    // Every password takes at least this many octets in memory, so that the memory does not reveal how short a password is. The number must be a power of two.
+    // Every password is padded to at least this many octets, so that a memory dump does not reveal how short a password is. The number must be a power of two.
     private const int LeastPlaces = 64;
 
     private readonly byte[] _pad;
@@ -39,7 +39,7 @@ internal sealed class PlainPassword : PasswordHash
     /// <summary>Returns a copy of the password, which the caller must dispose.</summary>
     public Secret Open() => _sealed.Open(SealingKey);
 
-    /// <summary>Derives the user's SCRAM keys from the password, with the salt and the rounds that the client got.</summary>
+    /// <summary>Derives the user's SCRAM keys from the password, with the salt and the rounds that were sent to the client.</summary>
     public ScramKeys KeysFor(string scheme, ScramParameters shown)
     {
         using var password = Open();

@@ -1,10 +1,12 @@
 namespace MailProxy.Directory.Redis;
 
-/// <summary>A login attempt that all nodes count together in Redis. Redis gets only a few bits of the password's hash, and not the password.</summary>
+/// <summary>
+/// A login attempt that is throttled by the counters that all nodes share in Redis. Redis gets only a few bits of the password's hash, and not the password.
+/// </summary>
 /// <param name="keys">The keys, in the order in which <see cref="RedisThrottleScripts"/> lists them.</param>
 /// <param name="limits">The limits, in the order in which <see cref="RedisThrottleScripts"/> lists them.</param>
 /// <param name="clock">The clock for tests, or null for the clock of the Redis server.</param>
-/// <param name="weight">The number that a wrong password adds to the count for this user and address.</param>
+/// <param name="weight">The amount to add to the count for this user and address if the password is wrong.</param>
 internal sealed class RedisAttempt(RedisLink link, RedisKey[] keys, RedisValue[] limits, TimeProvider? clock, int guess, bool hasAddress, double weight) :
     ISharedAttempt
 {

@@ -21,9 +21,7 @@ public sealed class RedisCounts : IAsyncDisposable
 
     public RedisSignOuts SignOuts { get; }
 
-    /// <summary>
-    /// The reason why Redis cannot be used, or null if it is used. Without Redis, each node counts for itself. The node stays ready even without Redis.
-    /// </summary>
+    /// <summary>The reason why Redis cannot be used, or null if it is used. Without Redis, each node uses its own counts, and stays ready.</summary>
     public string? Notice => _link.Problem;
 
     /// <summary>Creates the object. Returns null if the settings name no Redis server. <see cref="StartAsync"/> opens the connection.</summary>

@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Redis;
 
 /// <summary>
-/// The connection to the Redis server. No caller waits longer than the configured timeout. After a single missing answer, Redis is not used until a test in the
-/// background succeeds, so that a broken Redis server does not delay logins.
+/// The connection to the Redis server. No caller waits longer than the configured timeout. This is a circuit breaker: after one timeout, Redis is not used
+/// until a background test succeeds, so that a broken Redis server does not delay logins.
 /// </summary>
 internal sealed class RedisLink : IAsyncDisposable
 {
@@ -110,7 +110,7 @@ internal sealed class RedisLink : IAsyncDisposable
         }
         catch (TimeoutException)
         {
-            // The exception of a late failure is read here, because .NET reports exceptions that nobody reads.
+            // If the request fails later, its exception is observed here, so that .NET does not report an unobserved task exception.
             _ = asking?.ContinueWith(static late => _ = late.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
             GoDown($"no answer within {_timeout.TotalMilliseconds:0} ms");
         }

@@ -1,13 +1,13 @@
 namespace MailProxy.Directory.Redis;
 
 /// <summary>
-/// Makes the names under which Redis stores its counts. The names are hashes, made with a secret key that only the nodes know. The hashes keep users, addresses
-/// and passwords secret from Redis, its backups and its network traffic.
+/// Builds the names of the Redis keys for the shared counts. The names are hashes, made with a secret key that only the nodes know. The hashes keep users,
+/// addresses and passwords secret from Redis, its backups and its network traffic.
 /// </summary>
 internal sealed class RedisNames(byte[] key)
 {
-    // The number of bits of a password's hash that Redis gets. 24 bits are too few to find out the password, even with the secret key. Redis still recognises a
-    // repeated password, because only one of 16 million passwords has the same 24 bits.
+    // The number of bits of a password's hash that Redis gets. 24 bits are too few to find out the password, even with the secret key. They are enough to
+    // recognise a repeated password, because two passwords collide with a chance of only 1 in 16 million.
     private const int PasswordBits = 24;
 
     /// <summary>Returns the name of a count. The name ends with a hash of 128 bits in hexadecimal.</summary>
@@ -27,11 +27,9 @@ internal sealed class RedisNames(byte[] key)
     }
 
     /// <summary>
-    /// Returns a few bits of a password's hash. By these bits, Redis recognises a password that was tried before for the same user and address.
+    /// Returns a few bits of a password's hash. Redis uses these bits to recognise a password that was tried before for the same user and address.
     /// </summary>
-    /// <param name="mark">
-    /// The password. With SCRAM, CRAM-MD5 and APOP the client does not send the password, so this is a text that is different for each login.
-    /// </param>
+    /// <param name="mark">The password. For SCRAM, CRAM-MD5 and APOP, which do not send the password, a value that is unique to this login.</param>
     public int Guess(string owner, ReadOnlySpan<byte> mark)
     {
         using var hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, key);

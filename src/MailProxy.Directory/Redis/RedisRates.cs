@@ -3,7 +3,8 @@ namespace MailProxy.Directory.Redis;
 /// <summary>Limits how often a user may do something within an hour, such as send mail. The limit is for all nodes together.</summary>
 public sealed class RedisRates
 {
-    // Hours begin and end by the clock of the Redis server. The events of the previous hour count in part: at 10:15, three quarters of those from 9 to 10.
+    // The limit uses a sliding window of one hour, by the Redis server's clock. At 10:15, the count is the events since 10:00 plus three quarters of the events
+    // from 9:00 to 10:00.
     private const int HourSeconds = 3_600;
 
     private readonly RedisLink _link;

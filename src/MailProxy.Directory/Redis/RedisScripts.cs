@@ -8,8 +8,8 @@ namespace MailProxy.Directory.Redis;
 // other keys                  see RedisThrottleScripts
 
 /// <summary>
-/// Lua scripts for Redis 5 and later. Redis runs each script as a whole, without other commands in between. All times are those of the Redis server's clock, so
-/// the nodes' clocks do not matter. Each key expires some time after it was last written.
+/// Lua scripts for Redis 5 and later. Redis runs each script atomically. All times are those of the Redis server's clock, so the nodes' clocks do not matter.
+/// Each key expires some time after it was last written.
 /// </summary>
 internal static class RedisScripts
 {
@@ -47,8 +47,8 @@ internal static class RedisScripts
         """;
 
     /// <summary>
-    /// Counts an event. Returns 1 if the event is allowed, and 0 if the limit for an hour is reached. Events of the previous hour count in part: at 10:15,
-    /// three quarters of the events from 9 to 10 count.
+    /// Counts an event. Returns 1 if the event is allowed, and 0 if the limit for an hour is reached. The hour is a sliding window: at 10:15, three quarters of
+    /// the events from 9:00 to 10:00 still count.
     /// </summary>
     /// <remarks>KEYS: the count. ARGV: the limit, and the number of seconds in an hour.</remarks>
     public const string Rate = """
@@ -75,7 +75,7 @@ internal static class RedisScripts
     /// <remarks>KEYS: the sign-in.</remarks>
     public const string HasSignedOut = "return redis.call('EXISTS', KEYS[1])";
 
-    /// <summary>Tests whether the Redis server can tell the time and write, because the other scripts need both.</summary>
+    /// <summary>Tests whether the Redis server allows the TIME command and writes, because the other scripts need both.</summary>
     public const string Probe = """
         redis.call('TIME')
         redis.call('SET', KEYS[1], '1', 'PX', 10000)

@@ -39,7 +39,8 @@ public sealed class RedisSessionCounts : IAsyncDisposable
         (RedisKey User, RedisKey? From) keys = (_names.Of("sessions", user), address is null ? null : (RedisKey?)_names.Of("sessions-from", user, address));
         Task<RedisResult?> asking;
 
-        // Redis must get the commands in the order in which this node's list changes, because a renewal could otherwise restore a session that has ended.
+        // The command is sent under the lock, so that Redis sees changes in the same order as this node's list of sessions. Otherwise a renewal could restore a
+        // session that has ended.
         lock (_gate)
         {
             _live[session] = keys;
@@ -54,7 +55,7 @@ public sealed class RedisSessionCounts : IAsyncDisposable
         var cap = (RedisCap)(int)answer;
         if (cap != RedisCap.None)
         {
-            // During the wait for this answer, a renewal may have added the session to Redis. Leave also removes it there.
+            // The session was refused, but a concurrent renewal may have added it to Redis. Leave removes it both here and in Redis.
             Leave(session);
         }
 
@@ -101,7 +102,7 @@ public sealed class RedisSessionCounts : IAsyncDisposable
         }
         catch (SemaphoreFullException)
         {
-            // A renewal is already requested.
+            // A renewal has already been requested.
         }
     }
 

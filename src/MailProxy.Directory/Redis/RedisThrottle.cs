@@ -24,7 +24,7 @@ internal sealed class RedisThrottle : ISharedThrottle
 
     public ISharedAttempt Begin(VisitorKey key, bool hasAddress, ReadOnlyMemory<byte> guess, double weight)
     {
-        // Upper and lower case make no difference in users' names. The same is true when a node counts without Redis.
+        // User names are case-insensitive, as in the node's own counts without Redis.
         var (user, address) = (key.User.ToLowerInvariant(), hasAddress ? NameOf(key.Address) : "");
         var visitor = _names.Of("visitor", user, address);
         RedisKey[] keys =
@@ -44,7 +44,7 @@ internal sealed class RedisThrottle : ISharedThrottle
 
     private static string NameOf(ClientPrefix prefix) => string.Create(CultureInfo.InvariantCulture, $"{(prefix.IsV6 ? 6 : 4)}:{prefix.Prefix:x}");
 
-    // Redis keeps a count for four times the setting Memory, because all wrong passwords are forgotten by then.
+    // A count expires in Redis after four times ThrottleOptions.Memory, because it has fallen to zero by then.
     private static long Kept(ThrottleOptions options) => 4 * Milliseconds(options.Memory);
 
     private static long Milliseconds(TimeSpan span) => Math.Max(1, (long)span.TotalMilliseconds);

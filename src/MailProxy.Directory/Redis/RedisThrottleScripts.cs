@@ -26,8 +26,7 @@ namespace MailProxy.Directory.Redis;
 
 /// <summary>
 /// Lua scripts for Redis 5 and later. The scripts limit wrong passwords by the same rules as <see cref="MailProxy.Directory.Pipeline.Throttle.LoginThrottle"/>.
-/// Redis runs each script as a whole, without other commands in between. All times are in milliseconds of the Redis server's clock. Each key expires some time
-/// after it was last written.
+/// Redis runs each script atomically. All times are in milliseconds of the Redis server's clock. Each key expires some time after it was last written.
 /// </summary>
 internal static class RedisThrottleScripts
 {
@@ -188,7 +187,9 @@ internal static class RedisThrottleScripts
     public const string Ended = Common + "leave() return 0";
 
     /// <summary>Forgets the wrong passwords that were counted for a user or an address, because an operator asked for it.</summary>
-    /// <remarks>KEYS: the pardon (the time of the operator's request) and the count. ARGV: how long the pardon is remembered, in milliseconds.</remarks>
+    /// <remarks>
+    /// KEYS: the key for the time of the operator's request, and the key of the count. ARGV: how long the request is remembered, in milliseconds.
+    /// </remarks>
     public const string Pardon = """
         local time = redis.call('TIME')
         redis.call('SET', KEYS[1], time[1] * 1000 + math.floor(time[2] / 1000), 'PX', ARGV[1])

@@ -1,8 +1,7 @@
 namespace MailProxy.Directory.Scram;
 
 /// <summary>
-/// The settings in the section <c>Directory:Challenge</c>, for users who have no SCRAM keys or do not exist. SCRAM clients get a salt and rounds even for users
-/// who do not exist.
+/// The settings in the section <c>Directory:Challenge</c>: the made-up salt and rounds that SCRAM clients get for users who have no SCRAM keys or do not exist.
 /// </summary>
 public sealed class ChallengeOptions
 {

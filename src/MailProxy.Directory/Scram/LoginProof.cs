@@ -23,7 +23,7 @@ public abstract class LoginProof
     public ReadOnlyMemory<byte>? Answer { get; private protected set; }
 
     /// <summary>
-    /// A text that is different for each proof, even for two proofs of the same password. LoginThrottle tells wrong proofs apart by this text.
+    /// A value that is unique to this proof, even among proofs of the same password. LoginThrottle uses it in place of the password to count failed logins.
     /// </summary>
     internal abstract ReadOnlyMemory<byte> Mark { get; }
 

@@ -10,7 +10,7 @@ internal static class SaslPrep
     // The invisible characters that are removed. RFC 3454 B.1 lists these characters as "commonly mapped to nothing".
     private static readonly char[] Unseen = ['\u00AD', '\u034F', '\u1806', '\u180B', '\u180C', '\u180D', '\u200B', '\u200C', '\u200D', '\u2060', '\uFEFF'];
 
-    /// <summary>Returns the prepared password. The caller must clear the prepared password.</summary>
+    /// <summary>Returns the prepared password. The caller must wipe the result from memory.</summary>
     public static byte[] Prepare(ReadOnlySpan<byte> password)
     {
         if (Ascii.IsValid(password))

@@ -11,7 +11,7 @@ public sealed class ScramProof : LoginProof
     private readonly byte[] _signed;
     private readonly byte[] _proof;
 
-    /// <param name="shown">The salt and the rounds that the client got.</param>
+    /// <param name="shown">The salt and the rounds that were sent to the client.</param>
     /// <param name="authMessage">
     /// The AuthMessage of RFC 5802 3: client-first-message-bare "," server-first-message "," client-final-message-without-proof.
     /// </param>

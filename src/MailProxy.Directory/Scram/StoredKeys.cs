@@ -19,7 +19,9 @@ internal static class StoredKeys
     /// <summary>Returns the answer of a directory that has no SCRAM keys to give, because its server checks passwords itself.</summary>
     public static ChallengeResult NotShown(string who) => new(ChallengeOutcome.NoKeys, Detail: CannotJudge(who));
 
-    /// <summary>Says why a directory whose server checks passwords cannot verify a SCRAM client, and which mechanisms work instead.</summary>
+    /// <summary>
+    /// Returns the message that SCRAM is not possible because the directory's server checks passwords itself. The message names the mechanisms that work.
+    /// </summary>
     public static string CannotJudge(string who) =>
         $"{who} checks passwords itself and does not return them, so of the password mechanisms only PLAIN and LOGIN work";
 }
@@ -33,8 +35,8 @@ public enum ChallengeOutcome
     Found,
 
     /// <summary>
-    /// The directory returns no SCRAM keys, because the user has none or because the directory does not show them. After this result, no other provider is
-    /// asked. The result is also NoKeys if the password is stored in clear. The proxy can then compute the keys for any salt.
+    /// The directory returns no SCRAM keys: the user has none, the directory does not reveal them, or the password is stored in clear. No other provider is
+    /// asked. From a password in clear, the proxy can compute the keys for any salt.
     /// </summary>
     NoKeys,
 

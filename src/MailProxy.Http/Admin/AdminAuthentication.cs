@@ -1,8 +1,8 @@
 namespace MailProxy.Http.Admin;
 
 /// <summary>If an admin token is configured, refuses requests without it. Client certificates were already checked in the TLS handshake.</summary>
-/// <param name="readToken">Returns the token of clients that may only look; null if there is none.</param>
-/// <param name="isOpen">True if programs on this machine need no token, except below <c>/v1/</c>.</param>
+/// <param name="readToken">Returns the token for read-only access; null if there is none.</param>
+/// <param name="isOpen">True if programs on this machine need no token, except for paths under <c>/v1/</c>.</param>
 /// <param name="console">Signs people in to the web console; null if the node has none.</param>
 internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminToken?> readToken, bool isOpen, ConsoleSignIn? console, ILogger logger)
 {
@@ -27,7 +27,7 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
             return;
         }
 
-        // A command that only looks is a POST too. The API checks the role for each command.
+        // The read-only role may use any method under /api, because read-only commands are also sent by POST. The API checks the role for each command.
         if (role == AdminRole.Reader && !HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method)
             && !context.Request.Path.StartsWithSegments("/api", StringComparison.Ordinal))
         {
@@ -63,17 +63,18 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
     private static bool IsRight(AdminToken? expected, string header) =>
         expected is not null && header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) && expected.Is(header[Scheme.Length..].Trim());
 
-    // A browser adds the client's certificate, or this machine's address, to the requests of every page. Origin names the page's server.
+    // Detects cross-site requests (CSRF) by the Origin header. A page from any site can make the browser send a request with the user's client certificate, or
+    // from this machine's address.
     private static bool IsFromForeignPage(HttpContext context) =>
         context.Request.Headers.Origin.ToString() is { Length: > 0 } origin
         && !origin.EndsWith($"://{context.Request.SentHost().Value}", StringComparison.OrdinalIgnoreCase);
 
-    // The name in Host is not this machine's if a foreign page has given its own name this machine's address.
+    // The Host header must also name this machine. This prevents DNS rebinding, in which another site points its own host name at the loopback address.
     private static bool IsFromThisMachine(HttpContext context) =>
         context.Connection.RemoteIpAddress is { } client && IPAddress.IsLoopback(client) && context.Request.SentHost().Host is var host
         && (host == "localhost" || (IPAddress.TryParse(host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address)));
 
-    // Returns null if the client may do nothing.
+    // Returns the client's role, or null if the client has no access.
     private AdminRole? RoleOf(HttpContext context)
     {
         var header = context.Request.Headers.Authorization.ToString();

@@ -8,8 +8,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace MailProxy.Http.Admin;
 
 /// <summary>
-/// Client of the nodes' admin API. The nodes' addresses come from Consul, where an attacker may have written a false one. Therefore the client sends the token
-/// only to this machine, or over TLS with a verified certificate.
+/// Client of the nodes' admin API. The nodes' addresses come from Consul, where an attacker could register a false address. Therefore the client sends the
+/// token only to this machine, or over TLS with a verified certificate.
 /// </summary>
 public sealed class AdminClient : IDisposable
 {
@@ -65,7 +65,10 @@ public sealed class AdminClient : IDisposable
     public Task<AdminAnswer<AdminLogins>> LoginsAsync(Uri node, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Get, node, "/v1/logins", AdminJson.Default.AdminLogins, cancellationToken);
 
-    /// <summary>Passes on the lines of the logins that are watched, until the node ends the answer. Returns why it ended too early, or null.</summary>
+    /// <summary>
+    /// Streams a node's trace of the logins of a user or a client address, and calls <paramref name="tell"/> for each line. Returns null if the node ended the
+    /// trace normally, and otherwise the reason for the failure.
+    /// </summary>
     public async Task<string?> TraceAsync(
         Uri node, string? user, string? client, int seconds, Action<AdminTraceLine> tell, CancellationToken cancellationToken)
     {
@@ -147,7 +150,7 @@ public sealed class AdminClient : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    // Returns null if the answer ended without an exit code.
+    // Copies a command's output from the response, and returns the exit code. Returns null if the response ended without an exit code.
     private static async Task<int?> CopyAsync(Stream body, TextWriter output, TextWriter errors, CancellationToken cancellationToken)
     {
         await foreach (var item in SseParser.Create(body).EnumerateAsync(cancellationToken))

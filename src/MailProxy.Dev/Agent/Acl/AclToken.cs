@@ -1,6 +1,6 @@
 namespace MailProxy.Dev.Agent.Acl;
 
-/// <param name="Accessor">The token's public id. It is no secret, so error messages contain it.</param>
+/// <param name="Accessor">The token's public id. The id is not secret, so error messages can contain it.</param>
 /// <param name="Rules">The rights of the token; null if it has all rights.</param>
 internal sealed record AclToken(string Accessor, IReadOnlyList<AclRule>? Rules)
 {
@@ -26,8 +26,8 @@ internal sealed record AclToken(string Accessor, IReadOnlyList<AclRule>? Rules)
     public string Refusal(string resource, string access, string name) =>
         $"Permission denied: token with AccessorID '{Accessor}' lacks permission '{resource}:{access}' on \"{name}\"";
 
-    // A rule for the exact name decides. If there is none, the rule with the longest matching prefix decides. If two rules have the same name, "deny" wins. If
-    // neither rule is "deny", the rule that allows more wins.
+    // The rule for the exact name applies, or else the rule with the longest matching prefix. Among rules with the same name, "deny" wins, and otherwise the
+    // rule that allows the most.
     private static AclPolicy Allowed(string resource, string name, IEnumerable<AclRule>? rules) => rules is null
         ? AclPolicy.Write
         : rules.Where(r => r.Resource == resource && (r.IsPrefix ? name.StartsWith(r.Name, StringComparison.Ordinal) : name == r.Name))
@@ -55,6 +55,6 @@ internal enum AclPolicy
 }
 
 /// <summary>A rule of a policy, such as <c>key_prefix "mailproxy/" { policy = "read" }</c>.</summary>
-/// <param name="Resource"><c>key</c>, <c>service</c>, <c>node</c>, <c>session</c>, <c>agent</c> ...</param>
+/// <param name="Resource">The kind of resource, such as <c>key</c>, <c>service</c>, <c>node</c>, <c>session</c> or <c>agent</c>.</param>
 /// <param name="Name">The name of a resource, or a prefix of such names.</param>
 internal sealed record AclRule(string Resource, string Name, bool IsPrefix, AclPolicy Policy);

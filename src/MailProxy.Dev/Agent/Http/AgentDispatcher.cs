@@ -31,7 +31,7 @@ internal sealed class AgentDispatcher(IReadOnlyList<IAgentEndpoint> endpoints, A
 
     private Task<AgentReply> AnswerAsync(HttpContext context)
     {
-        // Consul redirects paths that have dot segments. Kestrel removes dot segments, so the path is read from the raw request.
+        // Consul answers with a redirect if a path has "." or ".." segments. Kestrel removes these segments, so the path is read from the raw request.
         var target = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
         var path = Uri.UnescapeDataString(target.Split('?', 2)[0]);
         var clean = Clean(path);
@@ -58,7 +58,7 @@ internal sealed class AgentDispatcher(IReadOnlyList<IAgentEndpoint> endpoints, A
             : endpoint.AnswerAsync(request);
     }
 
-    // Cleans a decoded path as Go's ServeMux does: removes empty and dot segments, and keeps a slash at the end.
+    // Cleans a decoded path as Go's ServeMux does: removes empty, "." and ".." segments, and keeps a trailing slash.
     private static string Clean(string path)
     {
         var kept = new List<string>();

@@ -5,14 +5,14 @@ using Microsoft.AspNetCore.Http;
 
 namespace MailProxy.Dev.Agent.Http;
 
-/// <summary>A request. The parameters and the body are read as Consul reads them.</summary>
-/// <param name="Rest">The decoded path after the endpoint's own path, such as a key.</param>
+/// <summary>A request to the embedded Consul agent. The parameters and the body are parsed as Consul parses them.</summary>
+/// <param name="Rest">The decoded part of the path after the endpoint's prefix, such as the key after <c>/v1/kv/</c>.</param>
 internal sealed record AgentRequest(HttpContext Context, string Rest, AclToken Token)
 {
     /// <summary>Maximum size of a body or value in octets, as in Consul (kv_max_value_size and txn_max_req_len).</summary>
     public const int MaxBody = 512 * 1024;
 
-    // Consul's default and maximum for the time that a query waits for a change.
+    // Consul's default and maximum for the time that a blocking query waits for a change.
     private static readonly TimeSpan DefaultWait = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(10);
 
@@ -48,7 +48,7 @@ internal sealed record AgentRequest(HttpContext Context, string Rest, AclToken T
         return valid;
     }
 
-    /// <summary>Reads the parameters of a query that waits for a change. Returns the error to send, or null if the parameters are valid.</summary>
+    /// <summary>Reads the parameters of a blocking query (long polling). Returns the error to send, or null if the parameters are valid.</summary>
     public AgentReply? Blocking(out BlockingQuery query)
     {
         query = default;

@@ -5,7 +5,7 @@ namespace MailProxy.Dev.Agent.Http;
 
 internal sealed partial class KvHandler(AgentState state, bool refusesSpecialKeys, TimeProvider time) : IAgentEndpoint
 {
-    // The maximum number of keys. For a real Consul cluster, docs/routing.md recommends fewer keys.
+    // The maximum number of keys that the embedded agent stores. For the recommended limit in a real Consul cluster, see docs/routing.md.
     private const int MaxKeys = 100_000;
 
     private static readonly string[] Conditions = ["cas", "acquire", "release"];
@@ -25,8 +25,7 @@ internal sealed partial class KvHandler(AgentState state, bool refusesSpecialKey
     [GeneratedRegex("""^[a-zA-Z0-9,_./\-?&=]+$""")]
     private static partial Regex PlainKey();
 
-    // Consul answers a query for a missing key with the index of the last change of any key. As a result, every write wakes a query that waits for a missing
-    // key.
+    // For a missing key, Consul returns the index of the last write to any key. So a write to any key wakes the blocking queries for missing keys.
     private async Task<AgentReply> GetAsync(AgentRequest request)
     {
         if (request.Blocking(out var blocking) is { } error)

@@ -1,6 +1,6 @@
 namespace MailProxy.Dev.Agent.Http;
 
-/// <summary>Applies several operations on keys together: either all of them or none.</summary>
+/// <summary>Applies several operations on keys as one atomic transaction.</summary>
 internal sealed class TxnHandler(AgentState state, TimeProvider time) : IAgentEndpoint
 {
     private const int Conflict = 409;
@@ -52,8 +52,8 @@ internal sealed class TxnHandler(AgentState state, TimeProvider time) : IAgentEn
         return AgentReply.Json(shown, ConsulJson.Default.TxnAnswer, null, answer.Errors is null ? 200 : Conflict);
     }
 
-    // Reading needs no check here, because the answer leaves out entries that the token has no right to read. The operations check-session and check-index need
-    // read access, because their result reveals something about the key. For check-not-exists, Consul requires write access.
+    // The operations get and get-tree need no access check, because the answer leaves out entries that the token has no right to read. The operations
+    // check-session and check-index need read access, because their result reveals something about the key. For check-not-exists, Consul requires write access.
     private static string? Refusal(AclToken token, TxnKvOperation operation) => operation.Verb switch
     {
         "get" or "get-tree" => null,

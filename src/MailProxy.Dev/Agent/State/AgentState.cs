@@ -42,14 +42,13 @@ internal sealed class AgentState(ClusterState initial, KvFile? file, TimeProvide
         file is null ? Task.CompletedTask : file.SaveAsync(Current.LastSaved, () => Current, cancellationToken);
 
     /// <summary>
-    /// Answers a query that may wait for a change. The query waits until the result has a higher index than the one in the query, or until the query's time is
-    /// over.
+    /// Answers a blocking query. The query waits until the result's index is higher than the index that the client sent, or until it times out.
     /// </summary>
     /// <param name="matches">Returns true if a change may affect the answer. The answer is then read again.</param>
     public async Task<(T Value, ulong Index)> ReadAsync<T>(
         Func<ClusterState, (T Value, ulong Index)> read, Func<Topic, bool> matches, BlockingQuery blocking, CancellationToken cancellationToken)
     {
-        // Consul lengthens the wait by up to a sixteenth, so that clients don't all ask again at the same moment.
+        // Like Consul, add random jitter of up to 1/16 of the wait, so that clients don't all ask again at the same moment.
         var wait = blocking.Wait + (blocking.Wait / 16 * random.NextDouble());
         var started = time.GetTimestamp();
         while (true)
@@ -100,5 +99,5 @@ internal sealed class AgentState(ClusterState initial, KvFile? file, TimeProvide
     }
 }
 
-/// <param name="Index">The index that the client knows; 0 to get an answer immediately.</param>
+/// <param name="Index">The index of the client's last answer; 0 to get an answer immediately.</param>
 internal readonly record struct BlockingQuery(ulong Index, TimeSpan Wait);

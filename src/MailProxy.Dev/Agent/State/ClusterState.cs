@@ -6,7 +6,7 @@ internal sealed record ClusterState
     /// <summary>The maximum number of services, and also the maximum number of sessions. A development cluster has about a dozen of each.</summary>
     public const int MaxRegistrations = 1_000;
 
-    /// <summary>Consul's index: the number of the last change.</summary>
+    /// <summary>Consul's index: a counter that rises with each change.</summary>
     public ulong Index { get; init; } = 1;
 
     public KvTable Kv { get; init; } = KvTable.Empty;
@@ -14,8 +14,8 @@ internal sealed record ClusterState
     public ImmutableDictionary<string, SessionRecord> Sessions { get; init; } = ImmutableDictionary.Create<string, SessionRecord>(StringComparer.Ordinal);
 
     /// <summary>
-    /// As in Consul, a key cannot be locked for some time after its session has ended. This table has, for each such key, the time from which it can be locked
-    /// again.
+    /// For each key in a lock delay, the time at which the delay ends. As in Consul, when a session ends, the keys that it had locked cannot be locked again
+    /// for a while.
     /// </summary>
     public ImmutableDictionary<string, DateTimeOffset> LockDelays { get; init; } = ImmutableDictionary.Create<string, DateTimeOffset>(StringComparer.Ordinal);
 

@@ -1,6 +1,6 @@
 namespace MailProxy.Dev.Agent.State;
 
-/// <summary>The keys with their values, and the indexes that queries need. Immutable.</summary>
+/// <summary>The embedded agent's key-value store, with the Consul indexes that blocking queries need. Immutable.</summary>
 internal sealed record KvTable
 {
     // The table remembers the indexes of the last 10,000 deletions. For older deletions, only the highest index is kept, as in Consul.
@@ -16,7 +16,7 @@ internal sealed record KvTable
     /// <summary>For each deleted key, the index of its deletion. Queries for a prefix need these indexes to notice deletions.</summary>
     private ImmutableDictionary<string, ulong> Tombstones { get; init; } = ImmutableDictionary.Create<string, ulong>(StringComparer.Ordinal);
 
-    /// <summary>The index of the newest deletion that <see cref="Tombstones"/> no longer holds.</summary>
+    /// <summary>The highest index among the deletions that were dropped from <see cref="Tombstones"/>.</summary>
     private ulong Reaped { get; init; }
 
     public static KvTable Restore(IEnumerable<KvPair> entries, ulong index) => Empty with

@@ -46,9 +46,7 @@ internal static class ServiceWrites
         return TouchService(state with { Catalog = catalog }, service.Service);
     }
 
-    /// <summary>
-    /// Registers a service on another node, or replaces it. If the old registration has checks that are missing in the new one, these checks are kept.
-    /// </summary>
+    /// <summary>Registers a service on another node, or replaces it. Existing checks are kept, even if the new registration does not list them.</summary>
     public static ClusterState RegisterElsewhere(ClusterState state, ServiceHealth instance)
     {
         var key = KeyOf(instance.Node.Node, instance.Service.Id);
@@ -90,7 +88,7 @@ internal static class ServiceWrites
             ? TouchJudged(state with { Catalog = state.Catalog with { Checks = state.Catalog.Checks.Remove(checkId) } }, check.Check)
             : state;
 
-    /// <summary>Adds or replaces a check. The index rises only if a query would show the change.</summary>
+    /// <summary>Adds or replaces a check. Consul's index rises only if clients can see a difference in the check.</summary>
     public static ClusterState SetCheck(ClusterState state, CheckRecord check)
     {
         var old = state.Catalog.Checks.GetValueOrDefault(check.Check.CheckId);

@@ -6,8 +6,8 @@ internal sealed class Waiters
     private readonly LinkedList<(Func<Topic, bool> Matches, TaskCompletionSource Woken)> _waiting = new();
 
     /// <summary>
-    /// Begins to wait for a matching change. The returned task completes when a matching change happens. The caller must always call the returned action, which
-    /// ends the wait.
+    /// Registers a waiting query. The returned task completes at the first matching change. The caller must always call the returned action, which removes the
+    /// registration.
     /// </summary>
     public (Task Woken, Action Remove) Add(Func<Topic, bool> matches)
     {

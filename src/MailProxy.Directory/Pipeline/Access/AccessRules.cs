@@ -12,7 +12,7 @@ internal static class AccessRules
 
     public const string Protocols = "protocols";
 
-    // The prefix of the attributes allow_nets and protocols in config/mailproxy.schema, the schema for LDAP.
+    // In the LDAP schema config/mailproxy.schema, the names of the attributes for allow_nets and protocols begin with this prefix.
     private const string Prefix = "mailproxy";
 
     private static readonly char[] Separators = [',', ' ', '\t', '\r', '\n'];
@@ -34,7 +34,7 @@ internal static class AccessRules
     /// </summary>
     internal static bool Is(string attribute, string rule) => IsSame(attribute, rule) || (attribute is ['m' or 'M', ..] && IsSame(attribute, Prefix + rule));
 
-    // Compares two names. Upper and lower case, "_" and "-" make no difference.
+    // Compares two names, ignoring case, "_" and "-".
     private static bool IsSame(string attribute, string rule)
     {
         var at = 0;

@@ -5,15 +5,15 @@ namespace MailProxy.Directory.Pipeline.Access;
 /// with exactly this name, the name is not split, and the login is a normal one. Wrong passwords are counted for the master user, whose password is checked.
 /// </summary>
 /// <param name="guarded">The directory that checks logins and counts wrong passwords. The directory is disposed together with this object.</param>
-/// <param name="users">The directory that is asked whether a user exists. The question does not count as a guess at a password.</param>
+/// <param name="users">The directory that is asked whether a user exists. This lookup does not count as a login attempt.</param>
 internal sealed class MasterNameDirectory(IDirectoryProvider guarded, IDirectoryProvider users, string separator) : DelegatingDirectory(guarded)
 {
     public override ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
 
-        // The name is not split if the client itself names a second user on whose behalf it logs in. Some programs send the same name twice in SASL PLAIN,
-        // which means the same as sending it once.
+        // The name is not split if the client sent a SASL authorization identity. An authorization identity that equals the login name is ignored, because some
+        // programs send the same name in both fields of SASL PLAIN.
         return request is { Proof: null, IsVouched: false, Kind: CredentialKinds.Passwords }
             && (request.AuthorizationId.Length == 0 || request.AuthorizationId == request.AuthenticationId)
             && MasterName.Of(request.AuthenticationId, separator) is { } names

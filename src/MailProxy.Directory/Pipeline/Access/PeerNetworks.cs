@@ -1,6 +1,6 @@
 namespace MailProxy.Directory.Pipeline.Access;
 
-/// <summary>A list of networks from the settings, such as the networks of the balancers.</summary>
+/// <summary>A list of networks from the settings, such as the networks of the load balancers.</summary>
 public sealed class PeerNetworks(IEnumerable<string> networks)
 {
     private readonly IPNetwork[] _networks =
@@ -23,7 +23,7 @@ public sealed class PeerNetworks(IEnumerable<string> networks)
         var slash = text.IndexOf('/', StringComparison.Ordinal);
         var written = slash < 0 ? text : text[..slash];
 
-        // .NET reads "10" as 0.0.0.10 and "010.0.0.1" as 8.0.0.1, which nobody means. An IPv4 address is accepted only in the form in which .NET writes it.
+        // .NET parses "10" as 0.0.0.10 and "010.0.0.1" as 8.0.0.1, which is never intended. So an IPv4 address is accepted only in its canonical form.
         if (!IPAddress.TryParse(written, out var address) || (address.AddressFamily == AddressFamily.InterNetwork && address.ToString() != written))
         {
             return false;

@@ -26,7 +26,8 @@ internal sealed class RestrictingDirectory(IDirectoryProvider provider) : Delega
     }
 
     /// <summary>
-    /// Finds out whether a user could log in, without checking a password. This calls AuthenticateAsync of this class, which applies the user's access rules.
+    /// Finds out whether a user could log in, without checking a password. The request goes through this class's AuthenticateAsync, so that the user's access
+    /// rules apply.
     /// </summary>
     public override ValueTask<AuthenticationResult> InspectAsync(string user, string protocol, CancellationToken cancellationToken) =>
         AuthenticateAsync(AuthenticationRequest.ForInspection(user, protocol), cancellationToken);
@@ -37,8 +38,8 @@ internal sealed class RestrictingDirectory(IDirectoryProvider provider) : Delega
     private static AuthenticationResult Judge(AuthenticationRequest request, AuthenticationResult result) =>
         WithError(request, AccessRules.Judge(request, result));
 
-    // If a token is refused, the client gets an error about the token before the protocol's own refusal (RFC 7628 3.2.2). After a temporary fault, the client
-    // gets no error about the token, because the token may be valid.
+    // If a token is refused, the client first gets an error as a SASL challenge, and then the failure reply (RFC 7628 3.2.2). After a temporary fault, this
+    // challenge is not sent, because the token may be valid.
     private static AuthenticationResult WithError(AuthenticationRequest request, AuthenticationResult result) =>
         request.Kind != CredentialKinds.Tokens || result.LastChallenge is not null
             || result.Outcome is AuthenticationOutcome.Authenticated or AuthenticationOutcome.TemporarilyUnavailable or AuthenticationOutcome.Throttled

@@ -1,14 +1,14 @@
 namespace MailProxy.Directory.Pipeline.Cache;
 
 /// <summary>
-/// Caches the answers to one kind of request. Refusals and good answers have separate caches, so that many refusals cannot push out the good answers. The good
-/// answers are needed while the directory is down.
+/// Caches the directory's answers to one kind of request. Positive answers and refusals have separate caches, so that many refusals cannot evict the positive
+/// answers, which are needed while the directory is down.
 /// </summary>
 internal sealed class AnswerCache<TKey, TAnswer>(DirectoryCacheOptions options, IEqualityComparer<TKey> comparer, TimeProvider time)
     where TKey : notnull
     where TAnswer : class
 {
-    // The cache for refusals has an eighth of the normal size, because refusals are kept for only a few seconds.
+    // The cache for refusals is an eighth of the size of the cache for positive answers, because refusals are kept for only a few seconds.
     private const int RefusalShare = 8;
 
     private readonly ConcurrentLru<TKey, Kept<TAnswer>> _good = new(Environment.ProcessorCount, options.Entries, comparer);
@@ -30,7 +30,7 @@ internal sealed class AnswerCache<TKey, TAnswer>(DirectoryCacheOptions options, 
         return false;
     }
 
-    /// <summary>Finds a good answer to use while the directory is down. The answer may be hours old.</summary>
+    /// <summary>Finds a positive answer to use while the directory is down. The answer may be hours old.</summary>
     public bool TryGetLastGood(TKey key, out TAnswer answer, out TimeSpan age)
     {
         (answer, age) = (null!, default);
@@ -44,7 +44,7 @@ internal sealed class AnswerCache<TKey, TAnswer>(DirectoryCacheOptions options, 
     }
 
     /// <param name="until">
-    /// The time after which a good answer must not be used, such as the expiry time of a token. Null if only the cache's own limits apply.
+    /// The time after which a positive answer must not be used, such as the expiry time of a token. Null if only the cache's own limits apply.
     /// </param>
     public void Keep(TKey key, TAnswer answer, bool isGood, DateTimeOffset? until = null)
     {

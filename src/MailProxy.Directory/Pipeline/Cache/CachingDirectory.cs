@@ -2,7 +2,7 @@ namespace MailProxy.Directory.Pipeline.Cache;
 
 /// <summary>
 /// Caches a provider's answers for a short time. If several clients send the same request at the same time, the provider gets it only once. While the provider
-/// is down, the last good answers are used. Temporary faults are never cached.
+/// is down, its last positive answers are used. Temporary faults are never cached.
 /// </summary>
 internal sealed class CachingDirectory : DelegatingDirectory
 {
@@ -32,8 +32,8 @@ internal sealed class CachingDirectory : DelegatingDirectory
     }
 
     /// <summary>
-    /// Null while the cache can answer logins, even if the directory is down. The node then stays ready, because clients would have the same problem at every
-    /// other node.
+    /// The reason why this node is not ready, or null. Also null while the directory is down but the cache can answer logins. The node then stays ready,
+    /// because the directory is down for all other nodes too.
     /// </summary>
     public override string? Unreadiness => ServesLastGood ? null : Inner.Unreadiness;
 
@@ -117,7 +117,8 @@ internal sealed class CachingDirectory : DelegatingDirectory
         var (self, key, request) = question;
         var began = self._time.GetTimestamp();
 
-        // Several clients may wait for this answer. The first client may leave early and clear its password, so the request gets its own copy of the password.
+        // Several clients may wait for this answer. The first client may disconnect and wipe its password from memory, so the request gets its own copy of the
+        // password.
         using var secret = new Secret(request.Secret.Octets.ToArray());
         var result = await self.Inner.AuthenticateAsync(request with { Secret = secret }, cancellationToken);
         self._metrics.Answered("authenticate", result.Outcome.ToString(), self._time.GetElapsedTime(began));
@@ -183,10 +184,8 @@ internal sealed class CachingDirectory : DelegatingDirectory
     }
 }
 
-/// <summary>The cache key of an address, without regard to upper and lower case.</summary>
-/// <param name="Version">
-/// The version of the provider's data. The keys of older answers contain an older version, so these answers are not found after a change of the data.
-/// </param>
+/// <summary>The case-insensitive cache key of an address.</summary>
+/// <param name="Version">The version of the provider's data. As part of the key, it invalidates all cached answers when the data changes.</param>
 internal readonly record struct AddressKey(string Address, long Version)
 {
     public bool Equals(AddressKey other) => Version == other.Version && Address.Equals(other.Address, StringComparison.OrdinalIgnoreCase);

@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Pipeline.Cache;
 
 /// <summary>
-/// Remembers the users that the directory recently reported as disabled or unknown. The cache may still have good answers for a refused user, one for each
-/// password and protocol. While the directory is down, cached answers must not let a refused user in.
+/// Remembers the users that the directory recently reported as disabled or unknown. The cache may still hold successful logins of such a user, one for each
+/// password and protocol. These entries must not let the user in while the directory is down.
 /// </summary>
 internal sealed class RefusedUsers(DirectoryCacheOptions options, TimeProvider time)
 {

@@ -2,7 +2,7 @@ namespace MailProxy.Directory.Pipeline.Cache;
 
 /// <summary>
 /// If several callers make the same request at the same time, it is sent only once, and all callers get the answer. The request is cancelled when all its
-/// callers have left.
+/// callers have stopped waiting.
 /// </summary>
 internal sealed class RequestCoalescer<TKey, TAnswer>
     where TKey : notnull
@@ -25,7 +25,7 @@ internal sealed class RequestCoalescer<TKey, TAnswer>
                     return WaitAsync(known, cancellationToken);
                 }
 
-                // The running request was cancelled, because all its callers had left. A new request begins.
+                // The running request was cancelled, because all its callers had stopped waiting. A new request begins.
                 _flights.TryRemove(new(key, known));
             }
 

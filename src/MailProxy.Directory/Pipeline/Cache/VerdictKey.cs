@@ -2,7 +2,7 @@ namespace MailProxy.Directory.Pipeline.Cache;
 
 /// <summary>
 /// The cache key of a login: a hash of everything that the answer depends on. The hash is made with a secret key, so that a copy of the cache reveals no
-/// passwords. If something were missing in the hash, a user could get another user's answer (CVE-2025-30189).
+/// passwords. If the hash left out one of these inputs, a user could get another user's answer (CVE-2025-30189).
 /// </summary>
 internal readonly record struct VerdictKey(ulong A, ulong B, ulong C, ulong D)
 {
@@ -34,7 +34,7 @@ internal readonly record struct VerdictKey(ulong A, ulong B, ulong C, ulong D)
         var rest = octets[((2 * sizeof(long)) + 1)..];
         foreach (var text in texts)
         {
-            // Each text is written after its length, so that "ab" and "c" give another key than "a" and "bc".
+            // Each text is prefixed with its length, so that ("ab", "c") and ("a", "bc") give different keys.
             var written = Encoding.UTF8.GetBytes(text, rest[sizeof(int)..]);
             BinaryPrimitives.WriteInt32LittleEndian(rest, written);
             rest = rest[(sizeof(int) + written)..];

@@ -17,7 +17,9 @@ internal sealed class ChainLink
 
     public string Name { get; }
 
-    /// <summary>If this provider only checks tokens: the name of the provider that knows the users. Null if this provider knows the users itself.</summary>
+    /// <summary>
+    /// The name of the provider that looks up the users, if this provider only verifies tokens. Null if this provider looks up its users itself.
+    /// </summary>
     public string? Users { get; }
 
     public IDirectoryProvider Provider { get; }

@@ -2,11 +2,11 @@ namespace MailProxy.Directory.Pipeline.Chain;
 
 /// <summary>
 /// Asks several providers in turn until one knows the user. If a provider answers "wrong password", no other provider is asked. The search also ends if a
-/// provider cannot answer, because this provider may have the user.
+/// provider cannot answer, because the user may exist in that provider.
 /// </summary>
 internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectoryProvider
 {
-    // The maximum number of a group's members that are looked up. The default limit for LDAP is also 5,000.
+    // The maximum number of group members that are looked up. The LDAP provider has the same limit by default.
     private const int MostMembers = 5000;
 
     /// <summary>
@@ -20,7 +20,7 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
 
     public async ValueTask StartAsync(CancellationToken cancellationToken)
     {
-        // All providers start at the same time, because connecting to a provider that is down takes long.
+        // All providers start in parallel, because connecting to a provider that is down is slow.
         await Task.WhenAll(links.Select(link => link.Provider.StartAsync(cancellationToken).AsTask()));
     }
 
@@ -90,8 +90,8 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
         }
     }
 
-    // Decides about a user with a valid token. The token's issuer must be responsible for the user's domain, and the provider that knows the users must accept
-    // the user.
+    // Decides whether a user with a valid token may log in. The token's issuer must be configured for the user's domain, and the provider named in the setting
+    // Users must accept the user.
     private async ValueTask<AuthenticationResult> AdmitAsync(
         ChainLink link, DirectoryUser user, AuthenticationResult result, AuthenticationRequest request, CancellationToken cancellationToken)
     {
@@ -124,7 +124,7 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
             Detail = $"{result.Detail}; {knowing.Name}: {known.Detail}",
             GoodUntil = result.GoodUntil,
 
-            // The user must obey two sets of access rules: those for the token, and those of the provider that knows the user.
+            // The token's user becomes the Actor, so that the access rules in the token apply in addition to those from the provider that looked up the user.
             Actor = user.Attributes.Count > 0 ? user : null,
         };
     }
@@ -140,7 +140,7 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
                 return answer with { Detail = $"{link.Name}: {answer.Detail}" };
             }
 
-            // If the providers answer both "no such user" and "not our domain", the result is "no such user", because it says more.
+            // If one provider answers "no such user" and another "not our domain", the result is "no such user", because it is more specific.
             if (result.Outcome == LookupOutcome.NotOurDomain)
             {
                 result = answer with { Detail = $"{link.Name}: {answer.Detail}" };
@@ -194,7 +194,7 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
 
     private IEnumerable<ChainLink> Taking(CredentialKinds kind) => links.Where(link => (link.Provider.Takes & kind) != 0);
 
-    // For a token without a user name, every provider for tokens is asked whether it knows the issuer.
+    // Returns the providers to ask. If a token comes without a user name that has a domain, every provider that accepts tokens is asked.
     private IEnumerable<ChainLink> Asked(AuthenticationRequest request) =>
         request.Kind == CredentialKinds.Tokens && !request.AuthenticationId.Contains('@', StringComparison.Ordinal)
             ? Taking(CredentialKinds.Tokens)

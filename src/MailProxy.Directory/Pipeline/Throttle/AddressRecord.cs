@@ -1,10 +1,12 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
-/// <summary>Counts two things for an address: the wrong passwords for all users together, and the users who have logged in.</summary>
+/// <summary>
+/// The login statistics of one client IP address: the number of wrong passwords for all users together, and the number of users who have logged in.
+/// </summary>
 internal sealed class AddressRecord
 {
-    // If too many attempts from an address are running, the next attempt waits this many seconds, and then asks again whether it can begin. Most directories
-    // answer within this time.
+    // The retry interval in seconds for a login attempt that must wait because too many attempts from its IP address are running. Most directories answer
+    // within this time.
     private const double AskAgain = 0.05;
 
     private readonly Lock _gate = new();
@@ -42,8 +44,8 @@ internal sealed class AddressRecord
     /// <param name="now">The current time in seconds.</param>
     /// <param name="wait">The seconds to wait before the attempt, or before another call of this method.</param>
     /// <returns>
-    /// True if the attempt can begin after the wait. If the result is false and the wait is 0, the attempt is refused. If the result is false and the wait is
-    /// longer, too many attempts are running: call this method again after the wait.
+    /// True if the attempt can begin after the wait. False with a wait of 0 if the attempt is refused. False with a wait above 0 if too many attempts are
+    /// running: call this method again after the wait.
     /// </returns>
     public bool TryEnter(double now, ThrottleLimits limits, Chance chance, out double wait)
     {
@@ -99,8 +101,7 @@ internal sealed class AddressRecord
     }
 
     /// <summary>
-    /// Returns true if the log should say that passwords are guessed from this address. Within the time <see cref="ThrottleOptions.Memory"/>, the result is
-    /// true at most once.
+    /// Returns true if password guessing from this address should be logged, which is at most once per <see cref="ThrottleOptions.Memory"/> period.
     /// </summary>
     public bool IsToBeTold(double now, ThrottleLimits limits)
     {

@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>
-/// The address under which wrong passwords are counted: an IPv4 address, or an IPv6 network of 64 bits. An IPv6 network counts as one client, because a
-/// subscriber gets at least 64 bits (RFC 6177) and can use any address in them.
+/// The address under which wrong passwords are counted: an IPv4 address, or an IPv6 /64 network. The network counts as one client, because a subscriber gets at
+/// least a /64 (RFC 6177) and can use any address in it.
 /// </summary>
 internal readonly record struct ClientPrefix(ulong Prefix, bool IsV6)
 {

@@ -6,12 +6,13 @@ internal sealed class HeldBackLogins(ThrottleOptions options, TimeProvider time)
     // The maximum number of entries, one for each user and address. An entry takes about 200 octets.
     private const int Most = 4_096;
 
-    // Operators do not see delays below this time, because a normal login can take as long.
+    // Shorter delays are not recorded, because a normal login can take just as long.
     private static readonly TimeSpan Noticed = TimeSpan.FromSeconds(0.9);
 
     private readonly ConcurrentLru<VisitorKey, Note> _notes = new(Environment.ProcessorCount, Most, VisitorKey.Comparer);
 
-    // The time after which the count of wrong passwords falls by one. Until then, the user's next login would be delayed or refused, so the entry is shown.
+    // The time in which the count of wrong passwords falls by one. An entry is shown for this long, because the user's next login would still be delayed or
+    // refused.
     private readonly TimeSpan _lasting = options.Memory / (2 * options.Free);
 
     public static string ReasonOf(ThrottleRefusal refusal) => refusal switch

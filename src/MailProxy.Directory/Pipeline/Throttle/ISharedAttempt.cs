@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>
-/// A login attempt that all nodes count together in Redis. If <see cref="TakeTurnAsync"/> allows the attempt, the caller must call one of the other methods at
-/// the end of the attempt. The methods never throw, and never wait for long.
+/// A login attempt that is throttled by the counters that all nodes share in Redis. If <see cref="TakeTurnAsync"/> allows the attempt, the caller must call one
+/// of the other methods at the end of the attempt. The methods never throw, and never wait long.
 /// </summary>
 internal interface ISharedAttempt
 {
@@ -17,7 +17,7 @@ internal interface ISharedAttempt
     void Ended();
 }
 
-/// <summary>The decision about an attempt that all nodes count together.</summary>
+/// <summary>Whether a login attempt may proceed, according to the shared counters in Redis.</summary>
 /// <param name="IsKnown">False if Redis cannot be reached. The node then decides by its own counts.</param>
 /// <param name="Refusal">The reason for a refusal, or None if the attempt is allowed after the wait.</param>
 /// <param name="IsToAskAgain">True if too many attempts are running. The caller must then ask again after the wait.</param>

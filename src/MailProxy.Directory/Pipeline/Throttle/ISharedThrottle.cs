@@ -4,10 +4,8 @@ namespace MailProxy.Directory.Pipeline.Throttle;
 internal interface ISharedThrottle
 {
     /// <summary>Begins a login attempt, but does not ask Redis yet.</summary>
-    /// <param name="guess">
-    /// The password. With SCRAM, CRAM-MD5 and APOP the client does not send the password, so this is a text that is different for each login.
-    /// </param>
-    /// <param name="weight">The number that a wrong password adds to the count for this user and address.</param>
+    /// <param name="guess">The password. For SCRAM, CRAM-MD5 and APOP, which do not send the password, a value that is unique to this login.</param>
+    /// <param name="weight">The amount to add to the count for this user and address if the password is wrong.</param>
     ISharedAttempt Begin(VisitorKey key, bool hasAddress, ReadOnlyMemory<byte> guess, double weight);
 
     Task PardonAsync(string user);

@@ -1,10 +1,10 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>
-/// Slows down password guessing without disturbing the real users. Each new wrong password is counted three times: for the user at this address, for the
-/// address, and for the user at all addresses. If the user has recently logged in from the address, only the count for this user at this address can delay a
-/// login. If there are more wrong passwords than allowed, new logins are checked one after the other, even if many arrive at once. The nodes can share their
-/// counts in Redis. If Redis cannot be reached, each node uses its own counts.
+/// Slows down password guessing without disturbing the real users. Each new wrong password raises three counts: for the user at this IP address, for the
+/// address, and for the user at all addresses. If the user has recently logged in from the address, only the first count can delay a login. Once a count is
+/// over its limit, logins are checked one at a time, even if many arrive at once. The nodes can share their counts in Redis. If Redis cannot be reached, each
+/// node uses its own counts.
 /// </summary>
 internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, Random random, ISharedThrottle? shared = null)
 {
@@ -147,8 +147,7 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
     public IReadOnlyList<HeldBack> HeldBack(Func<string, bool> isMeant) => _held.Of(isMeant);
 
     /// <summary>
-    /// Returns true if the log should say that passwords are guessed from this address. The result is true only from time to time, so that the log is not
-    /// flooded.
+    /// Returns true if password guessing from this attempt's address should be logged. The result is rate-limited, so that the log is not flooded.
     /// </summary>
     public bool IsToBeTold(ThrottledAttempt attempt) => AddressOf(attempt).IsToBeTold(Now, _limits);
 
@@ -161,7 +160,7 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
 
     private async ValueTask<ThrottleEntry> EnterAmongAllAsync(ThrottledAttempt attempt, CancellationToken cancellationToken)
     {
-        // This node tells Redis whether it knows the user from earlier logins, because Redis may have lost its data in a restart.
+        // This node tells Redis whether the user has logged in from this address before, because Redis may have lost its data in a restart.
         for (var begun = Now; ;)
         {
             var turn = await attempt.Shared!.TakeTurnAsync(Known(attempt, begun) is not null, _chance.Next());
@@ -315,7 +314,8 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
         }
     }
 
-    // Clients get a new token every hour. A user counts as known at an address after a login with any token, even with an older token.
+    // Returns the user's record if the user has recently logged in from this address. A token is also looked up by its user's name, because clients get a new
+    // token every hour, and a login with an earlier token must count.
     private Visitor? Known(ThrottledAttempt attempt, double now) =>
         attempt.HasAddress
         && ((_known.TryGet(attempt.Key, out var visitor) && visitor.IsKnown(now, _limits))

@@ -2,7 +2,7 @@ namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>
 /// Delays the refusals of logins, so that each refusal takes as long as the slowest recent refusal. Many directories answer faster or slower for an unknown
-/// user than for a wrong password. Without the delay, the time of an answer could reveal who has an account.
+/// user than for a wrong password. Without the delay, the response time could reveal who has an account.
 /// </summary>
 internal sealed class RefusalDelay(TimeProvider time)
 {

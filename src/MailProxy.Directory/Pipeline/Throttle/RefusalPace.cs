@@ -8,7 +8,7 @@ public sealed class RefusalPace(ILogger logger, TimeProvider time)
 {
     private const int LinesAMinute = 20;
 
-    // The maximum number of addresses with a count of their own. Each count takes about 100 octets. All other addresses share one count.
+    // The maximum number of addresses that are counted separately. Each count takes about 100 octets. All other addresses share one count.
     private const int MostAddresses = 10_000;
 
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);

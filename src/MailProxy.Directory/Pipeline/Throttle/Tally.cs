@@ -13,6 +13,6 @@ internal struct Tally
     /// <param name="now">The current time in seconds.</param>
     /// <param name="forgotten">The number of wrong passwords that are forgotten per second.</param>
     /// <param name="more">The number to add. A negative number subtracts wrong passwords that were the real user's own mistakes.</param>
-    /// <param name="most">The highest possible count. Without a highest count, logins would be delayed for very long after an attack.</param>
+    /// <param name="most">The upper limit for the count. Without a limit, logins would stay delayed long after an attack.</param>
     public void Add(double now, double forgotten, double more, double most) => (_count, _countedAt) = (Math.Clamp(At(now, forgotten) + more, 0, most), now);
 }

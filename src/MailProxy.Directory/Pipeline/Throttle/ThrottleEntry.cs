@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>
-/// The decision about a login attempt. Visitor, Address and User are the records that count the attempt while it runs. A record that does not count the attempt
-/// is null.
+/// The throttle's decision about a login attempt. Visitor (the user at this IP address), Address and User are the records in which the attempt is counted as
+/// running. Each is null if the attempt is not counted there.
 /// </summary>
 /// <param name="Refusal">The reason for a refusal, or None if the attempt may be made.</param>
 /// <param name="IsQueued">True if the attempt had to wait because of earlier wrong passwords.</param>

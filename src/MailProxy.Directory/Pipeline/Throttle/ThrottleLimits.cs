@@ -1,17 +1,17 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>
-/// The limits for wrong passwords, computed from the settings. By default, an attacker can try 45 wrong passwords an hour for one user from one address, and
-/// about 450 from all addresses. From one address where nobody logs in, 175 wrong passwords an hour are possible for all users together.
+/// The limits for wrong passwords, computed from the settings. By default, an attacker can try 45 passwords an hour against one user from one IP address, and
+/// about 450 from all addresses together. An address from which nobody logs in can try 175 passwords an hour against all users together.
 /// </summary>
 internal sealed class ThrottleLimits(ThrottleOptions options)
 {
-    // The factor between an address's limit for one user and its limit for all users together. In an office of 300 people, a third of the telephones may still
-    // have an old password, and all of them connect after a restart.
+    // An IP address's limit for all users together is this many times its limit for one user. The factor is high because of offices: among 300 people, a third
+    // of the phones may still have an old password, and they all connect after a restart.
     private const int UsersOfAnAddress = 25;
 
-    // The factor between a user's limit at one address and the user's limit at all addresses together. A user's own mistakes come from few addresses, so the
-    // number is small.
+    // A user's limit for all IP addresses together is this many times the limit for one address. The factor is low, because a user's own mistakes come from few
+    // addresses.
     private const int AddressesOfAUser = 4;
 
     /// <summary>
@@ -20,12 +20,12 @@ internal sealed class ThrottleLimits(ThrottleOptions options)
     /// </summary>
     public const int ForEachResident = 3;
 
-    /// <summary>At most this many users raise an address's limit.</summary>
+    /// <summary>The maximum number of logged-in users that raise an address's limit (see <see cref="ForEachResident"/>).</summary>
     public const int MostResidents = 100_000;
 
     /// <summary>
-    /// A wrong password counts as 1. A wrong login by SCRAM, CRAM-MD5 or APOP counts only as this number: a mail program may repeat an old password, and with
-    /// these mechanisms the proxy cannot recognise the repetition.
+    /// The weight of a failed SCRAM, CRAM-MD5 or APOP login, where a wrong password has the weight 1. The weight is lower because a mail program may keep
+    /// retrying an old password, and with these mechanisms the proxy cannot tell a retry from a new guess.
     /// </summary>
     public const double OfAProof = 0.2;
 
@@ -36,27 +36,27 @@ internal sealed class ThrottleLimits(ThrottleOptions options)
     public int FreeWhereKnown { get; } = Math.Max(options.Free, options.FreeWhereKnown);
 
     /// <summary>
-    /// The allowed number of wrong passwords from an address where nobody has logged in. Above the allowed number, further attempts from the address are made
-    /// one after the other.
+    /// The allowed number of wrong passwords from an address where nobody has logged in. Above this number, attempts from the address are checked one at a
+    /// time.
     /// </summary>
     public int AddressFree { get; } = options.Free * UsersOfAnAddress;
 
     /// <summary>
-    /// The allowed number of wrong passwords for one user, from all addresses where the user has not logged in. Above the allowed number, attempts from new
-    /// addresses are made one after the other.
+    /// The allowed number of wrong passwords for one user, from all addresses where the user has not logged in. Above this number, attempts from new addresses
+    /// are checked one at a time.
     /// </summary>
     public int UserFree { get; } = options.Free * AddressesOfAUser;
 
-    /// <summary>The number of wrong passwords for a user from one address that are forgotten each second.</summary>
+    /// <summary>How fast the count of wrong passwords for one user at one IP address falls, per second.</summary>
     public double ForgottenByVisitor { get; } = 2 * options.Free / options.Memory.TotalSeconds;
 
     /// <summary>
-    /// The number of wrong passwords for one user from all addresses that are forgotten each second. A single address is allowed fewer wrong passwords than
-    /// this, so an attacker with one address cannot delay the user at other addresses.
+    /// How fast the count of wrong passwords for one user at all IP addresses falls, per second. A single address may not guess this fast, so an attacker with
+    /// one address cannot delay the user's logins from other addresses.
     /// </summary>
     public double ForgottenByUser { get; } = 3 * options.Free / options.Memory.TotalSeconds;
 
-    /// <summary>The number of an address's wrong passwords that are forgotten each second, as a share of the address's limit.</summary>
+    /// <summary>How fast an IP address's count of wrong passwords falls, per second, as a fraction of the address's limit.</summary>
     public double ForgottenByAddress { get; } = 0.1 / options.Memory.TotalSeconds;
 
     /// <summary>The longest time in seconds that a login attempt may wait.</summary>
@@ -64,12 +64,12 @@ internal sealed class ThrottleLimits(ThrottleOptions options)
 
     public double Memory { get; } = options.Memory.TotalSeconds;
 
-    /// <summary>The number of seconds for which an address stays known for a user after a login.</summary>
+    /// <summary>For this many seconds after a successful login, the client's IP address counts as known for that user.</summary>
     public double Known { get; } = options.Known.TotalSeconds;
 
     /// <summary>
-    /// Returns the seconds between two attempts for a user from one address. After more than twice the allowed number of wrong passwords, the result is the
-    /// time in which one wrong password is forgotten.
+    /// Returns the seconds between two attempts for a user from one address. The pause grows exponentially. Above twice the allowed number of wrong passwords,
+    /// the pause is the time in which the count falls by one.
     /// </summary>
     /// <param name="beyond">The number of wrong passwords above the allowed number, including this attempt.</param>
     public double VisitorTurn(double beyond, int free, double chance) => beyond > free

@@ -1,7 +1,8 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>
-/// Log lines about guessed passwords and refused logins. The filters in <c>deploy/fail2ban</c> search for these texts, so change both together.
+/// Log lines about guessed passwords and refused logins. The filters in <c>deploy/fail2ban</c> search for these texts, so change the filters whenever a text
+/// changes.
 /// </summary>
 internal static partial class ThrottleLog
 {

@@ -37,7 +37,7 @@ internal sealed class ThrottledDirectory(
     {
         if (request.IsVouched || request.Proof is { IsVerified: true } || (!_exempt.IsEmpty && _exempt.Contains(request.Client)))
         {
-            // The login cannot be a guess, or the client's address is exempt. So a refusal does not count as a wrong password.
+            // This login is not throttled: either the client was already verified, so it cannot be guessing a password, or its address is exempt.
             return await Inner.AuthenticateAsync(request, cancellationToken);
         }
 
@@ -84,8 +84,7 @@ internal sealed class ThrottledDirectory(
         return result;
     }
 
-    // Keeps the names of unknown users out of the log. If the directory gave no answer, the log does not show the name either, because nobody knows whether the
-    // user exists.
+    // Keeps the names of unknown users out of the log. The name is also hidden if the directory gave no answer, because the user may not exist.
     private static async ValueTask<AuthenticationResult> HideAsync(ValueTask<AuthenticationResult> judging) => await judging switch
     {
         { Outcome: AuthenticationOutcome.NoSuchUser } result => result with { LoggedName = TypedName.Hidden, Detail = "" },

@@ -15,8 +15,8 @@ internal sealed class UserRecord
     /// </summary>
     /// <param name="now">The current time in seconds.</param>
     /// <param name="isNew">
-    /// True if nobody has tried to log in as this user from the client's address before. Attempts from new addresses have a queue of their own. So the user can
-    /// log in from a new address even while attackers guess from many others.
+    /// True if nobody has tried to log in as this user from the client's address before. Attempts from new addresses have a separate queue, so the user can log
+    /// in from a new address even while attackers guess from many others.
     /// </param>
     public double? Enter(double now, bool isNew, ThrottleLimits limits, Chance chance)
     {

@@ -1,6 +1,6 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
-/// <summary>Counts the wrong passwords for one user from one address. The time of the user's last login from this address is also remembered.</summary>
+/// <summary>The throttle's record for one user at one IP address: the count of wrong passwords, and the time of the last successful login.</summary>
 internal sealed class Visitor
 {
     // The number of wrong passwords that are remembered. A remembered password is not counted again, because mail programs may repeat an old password for days.
@@ -17,12 +17,14 @@ internal sealed class Visitor
     private int _own;
     private double _cameInAt = double.NegativeInfinity;
 
-    /// <summary>True if a wrong password is remembered. The caller must then compute the hash of the next password, so that both can be compared.</summary>
+    /// <summary>
+    /// True if a wrong password is remembered. The caller must then compute the hash of the next password, to compare it with the remembered hashes.
+    /// </summary>
     public bool IsSuspect => Volatile.Read(ref _guesses) is not null || Volatile.Read(ref _turnedAway) != 0;
 
     public bool IsKnown(double now, ThrottleLimits limits) => now - Volatile.Read(ref _cameInAt) < limits.Known;
 
-    /// <summary>Returns true if this password was tried before and was wrong, so that it is no new guess.</summary>
+    /// <summary>Returns true if this password was tried before and was wrong, so it is not a new guess.</summary>
     /// <param name="hash">The hash of the password. The value 0 means that the hash was not computed, and never matches a remembered hash.</param>
     public bool IsWrong(ulong hash)
     {
@@ -70,7 +72,7 @@ internal sealed class Visitor
     /// </summary>
     /// <param name="now">The current time in seconds.</param>
     /// <param name="hash">The hash of the password, or 0 if it was not computed.</param>
-    /// <param name="mark">A quick hash of the password, by which attempts that run at the same time are compared.</param>
+    /// <param name="mark">A cheap hash of the password, used to detect concurrent attempts with the same password.</param>
     public double? Enter(double now, ulong hash, int mark, double weight, bool isKnown, ThrottleLimits limits, Chance chance)
     {
         lock (_gate)
@@ -96,7 +98,7 @@ internal sealed class Visitor
         }
     }
 
-    /// <summary>Records that a running attempt must wait after all. Other attempts with the same password cannot join an attempt that waits.</summary>
+    /// <summary>Marks a running attempt as waiting. Other attempts with the same password can then no longer join it (see <see cref="TryJoin"/>).</summary>
     public void Queue(int mark)
     {
         lock (_gate)
@@ -140,7 +142,7 @@ internal sealed class Visitor
         }
     }
 
-    /// <summary>Records a successful login. Returns the number of the user's own mistakes, which are the wrong passwords since the previous login.</summary>
+    /// <summary>Records a successful login. Returns the number of wrong passwords since the previous login, which count as the user's own mistakes.</summary>
     public int CameIn(double now)
     {
         lock (_gate)

@@ -9,7 +9,7 @@ namespace MailProxy.Directory.Providers.AuthHttp;
 /// </summary>
 internal static class AnswerReader
 {
-    // A reply line has at most 512 octets in SMTP (RFC 5321 4.5.3.1.5) and POP3 (RFC 1939 3). The text must be shorter than a reply line, which also contains
+    // The maximum length of a refusal's text. A reply line has at most 512 octets in SMTP (RFC 5321 4.5.3.1.5) and POP3 (RFC 1939 3), and also needs room for
     // codes and tags.
     private const int TextLimit = 300;
 
@@ -87,7 +87,7 @@ internal static class AnswerReader
             return OfUser("it sent Auth-Port without Auth-Server");
         }
 
-        // The password is read last, so that an error in an earlier header leaves no password that must be cleared.
+        // The password is read last, so that an error in an earlier header does not leave a password in memory that must be wiped.
         Secret? password = null;
         if (one("Auth-Pass") is { Length: > 0 } given)
         {

@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Providers.AuthHttp;
 
 /// <summary>
-/// All URLs of the authentication service. A request goes to the first URL that works. If a URL fails, it gets no requests for a while. The proxy finds out in
-/// the background whether it can connect to a failed URL again.
+/// All URLs of the authentication service. A request goes to the first URL that works. If a URL fails, it gets no requests for a while. A background task tests
+/// whether a failed URL accepts connections again.
 /// </summary>
 internal sealed class AuthServices : IAsyncDisposable
 {
@@ -106,7 +106,7 @@ internal sealed class AuthServices : IAsyncDisposable
             handler.SslOptions.ClientCertificates = [options.LoadClientCertificate()];
         }
 
-        // A response can have up to 8 KB of headers. A short body of a response is read and ignored, so that the connection can be used again.
+        // A response can have up to 8 KB of headers. A short response body is read and discarded, so that the connection can be reused.
         handler.MaxResponseHeadersLength = 8;
         handler.MaxResponseDrainSize = 64 * 1024;
         handler.ResponseDrainTimeout = TimeSpan.FromSeconds(1);

@@ -3,7 +3,7 @@ namespace MailProxy.Directory.Providers.AuthHttp;
 internal abstract record HttpAnswer
 {
     /// <param name="User">The header <c>Auth-User</c>, or null if the header is missing.</param>
-    /// <param name="Password">The header <c>Auth-Pass</c>, or null if the header is missing. The caller must clear this password.</param>
+    /// <param name="Password">The header <c>Auth-Pass</c>, or null if the header is missing. The caller must wipe this password from memory.</param>
     internal sealed record Accepted(string? User, Secret? Password, string? Home, StoreAddress? Address) : HttpAnswer;
 
     /// <param name="IsTemporary">True if <c>Auth-Error-Code</c> is a 4xx code, which means that the service cannot check the password at the moment.</param>

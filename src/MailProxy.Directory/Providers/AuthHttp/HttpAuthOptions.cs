@@ -39,7 +39,7 @@ public sealed class HttpAuthOptions
 
     /// <summary>First pause before a failed URL is tried again. Each failure doubles it.</summary>
     /// <remarks>
-    /// The default is a second, because a restart of the service takes about that long. The actual pause is random: between half of this setting and all of it.
+    /// The default is a second, because a restart of the service takes about that long. Each pause is shortened by a random amount of up to half.
     /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00.01", "00:01:00")]
     public TimeSpan ShortestPause { get; set; } = TimeSpan.FromSeconds(1);
@@ -78,7 +78,7 @@ public sealed class HttpAuthOptions
     /// </summary>
     public HttpLookUp LookUp { get; set; } = HttpLookUp.None;
 
-    // The service gets all facts about the connection except the proxy's own address.
+    // The proxy sends the service all properties of the connection except the proxy's own address.
     private const DecidingFacts Told = DecidingFacts.All & ~DecidingFacts.LocalAddress;
 
     internal DecidingFacts Facts =>

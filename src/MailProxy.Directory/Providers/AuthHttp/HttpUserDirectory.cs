@@ -100,8 +100,7 @@ public sealed class HttpUserDirectory : IDirectoryProvider
 
     public ValueTask DisposeAsync() => _services.DisposeAsync();
 
-    // Finds a user without checking the password. The auth_http protocol has only one request that needs no password: the question about the recipient of a
-    // mail.
+    // Finds a user without checking the password. This uses the lookup of a mail recipient, because that is the only auth_http request that needs no password.
     private async ValueTask<AuthenticationResult> AnswerVouchedAsync(AuthenticationRequest request, CancellationToken cancellationToken)
     {
         var found = await LookUpAsync(request.AuthenticationId, cancellationToken);
@@ -161,7 +160,7 @@ public sealed class HttpUserDirectory : IDirectoryProvider
             AuthenticationOutcome.Authenticated, UserOf(UserBehind(accepted.User, request.AuthenticationId), accepted.Home, accepted.Address, login), url);
     }
 
-    // A service may return a master login for Dovecot, such as alice@example.org*proxy, which means the user alice.
+    // A service may return a Dovecot master login, such as alice@example.org*proxy. The user is then the part before the separator.
     private static string UserBehind(string? said, string asked) =>
         said is null
         || (said.Length > asked.Length && said.StartsWith(asked, StringComparison.OrdinalIgnoreCase) && MasterSeparators.Contains(said[asked.Length]))

@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Providers.File;
 
 /// <summary>
-/// The addresses in the users' file. Each address is the name of a user or an alias for users, and has a line that defines it. The address book is needed only
-/// while the file is read.
+/// The addresses in the users' file, each with the line that defines it. An address is either a user's name or an alias. This object is needed only while the
+/// file is read.
 /// </summary>
 internal sealed class AddressBook(FileErrors errors, int expected)
 {
@@ -11,7 +11,7 @@ internal sealed class AddressBook(FileErrors errors, int expected)
 
     public OctetTable Names { get; } = new(expected);
 
-    /// <summary>Says to which users an address leads. Addresses are numbered from 0, in the order in which the file first names them.</summary>
+    /// <summary>The users who get the mail for an address. Addresses are numbered from 0, in the order in which the file first names them.</summary>
     public AddressMeaning this[int name]
     {
         get => name < _meanings.Length ? _meanings[name] : default;

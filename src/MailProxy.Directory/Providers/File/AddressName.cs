@@ -9,14 +9,14 @@ namespace MailProxy.Directory.Providers.File;
 /// <param name="Domain">The part after the at sign, in lower case. The domain is in ASCII, so that an international domain has only one form here.</param>
 internal sealed record AddressName(string Local, string Domain)
 {
-    /// <summary>By default, a plus sign separates the user from a detail (RFC 5233), as in <c>user+detail@domain</c>.</summary>
+    /// <summary>By default, a plus sign separates the user from a subaddress (RFC 5233), as in <c>user+detail@domain</c>.</summary>
     public const string UsualDelimiters = "+";
 
-    // The limits in octets of RFC 5321 4.5.3.1.1 and 4.5.3.1.2.
+    // The maximum lengths of a local part and a domain, in octets (RFC 5321 4.5.3.1.1 and 4.5.3.1.2).
     public const int LocalOctets = 64;
     public const int DomainOctets = 255;
 
-    // The at sign, and the characters that need quotes if they stand in front of it (RFC 5321 4.1.2).
+    // The characters that are allowed in a local part only if it is quoted (RFC 5321 4.1.2).
     private static readonly SearchValues<char> Quoted = SearchValues.Create("<>()[]\\,;:\"@ ");
 
     /// <summary>The address <c>@domain</c>, which gets the mail for all addresses of the domain that do not exist.</summary>
@@ -52,8 +52,8 @@ internal sealed record AddressName(string Local, string Domain)
     }
 
     /// <summary>
-    /// Returns an address in a foreign domain, with this domain in ASCII. Returns null if no mail can be sent to the address. The part before the at sign is
-    /// not changed, because the foreign server may distinguish between upper and lower case.
+    /// Normalises an address in a foreign (non-local) domain by converting its domain to ASCII. Returns null if no mail can be sent to the address. The local
+    /// part is not changed, because the receiving server may treat it as case-sensitive.
     /// </summary>
     public static string? Elsewhere(string text)
     {

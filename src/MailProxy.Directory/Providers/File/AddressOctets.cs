@@ -28,7 +28,7 @@ internal static class AddressOctets
             return WriteAny(Encoding.UTF8.GetString(text), defaultDomain, octets, out at, takesCatchAll);
         }
 
-        // Nearly all names are in ASCII and have a domain, and need no conversion to Unicode.
+        // This is the fast path. Nearly all names are ASCII and have a domain, so they need not be decoded into a string.
         var domain = text[(at + 1)..];
         var isName = at <= AddressName.LocalOctets && !text[..at].ContainsAnyExceptInRange((byte)'!', (byte)'~')
             && domain.Length is > 0 and <= AddressName.DomainOctets && !domain.ContainsAnyExcept(DomainOctets)
@@ -42,7 +42,7 @@ internal static class AddressOctets
             ? AddressName.ParseDomain(text[1..]) is { } domain ? $"@{domain}" : null
             : AddressName.Parse(text, defaultDomain)?.ToString();
 
-        // The name always fits into the buffer. If the ASCII form of a domain would be too long, the name contains the domain in Unicode.
+        // The name always fits into the buffer. A domain whose ASCII form (xn--) would be too long stays in Unicode.
         var length = name is null || !Encoding.UTF8.TryGetBytes(name, octets, out var written) ? 0 : written;
         at = octets[..length].LastIndexOf((byte)'@');
         return length;

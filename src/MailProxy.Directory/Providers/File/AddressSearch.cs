@@ -7,7 +7,7 @@ internal ref struct AddressSearch(Span<byte> octets, string delimiters)
     private readonly Span<byte> _octets = octets;
     private readonly int _at = octets.LastIndexOf((byte)'@');
 
-    /// <summary>Tells operators how the last returned address differs from the original address. Empty if the two are the same.</summary>
+    /// <summary>Describes, for operators, how the form that was returned last differs from the original address. Empty if they are the same.</summary>
     public string How { get; private set; } = "";
 
     private int _step;
@@ -28,7 +28,7 @@ internal ref struct AddressSearch(Span<byte> octets, string delimiters)
             var length = PlainLength();
             if (length > 0)
             {
-                // Moves the user's name to the right, over the detail, until it ends right before the at sign.
+                // Removes "+detail" in place: the user's name is shifted right until it ends just before the at sign.
                 _octets[..length].CopyTo(_octets[(_at - length)..]);
                 address = _octets[(_at - length)..];
                 How = ", without its detail";

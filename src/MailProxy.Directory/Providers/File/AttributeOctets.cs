@@ -1,6 +1,6 @@
 namespace MailProxy.Directory.Providers.File;
 
-/// <summary>Stores a user's attributes as a single series of octets. All users with the same attributes share this series.</summary>
+/// <summary>Serialises a user's attributes into one byte sequence. Users with the same attributes share one copy.</summary>
 internal static class AttributeOctets
 {
     public static void Write(ArrayBufferWriter<byte> octets, string name, string value)

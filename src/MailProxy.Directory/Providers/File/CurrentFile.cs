@@ -5,8 +5,8 @@ namespace MailProxy.Directory.Providers.File;
 internal sealed class CurrentFile(string path, string defaultDomain, string delimiters, UserFile? read, ILogger logger, TimeProvider time)
 {
     /// <summary>
-    /// If a file changed less than this time ago, it is read once more. Some file systems (FAT) store times in steps of two seconds, so two changes may have
-    /// the same time stamp.
+    /// A file that was modified within this time is read again, even if its time stamp is unchanged. Some file systems (FAT) store times in steps of two
+    /// seconds, so two changes may have the same time stamp.
     /// </summary>
     private static readonly TimeSpan StampDoubt = TimeSpan.FromSeconds(2);
 
@@ -39,7 +39,7 @@ internal sealed class CurrentFile(string path, string defaultDomain, string deli
     public string? Problem => _problem;
 
     /// <summary>
-    /// Reads the file if it has changed, and begins to use it if it has no errors. If the file is wrong or cannot be read, the method does not throw.
+    /// Reads the file if it has changed, and begins to use it if it has no errors. The method does not throw, even if the file is invalid or cannot be read.
     /// </summary>
     public void Check()
     {
@@ -72,7 +72,7 @@ internal sealed class CurrentFile(string path, string defaultDomain, string deli
 
     private void Judge(Stream stream, FileStamp? stamp)
     {
-        // Perhaps only the file's time has changed. It takes much less time to compare digests than to read all users again.
+        // The content may be the same although the time stamp has changed. Comparing digests is much faster than parsing all users again.
         if (_digest is not null && UserFile.DigestOf(stream).AsSpan().SequenceEqual(_digest))
         {
             return;

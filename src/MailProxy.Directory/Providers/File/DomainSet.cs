@@ -17,9 +17,9 @@ internal sealed class DomainSet
     public bool HasDomainOf(string name) => name.LastIndexOf('@') is > 0 and var at && at < name.Length - 1 && Contains(name[(at + 1)..]);
 
     /// <summary>
-    /// Returns the user who gets the mail for an address. The method is for directories that know only their domains, and not their users. If the
-    /// <paramref name="delimiters"/> include a plus sign, the plus sign and the text after it are removed. Other delimiters are ignored, because they can be
-    /// part of a name, as in <c>jean-pierre</c>.
+    /// Returns the user who gets the mail for an address, for directories that know their domains but not their users. If <paramref name="delimiters"/>
+    /// includes a plus sign, a subaddress such as <c>+shop</c> is removed. Other delimiters are ignored, because they can be part of a name, as in
+    /// <c>jean-pierre</c>.
     /// </summary>
     public string UserOf(string address, string delimiters)
     {
@@ -29,7 +29,7 @@ internal sealed class DomainSet
         return plus > 0 && plus < at ? name[..plus] + name[at..] : name;
     }
 
-    /// <summary>Returns the name as the directory knows it: the domain is in Unicode or in ASCII, as in the settings.</summary>
+    /// <summary>Returns the name with its domain in the form that the settings use: Unicode or ASCII.</summary>
     public string AsKnown(string name)
     {
         var form = OneForm(name);
@@ -39,8 +39,8 @@ internal sealed class DomainSet
     }
 
     /// <summary>
-    /// Returns the name in lower case. The domain is in Unicode or in ASCII, as in the settings. If the domain is not configured, it is returned in ASCII. This
-    /// method is for directories that do not return users' names.
+    /// Returns the name in lower case, with its domain in the form that the settings use: Unicode or ASCII. A domain that is not configured is returned in
+    /// ASCII. This method is for directories whose answers do not include the user's name.
     /// </summary>
     public string OneForm(string name)
     {

@@ -2,7 +2,7 @@ namespace MailProxy.Directory.Providers.File;
 
 /// <summary>The users' file, opened for reading, or the reason why it cannot be read.</summary>
 /// <param name="Stream">The file, at its beginning, or null if the file cannot be read.</param>
-/// <param name="Stamp">The file's time and length, or null if there is no file.</param>
+/// <param name="Stamp">The file's modification time and length, or null if there is no file.</param>
 /// <param name="Problem">The reason why the file cannot be read, as one sentence. Empty if the file can be read.</param>
 internal sealed record FileContent(Stream? Stream, FileStamp? Stamp, string Problem) : IDisposable
 {
@@ -18,7 +18,7 @@ internal sealed record FileContent(Stream? Stream, FileStamp? Stamp, string Prob
             // The stream needs no buffer, because the reader of the file has one.
             var stream = new FileStream(path, new FileStreamOptions { BufferSize = 0, Share = FileShare.ReadWrite | FileShare.Delete });
 
-            // The time is read from the open file and not by the file's name, because a newer file may have the name by now.
+            // The time stamp is read from the open handle and not by path, because the file may have been replaced since it was opened.
             var stamp = new FileStamp(System.IO.File.GetLastWriteTimeUtc(stream.SafeFileHandle), stream.Length);
             if (stamp.Length <= MaxOctets)
             {

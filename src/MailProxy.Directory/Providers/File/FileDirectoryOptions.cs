@@ -3,8 +3,8 @@ namespace MailProxy.Directory.Providers.File;
 /// <summary>The settings in the section <c>Directory:File</c>: the file that lists the users.</summary>
 public sealed class FileDirectoryOptions
 {
-    // Validate keeps the users here, so that a node that starts right afterwards need not read the file again. The reference is weak: if no node starts, the
-    // memory of the users, perhaps 100 MB, is freed.
+    // Validate caches the parsed file here, so that a node that starts right afterwards need not read it again. The reference is weak, so that the memory
+    // (which can be 100 MB) is freed if no node starts.
     private WeakReference<UserFile>? _read;
 
     /// <summary>The users' file (JSON). It is read again when it changes.</summary>
@@ -53,7 +53,7 @@ public sealed class FileDirectoryOptions
     }
 
     /// <summary>
-    /// Returns the users whom <see cref="Validate"/> has read, so that a starting node need not read the file again. After the first call, the method returns
+    /// Returns the file that <see cref="Validate"/> has parsed, so that a starting node need not read the file again. After the first call, the method returns
     /// null.
     /// </summary>
     internal UserFile? TakeRead() => Interlocked.Exchange(ref _read, null) is { } read && read.TryGetTarget(out var file) ? file : null;

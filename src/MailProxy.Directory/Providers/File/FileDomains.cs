@@ -17,7 +17,7 @@ internal sealed class FileDomains
     /// <summary>True if the default domain is written in Unicode, and not in ASCII (xn--).</summary>
     public bool IsDefaultInLetters { get; private set; }
 
-    /// <summary>True if the file was changed while it was read: the second reading found other domains than the first.</summary>
+    /// <summary>True if the file was changed while it was read: the second pass found different domains than the first pass.</summary>
     public bool HaveChanged { get; private set; }
 
     /// <summary>Reads the file up to the end of its domains. A domain that is not valid is skipped here, and reported by <see cref="Judge"/>.</summary>
@@ -78,7 +78,7 @@ internal sealed class FileDomains
     }
 
     /// <summary>Adds the errors that concern no single domain: the file has no domains, or the default domain is not among them.</summary>
-    /// <param name="root">The place in the file to which the errors point if the file has no list of domains.</param>
+    /// <param name="root">The location to report for these errors if the file has no list of domains.</param>
     public void JudgeWhole(FileError root, FileErrors errors)
     {
         var place = _place ?? root;

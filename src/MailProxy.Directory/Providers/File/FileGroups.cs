@@ -11,7 +11,8 @@ internal sealed class FileGroups
 
     private readonly List<(int Name, int Line, int First)> _groups = [];
 
-    // Name is the index of the member's address. If the member is a whole domain or an address in another domain, Name is the complement (~) of this index.
+    // Name is the index of the member's address in AddressBook.Names. For a member that is a whole domain or an address in a foreign domain, Name is the
+    // bitwise complement (~) of the index.
     private readonly List<(int Name, int Line)> _members = [];
 
     public int Count => _groups.Count;

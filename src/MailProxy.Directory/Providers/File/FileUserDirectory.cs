@@ -155,7 +155,7 @@ public sealed class FileUserDirectory : IDirectoryProvider
 
     private static AuthenticationResult TooMany => new(AuthenticationOutcome.TemporarilyUnavailable, Detail: "too many passwords are waiting to be checked");
 
-    /// <summary>Decides whether a user whose password or certificate was accepted is allowed to log in.</summary>
+    /// <summary>Decides whether a user may log in, after the user's password or certificate was accepted.</summary>
     private static AuthenticationResult Judge(UserTable table, UserRecord owner, string authorizationId, string how, bool isExpired)
     {
         if (owner.IsDisabled || isExpired)

@@ -11,7 +11,7 @@ internal sealed class FileWatch(string path, Action check, ILogger logger, TimeP
     /// <summary>The time between two regular checks. The time can be short, because a check only opens the file and reads its time stamp.</summary>
     public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
-    // The queue has room for only one request. One check is enough for any number of changes.
+    // The queue has room for only one request, because one check is enough for any number of changes.
     private readonly Channel<bool> _wishes = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private TaskCompletionSource _nextCheck = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private FileSystemWatcher? _watcher;
@@ -52,7 +52,7 @@ internal sealed class FileWatch(string path, Action check, ILogger logger, TimeP
             }
             catch (Exception exception)
             {
-                // The exception is a bug in the check. The file is still watched, because a later check may succeed.
+                // An exception here means that the callback has a bug. Watching continues, because a later call may succeed.
                 FileDirectoryLog.CheckFailed(logger, exception, path);
             }
 

@@ -13,8 +13,7 @@ internal sealed class GroupResolver(FileErrors errors, AddressBook book, FileGro
     public const int MaxUsers = 1000;
 
     /// <summary>
-    /// The maximum length of a chain in which each alias leads to the next. Postfix allows 1000 (virtual_alias_recursion_limit), but nobody could follow so
-    /// long a chain.
+    /// The maximum nesting depth of aliases. Postfix allows 1000 (virtual_alias_recursion_limit), but no administrator could follow a chain that long.
     /// </summary>
     public const int MaxDepth = 16;
 
@@ -31,8 +30,8 @@ internal sealed class GroupResolver(FileErrors errors, AddressBook book, FileGro
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public int[] Resolve()
     {
-        // The book must know all aliases before the first one is resolved, because an alias can be a member of another. So each alias is first entered with its
-        // own index. When all aliases are resolved, this index is replaced by the users behind the alias.
+        // An alias can be a member of another alias, so all aliases must be in the address book before any is resolved. Each alias is entered with its own
+        // index as a placeholder. At the end, the placeholder is replaced by the alias's users.
         var taken = new bool[groups.Count];
         for (var group = 0; group < groups.Count; group++)
         {

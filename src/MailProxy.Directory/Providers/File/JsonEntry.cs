@@ -23,7 +23,7 @@ internal ref struct JsonEntry
 
     public readonly JsonTokenType Kind => _reader.TokenType;
 
-    /// <summary>The name that the entry has in the object around it, or null if the entry is in an array.</summary>
+    /// <summary>The entry's property name in the enclosing object, or null if the entry is in an array.</summary>
     public readonly string? Name => _file.EntryName;
 
     /// <summary>The index of the current value in its array, from 0.</summary>
@@ -41,7 +41,7 @@ internal ref struct JsonEntry
 
     public int Line()
     {
-        // Only the lines since the previous call are counted, and not all lines of the entry, because an entry may have a long list.
+        // Line ends are counted from the position of the previous call. Counting from the start of the entry would be slow if the entry has a long list.
         var at = (int)_reader.TokenStartIndex;
         _line += _json.Span[_counted..at].Count((byte)'\n');
         _counted = at;

@@ -188,7 +188,7 @@ internal sealed class JsonFile(Stream stream, FileErrors errors, IncrementalHash
         return true;
     }
 
-    // Goes to the end of the current value. Every string is tested here, because later code does not expect an exception from GetString.
+    // Skips to the end of the current value. Invalid strings must throw here, because later code does not expect an exception from GetString.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static bool TrySkip(ref Utf8JsonReader reader)
     {

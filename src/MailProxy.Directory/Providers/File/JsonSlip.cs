@@ -9,7 +9,7 @@ public static class JsonSlip
     private static readonly SearchValues<byte> Blanks = SearchValues.Create(" \t\r\n"u8);
 
     /// <summary>
-    /// Returns the reason why a file cannot be JSON, or null if no reason was found. The reason is a phrase that continues a sentence after "the file".
+    /// Returns the reason why a file cannot be JSON, or null if no reason was found. The reason is worded to follow the words "the file" in a message.
     /// </summary>
     public static string? Find(ReadOnlySpan<byte> beginning)
     {

@@ -18,7 +18,7 @@ internal sealed class OctetStore
 
     public ReadOnlySpan<byte> this[int position] => Room(position);
 
-    /// <summary>Stores a copy of the text. Returns the position, by which the text can be read again.</summary>
+    /// <summary>Stores a copy of the text. Returns the position for reading it back.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public int Add(ReadOnlySpan<byte> octets)
     {

@@ -6,11 +6,12 @@ namespace MailProxy.Directory.Providers.File;
 /// </summary>
 internal sealed class PasswordOctets
 {
-    // The length of the random mask in octets, which must be a power of two. Eight more octets follow the mask, because it is read in pieces of eight.
+    // The length of the random mask in octets, which must be a power of two. The mask's array has eight extra octets, because it is read eight octets at a
+    // time.
     private const int PadOctets = 4096;
 
-    // The number of octets before each user's passwords. The first two octets say where in the mask the passwords begin. The third octet says whether the user
-    // has only a main password without further data, as nearly all users do.
+    // The length of the header before each user's passwords. Two octets hold the offset into the mask. The third octet says whether the user has only a main
+    // password without further data, as nearly all users do.
     private const int HeadOctets = sizeof(ushort) + 1;
     private const byte One = 1;
     private const byte Several = 2;
@@ -88,7 +89,8 @@ internal sealed class PasswordOctets
             return new StoredPassword(hash);
         }
 
-        // Only a locked password cannot be parsed here, because a file with any other invalid password is refused. Nobody can log in with a locked password.
+        // A password that fails to parse here must be locked, because a file with any other invalid password is rejected. Nobody can log in with a locked
+        // password.
         _ = PasswordLock.IsLocked(stored, mayBeClear: false, out hash);
         return new StoredPassword(hash ?? DefaultDecoy.Value, IsLocked: true);
     }

@@ -5,17 +5,16 @@ namespace MailProxy.Directory.Providers.File;
 /// <param name="Digest">The digest of the file's content, or null if the file changed while it was read.</param>
 internal sealed record UserFile(UserTable? Table, IReadOnlyList<FileError> Errors, byte[]? Digest)
 {
-    // The usual number of octets for each address in a file. The number of addresses is estimated from the file's length, so that enough memory is allocated at
-    // the beginning.
+    // The typical file size per address, in octets. It is used to estimate the number of addresses from the file's length, so that memory can be preallocated.
     private const int OctetsOfAddress = 96;
 
-    /// <summary>The file's time and length, or null if they are not known.</summary>
+    /// <summary>The file's modification time and length, or null if they are not known.</summary>
     public FileStamp? Stamp { get; init; }
 
     /// <summary>Reads the file in two passes. The first pass finds only the domains, because every user's domain must be one of them.</summary>
     /// <param name="file">The file at its beginning. The stream must be able to seek.</param>
     /// <param name="defaultDomain">The default domain from the configuration, which may be empty.</param>
-    /// <param name="delimiters">The characters that separate a user from a detail, such as <c>+</c> in <c>user+detail@domain</c>.</param>
+    /// <param name="delimiters">The characters that separate a user from a subaddress, such as <c>+</c> in <c>user+detail@domain</c>.</param>
     public static UserFile Parse(Stream file, string defaultDomain, string delimiters = AddressName.UsualDelimiters)
     {
         var errors = new FileErrors();

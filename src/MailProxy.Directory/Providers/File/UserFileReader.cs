@@ -6,7 +6,7 @@ namespace MailProxy.Directory.Providers.File;
 
 /// <summary>
 /// Reads the users' file into a table, user by user. The reader continues after an error, so that all errors are reported at once. Methods that run for each
-/// user are marked for full optimisation, because the runtime would otherwise optimise them too late.
+/// user are marked AggressiveOptimization, because tiered compilation would optimise them too late.
 /// </summary>
 internal sealed class UserFileReader(FileErrors errors, FileDomains domains, string delimiters, int expected)
 {
@@ -25,7 +25,7 @@ internal sealed class UserFileReader(FileErrors errors, FileDomains domains, str
     private readonly FileGroups _groups = new();
     private readonly List<UserEntry> _users = [];
 
-    // The stores that the file names in "home", each with the first user who has it.
+    // The mail stores that the file names in "home", each with the place where it first appears.
     private readonly List<(string Home, FileError Place)> _homes = [];
 
     // The users' own aliases, which are checked after the last user was read.

@@ -11,7 +11,7 @@ internal sealed class UserTable(
     /// <summary>In the list of users on whose behalf a user may log in, this value means "all users".</summary>
     public const int Everybody = -1;
 
-    // The key must be secret, so that clients cannot find out whose hash is compared for an unknown name.
+    // This key chooses the user whose hash serves as the decoy for an unknown name (see Decoy). It is secret, so that clients cannot predict the choice.
     private readonly byte[] _decoyKey = RandomNumberGenerator.GetBytes(32);
 
     // The parsed passwords of users who have logged in. A password is parsed only once, because parsing takes longer than a comparison.
@@ -32,11 +32,12 @@ internal sealed class UserTable(
     /// </summary>
     public FileError? Elsewhere { get; init; }
 
-    /// <summary>The stores that the file names in <c>home</c>, each with the first user who has it.</summary>
+    /// <summary>The mail stores that the file names in <c>home</c>, each with the place where it first appears.</summary>
     public IReadOnlyList<(string Home, FileError Place)> Homes { get; init; } = [];
 
     /// <summary>
-    /// Returns the user who logs in with this name. The name may also be one of the user's own aliases. The name must not have a detail such as <c>+shop</c>.
+    /// Returns the user who logs in with this name. The name may also be one of the user's own aliases. The name must not have a subaddress such as
+    /// <c>+shop</c>.
     /// </summary>
     public UserRecord? FindLogin(string name)
     {
@@ -54,7 +55,7 @@ internal sealed class UserTable(
         var length = AddressOctets.Write(address, DefaultDomain, octets, out var at);
         if (length == 0)
         {
-            // A name without a domain has no foreign domain either, so the answer is "no such user".
+            // The address is not valid. Without an @ it has no domain, so the answer is "no such user" instead of "not our domain".
             return new LookupResult(
                 address.Contains('@', StringComparison.Ordinal) ? LookupOutcome.NotOurDomain : LookupOutcome.NoSuchUser, [], "not an address");
         }
@@ -77,8 +78,8 @@ internal sealed class UserTable(
     }
 
     /// <summary>
-    /// Returns a hash for an unknown user. The password is compared with this hash, so that the answer takes as long as for a real user. The result is the hash
-    /// of one of the file's users, because the time of a comparison depends on the scheme. The result for a name is always the same.
+    /// Returns a decoy hash to compare an unknown user's password with, so that the refusal takes as long as for a real user. The decoy is a real user's hash,
+    /// because the time of a comparison depends on the scheme. The same name always gets the same decoy.
     /// </summary>
     public PasswordHash Decoy(string name)
     {
@@ -151,7 +152,7 @@ internal sealed class UserTable(
             }
             else if (depth < GroupResolver.MaxDepth)
             {
-                // The alias leads to a whole domain, where the part before the at sign stays the same: mail for bob@example.org goes to bob@example.net.
+                // The alias's target is a whole domain, so the local part stays the same: mail for bob@example.org goes to bob@example.net.
                 var there = asked[..asked.LastIndexOf('@')] + text;
                 var result = LookUp(there, depth + 1);
                 found.AddRange(result.Users);

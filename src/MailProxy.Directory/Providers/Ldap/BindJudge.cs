@@ -79,6 +79,8 @@ internal enum PolicyError
 /// <param name="IsSaidToAnybody">True if the server gives this answer even for a wrong password.</param>
 internal readonly record struct BindVerdict(AuthenticationOutcome Outcome, string Detail, bool IsOfProgram = false, bool IsSaidToAnybody = false)
 {
-    /// <summary>True if the server has checked the password for this login. False if the result comes from an earlier check.</summary>
+    /// <summary>
+    /// True if the LDAP server checked the password during this login. False if the result was decided without a bind, for example from an earlier check.
+    /// </summary>
     public bool IsOfServer { get; init; }
 }

@@ -17,7 +17,7 @@ internal sealed class BindTimes
 
     public void Learn(TimeSpan time) => Volatile.Write(ref _ticks[(Interlocked.Increment(ref _learnt) - 1) % Places], time.Ticks);
 
-    /// <summary>Returns the next of the remembered times, or zero if no delay is needed.</summary>
+    /// <summary>Returns the duration of one of the recent password checks, each in turn, or zero if no delay is needed.</summary>
     public TimeSpan Next()
     {
         var known = Math.Min(Volatile.Read(ref _learnt), Places);

@@ -1,6 +1,6 @@
 namespace MailProxy.Directory.Providers.Ldap;
 
-/// <summary>The time limit for a whole request. The time limit includes the wait for a free thread and the questions to all servers.</summary>
+/// <summary>The time limit for a whole request, including the wait for a free thread and the attempts on all LDAP servers.</summary>
 internal readonly struct Deadline(TimeProvider time, TimeSpan budget)
 {
     private readonly long _start = time.GetTimestamp();
@@ -9,7 +9,7 @@ internal readonly struct Deadline(TimeProvider time, TimeSpan budget)
     public TimeSpan Remaining => budget - time.GetElapsedTime(_start);
 
     /// <summary>
-    /// Returns the given limit, or the remaining time if it is shorter. The result is at least a millisecond, because libldap takes 0 for "no limit".
+    /// Returns the given limit, or the remaining time if it is shorter. The result is at least a millisecond, because libldap treats 0 as "no limit".
     /// </summary>
     public TimeSpan AtMost(TimeSpan limit)
     {

@@ -3,8 +3,8 @@ namespace MailProxy.Directory.Providers.Ldap;
 /// <summary>Finds out whether an LDAP entry is a user, a group or a contact. Users, groups and contacts can all have a mail address.</summary>
 internal static class EntryKinds
 {
-    // The object classes of groups. The object classes are from RFC 4519 3.5 and 3.6, RFC 2307 4, Active Directory, 389 Directory Server, FreeIPA,
-    // config/mailproxy.schema, and the schemas for Courier, Postfix and iRedMail.
+    // The object classes of groups, from RFC 4519 3.5 and 3.6, RFC 2307 4, Active Directory, 389 Directory Server, FreeIPA, config/mailproxy.schema, and the
+    // schemas for Courier, Postfix and iRedMail.
     private static readonly FrozenSet<string> Groups = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
         "group", "groupOfNames", "groupOfUniqueNames", "groupOfMembers", "groupOfEntries", "groupOfURLs", "posixGroup", "nisMailAlias", "mailGroup",
@@ -24,7 +24,7 @@ internal static class EntryKinds
             return EntryKind.Contact;
         }
 
-        // Some servers return the attribute for members even if it has no values. An entry with an empty attribute for members is a group without members.
+        // Some servers return the member attribute even if it has no values. Such an entry is an empty group.
         return entry.Values.ContainsKey(member) || (classes.Any(Groups.Contains) && !classes.Any(People.Contains)) ? EntryKind.Group : EntryKind.User;
     }
 }
@@ -37,6 +37,6 @@ internal enum EntryKind
     /// <summary>The entry is a group or an alias. A group never has a mailbox. Mail for a group goes to its members, and to nobody if there are none.</summary>
     Group,
 
-    /// <summary>The entry is a person whose mailbox is at another provider.</summary>
+    /// <summary>The entry is a person whose mailbox is hosted by another mail service.</summary>
     Contact,
 }

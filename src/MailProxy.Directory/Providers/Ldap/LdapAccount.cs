@@ -15,7 +15,7 @@ internal sealed record LdapAccount(
     /// <summary>True if there were so many wrong passwords that the server may refuse even the right password for some time.</summary>
     public bool IsPaused { get; init; }
 
-    /// <summary>A text that changes whenever the entry or its password changes. Empty if the server does not tell when an entry changes.</summary>
+    /// <summary>An opaque version string that changes whenever the entry or its password changes. Empty if the server does not report changes.</summary>
     public string Changed { get; init; } = "";
 
     public bool MayBe(LdapAccount other) => MayActAs.Contains("*") || MayActAs.Contains(other.User.Name, StringComparer.OrdinalIgnoreCase);

@@ -3,7 +3,7 @@ namespace MailProxy.Directory.Providers.Ldap;
 /// <summary>Finds the users behind mail addresses. The methods block, so they must be called on the LDAP provider's own threads.</summary>
 internal sealed class LdapAddresses(LdapDirectoryOptions options, LdapQueries queries, LdapDomains domains, string delimiters, ILogger logger)
 {
-    // The number of groups for which the last warning is remembered. A group is logged again only if the text of the warning changes.
+    // The maximum number of groups whose last warning about missing members is remembered. The warning is logged again only if its text changes.
     private const int Warned = 10_000;
 
     private readonly ConcurrentLru<string, string> _warnings = new(Warned);
@@ -35,7 +35,7 @@ internal sealed class LdapAddresses(LdapDirectoryOptions options, LdapQueries qu
 
         if (!domains.IsOurs(name, deadline))
         {
-            // The entry is a contact: its address is in the directory, but its mailbox is at another provider.
+            // The entry is a contact: its address is in the directory, but its mailbox is hosted by another mail service.
             return NotOurs(name);
         }
 

@@ -33,7 +33,7 @@ internal sealed class LdapDialler(LdapDirectoryOptions options, TimeProvider tim
         var step = "certificates could not be loaded";
         try
         {
-            // A search must never log in automatically. Referrals are not followed, because the password would then be sent to another server.
+            // A search must never trigger an automatic bind. Referrals are not followed, because the password would then be sent to another server.
             connection.AutoBind = false;
             connection.SessionOptions.ReferralChasing = ReferralChasingOptions.None;
             connection.SessionOptions.SecureSocketLayer = server.IsTls;
@@ -75,7 +75,7 @@ internal sealed class LdapDialler(LdapDirectoryOptions options, TimeProvider tim
         }
         catch (LdapException exception) when (exception.ErrorCode == LdapFaults.InvalidCredentials)
         {
-            // The wrong password is that of the service account, not that of a user.
+            // The server rejected the service account's password, not a user's password.
             throw new LdapFaultException(
                 LdapFault.Unreachable, $"the server refuses {nameof(options.BindDn)} '{options.BindDn}' with the password in '{options.BindPasswordFile}'",
                 exception);
@@ -90,7 +90,7 @@ internal sealed class LdapDialler(LdapDirectoryOptions options, TimeProvider tim
         }
     }
 
-    // If a certificate is not trusted, libldap reports only that the server is down, so the text mentions certificates too.
+    // If a certificate is not trusted, libldap reports only that the server is down, so the error text mentions certificates too.
     private string Advice(LdapServerAddress server) => !server.IsTls && !options.StartTls ? ""
         : $" (if it is up: its certificate must be for '{server.Host}' and of a CA in {(options.Authorities.Length > 0 ? $"'{options.Authorities}'" : "the system's list")})";
 }

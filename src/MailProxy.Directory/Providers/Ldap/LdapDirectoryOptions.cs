@@ -132,7 +132,7 @@ public sealed class LdapDirectoryOptions
     public TimeSpan IdleLimit { get; set; } = TimeSpan.FromMinutes(1);
 
     /// <summary>Longest pause before a failed server is tried again. The first pause is half a second, and each failure doubles it.</summary>
-    /// <remarks>The actual pause is random: between half of this setting and all of it. So the nodes do not all try the server at the same time.</remarks>
+    /// <remarks>Each pause is shortened by a random amount of up to half, so that the nodes do not all retry the server at the same time.</remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "01:00:00")]
     public TimeSpan LongestPause { get; set; } = TimeSpan.FromSeconds(30);
 

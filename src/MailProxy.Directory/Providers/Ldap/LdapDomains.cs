@@ -5,7 +5,7 @@ namespace MailProxy.Directory.Providers.Ldap;
 /// </summary>
 internal sealed class LdapDomains(LdapDirectoryOptions options, LdapQueries queries, TimeProvider time)
 {
-    // The maximum number of domains for which the result is remembered. Without these results, nearly every lookup of an address would need a second search.
+    // The maximum number of cached answers about domains. Without the cache, nearly every address lookup would need a second search.
     private const int Entries = 10_000;
 
     private static readonly TimeSpan Memory = TimeSpan.FromMinutes(1);
@@ -14,9 +14,7 @@ internal sealed class LdapDomains(LdapDirectoryOptions options, LdapQueries quer
         options.Domains.Select(domain => DomainForms.ToAscii(LowerCase.Of(domain))).ToFrozenSet(StringComparer.Ordinal);
     private readonly ConcurrentLru<string, (bool IsOurs, long At)> _asked = new(Entries);
 
-    /// <summary>
-    /// Returns false if the settings alone show that the domain is foreign. Otherwise returns true, even if only the LDAP directory knows the answer.
-    /// </summary>
+    /// <summary>Returns false if the settings alone show that the domain is not local. True means that it may be local. The LDAP server is not asked.</summary>
     public bool MayBeOurs(LdapName name) => name.Domain.Length == 0 || _listed.Count == 0 || options.DomainFilter.Length > 0 || _listed.Contains(name.Domain);
 
     /// <summary>Returns true if the domain is local. The directory is asked if necessary. A name without a domain counts as local.</summary>

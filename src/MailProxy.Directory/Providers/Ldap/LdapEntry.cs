@@ -1,7 +1,7 @@
 namespace MailProxy.Directory.Providers.Ldap;
 
 /// <summary>The data of an LDAP entry, copied from the objects of the LDAP library.</summary>
-/// <param name="Values">The values of each attribute. The names of the attributes may be in upper or lower case.</param>
+/// <param name="Values">The values of each attribute. Attribute names are case-insensitive.</param>
 internal sealed record LdapEntry(string Dn, IReadOnlyDictionary<string, string[]> Values)
 {
     /// <summary>The attributes that have too many values for one answer. Each attribute comes with the position of the first value that is missing.</summary>
@@ -19,8 +19,8 @@ internal sealed record LdapEntry(string Dn, IReadOnlyDictionary<string, string[]
             string[] these = [.. entry.Attributes[name].GetValues(typeof(byte[])).Select(octets => Encoding.UTF8.GetString((byte[])octets))];
             if (!ValueRange.TryParse(name, out var range))
             {
-                // If a server returns only a part of an attribute's values, it also returns the same attribute without values. So the values that were already
-                // read must be kept.
+                // If a server returns a range of an attribute's values, it also returns the plain attribute with no values. Appending keeps that empty list
+                // from overwriting the range.
                 values[name] = [.. values.GetValueOrDefault(name) ?? [], .. these];
                 continue;
             }

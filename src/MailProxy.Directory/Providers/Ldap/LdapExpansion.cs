@@ -15,7 +15,7 @@ internal sealed partial class LdapExpansion(
     private readonly List<string> _nobody = [];
     private readonly Queue<string> _waiting = new();
 
-    // The names that have already been looked up. Each name is looked up only once, because groups can contain each other in a circle.
+    // The names that have already been looked up. Each name is looked up only once, because groups can form cycles.
     private readonly HashSet<string> _seen = new(StringComparer.OrdinalIgnoreCase) { asked.Text };
 
     public IReadOnlyList<DirectoryUser> Users => [.. _users.Values];
@@ -137,8 +137,8 @@ internal sealed partial class LdapExpansion(
     private static string? ForeignAddress(string written) =>
         AddressName.Elsewhere(written.StartsWith("smtp:", StringComparison.OrdinalIgnoreCase) ? written["smtp:".Length..] : written);
 
-    // Recognises a distinguished name (RFC 4514 3), such as "uid=alice,dc=example,dc=org". A distinguished name has at least two parts here, because no user is
-    // directly below the root. No mail address looks like this, because it would need quotes.
+    // Recognises a distinguished name (RFC 4514 3), such as "uid=alice,dc=example,dc=org". The pattern requires at least two components, because no user is
+    // directly below the root. A mail address cannot match unless it is quoted.
     [GeneratedRegex("^[A-Za-z0-9.-]+=.+,[ ]*[A-Za-z0-9.-]+=")]
     private static partial Regex IsDn();
 }

@@ -12,8 +12,8 @@ internal static class LdapFaults
     private const int Busy = 51;
     private const int Unavailable = 52;
 
-    // .NET's library reports a time-out by one of two error codes: the code of ldap.h or the code of Windows. For other errors of the connection, the codes of
-    // ldap.h are negative, and those of Windows begin at 0x51.
+    // System.DirectoryServices.Protocols reports connection errors with the codes of ldap.h (negative) or those of Windows (0x51 and above). So a timeout has
+    // two possible codes.
     private const int TimedOut = -5;
     private const int WindowsTimedOut = 85;
     private const int WindowsFirst = 0x51;
@@ -68,11 +68,11 @@ internal enum LdapFault
     /// <summary>The server reported an error for this request, but can answer other requests.</summary>
     Refused,
 
-    /// <summary>The server answered, but its data about this user or address cannot be used. In this case, the cache must not give an older answer.</summary>
+    /// <summary>The server answered, but its data about this user or address cannot be used. In this case, an older cached answer must not be used.</summary>
     Unusable,
 }
 
-/// <summary>The directory gave no usable answer, so nobody knows whether the user exists or whether the password is right.</summary>
+/// <summary>The directory gave no usable answer, so it is unknown whether the user exists or whether the password is right.</summary>
 internal sealed class LdapFaultException(LdapFault fault, string message, Exception? inner = null) : Exception(message, inner)
 {
     public LdapFault Fault => fault;

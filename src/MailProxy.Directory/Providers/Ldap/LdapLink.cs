@@ -22,7 +22,7 @@ internal sealed class LdapLink : IDisposable
     /// <summary>Calls the LDAP library with a time limit.</summary>
     public T Call<T>(Func<LdapConnection, T> call)
     {
-        // Before its first call, a connection has no socket to shut down. The first call is a bind, for which the library has a time limit of its own.
+        // Before its first call, a connection has no socket to shut down. The first call is a bind, for which the library has its own timeout.
         _socket ??= LdapSocket.Of(_connection);
         using var timer = _socket is null ? null : _time.CreateTimer(static link => ((LdapLink)link!).Cut(), this, _limit, Timeout.InfiniteTimeSpan);
         try

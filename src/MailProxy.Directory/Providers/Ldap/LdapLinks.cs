@@ -41,7 +41,7 @@ internal sealed class LdapLinks(TimeProvider time, TimeSpan idleLimit)
         link.Dispose();
     }
 
-    /// <param name="forGood">True if connections that are given back later must also be closed.</param>
+    /// <param name="forGood">True to also close all connections that are returned to this pool later.</param>
     public void Clear(bool forGood = false)
     {
         lock (_resting)

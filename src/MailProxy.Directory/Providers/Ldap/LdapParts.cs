@@ -26,8 +26,8 @@ internal sealed class LdapParts : IAsyncDisposable
     public WrongPasswords Wrong { get; }
 
     /// <summary>
-    /// The LDAP provider's own threads, which block while they wait for answers. A blocking thread can send thousands of searches per second. With the
-    /// library's asynchronous calls, only 250 are possible.
+    /// The LDAP provider's own threads, which block while they wait for answers. A blocking thread can send thousands of searches per second. The library's
+    /// asynchronous calls reach only 250 per second.
     /// </summary>
     public WorkerThreads<Action> Workers { get; }
 
@@ -76,7 +76,7 @@ internal sealed class LdapParts : IAsyncDisposable
             }
             catch (Exception exception)
             {
-                // The error has already been reported to the caller. This thread must go on, because logins would wait longer if there were fewer threads.
+                // The error has already been reported to the caller. This worker thread must keep running, because logins would wait longer with fewer threads.
                 LdapLog.Broken(logger, exception);
             }
         }

@@ -16,7 +16,7 @@ internal sealed class LdapQueries
         (_options, _servers, _reader) = (options, servers, new AccountReader(options));
         (_user, _address) = (Template(options.UserFilter), Template(options.AddressFilter));
         _domain = options.DomainFilter.Length == 0 ? null : Template(options.DomainFilter);
-        // The time is rounded up, because the LDAP library ignores fractions of a second and takes 0 for "do not wait".
+        // The time is rounded up, because the LDAP library ignores fractions of a second and treats 0 as "do not wait".
         _timeout = TimeSpan.FromSeconds(Math.Ceiling(options.Timeout.TotalSeconds));
     }
 

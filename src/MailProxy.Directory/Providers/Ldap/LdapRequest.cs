@@ -15,7 +15,7 @@ internal sealed class LdapRequest<T>(Func<Deadline, T> ask, Deadline deadline)
     public void Drop()
     {
         Volatile.Write(ref _isDropped, 1);
-        // The exception of a late failure is read here, because .NET reports exceptions that nobody reads.
+        // If the request fails later, its exception is observed here, so that .NET does not report an unobserved task exception.
         _ = _answer.Task.ContinueWith(static task => _ = task.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
     }
 

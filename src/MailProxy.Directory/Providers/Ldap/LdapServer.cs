@@ -80,7 +80,7 @@ internal sealed class LdapServer(LdapServerAddress address, LdapDialler dialler,
         _binding.Clear(forGood: true);
     }
 
-    /// <summary>After <see cref="Dispose"/>, this task ends as soon as no attempt to connect is running in the background.</summary>
+    /// <summary>A task that completes after <see cref="Dispose"/>, once the background attempts to reconnect have stopped.</summary>
     public Task Ended
     {
         get
@@ -168,7 +168,7 @@ internal sealed class LdapServer(LdapServerAddress address, LdapDialler dialler,
                 return;
             }
 
-            // An attempt to connect blocks, so it has a thread of its own. The sessions need the thread pool.
+            // Connecting blocks, so it runs on a dedicated thread. The thread pool must stay free for client sessions.
             var problem = await Task.Factory.StartNew(Try, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
             lock (_gate)
             {

@@ -3,9 +3,9 @@ using System.Reflection;
 namespace MailProxy.Directory.Providers.Ldap;
 
 /// <summary>
-/// Finds the socket of an LDAP connection. A search that hangs can be ended by shutting down its socket. The library's own time limits do not work:
-/// System.DirectoryServices.Protocols passes two ints to libldap, which expects two longs. The socket uses a duplicate of the connection's descriptor (dup(2)),
-/// because the original's number may be used again for another connection.
+/// Finds the socket of an LDAP connection, so that a search that hangs can be aborted by shutting the socket down. The library's own timeouts do not work:
+/// System.DirectoryServices.Protocols passes two ints to libldap, which expects two longs. The descriptor is duplicated (dup(2)), because the original's number
+/// may be reused for another connection.
 /// </summary>
 internal static class LdapSocket
 {
@@ -13,7 +13,7 @@ internal static class LdapSocket
 
     /// <summary>Returns the socket of a connection, or null if the connection has none yet.</summary>
     /// <exception cref="LdapFaultException">
-    /// The library's handle cannot be read, perhaps because a new version hides it. Without the handle, a call could hang for ever.
+    /// The library's handle cannot be read, for example because a new version of the library hides it. Without the handle, a call could hang forever.
     /// </exception>
     public static Socket? Of(LdapConnection connection)
     {

@@ -1,12 +1,12 @@
 namespace MailProxy.Directory.Providers.Ldap;
 
 /// <summary>
-/// Finds users in an LDAP directory, which docs/directory.md describes. The calls of the LDAP library block, so they run on threads of their own. All waits,
+/// Finds users in an LDAP directory, which docs/directory.md describes. The calls of the LDAP library block, so they run on dedicated threads. All waits,
 /// queues and connections have limits in <see cref="LdapDirectoryOptions"/>. If an answer is unclear, the login fails with a temporary fault.
 /// </summary>
 public sealed class LdapUserDirectory : IDirectoryProvider
 {
-    // This encoding throws for invalid UTF-8. If .NET replaced the invalid octets, the server would get another password.
+    // This encoding throws for invalid UTF-8. If .NET replaced the invalid octets, the server would get a different password.
     private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
 
     private readonly LdapDirectoryOptions _options;
@@ -46,8 +46,8 @@ public sealed class LdapUserDirectory : IDirectoryProvider
             return;
         }
 
-        // All servers are connected at the same time, because connecting to a server that is down takes long. Errors are reported by the properties Unreadiness
-        // and Notice.
+        // Connect to all servers in parallel, because connecting to a server that is down is slow. Errors are reported by the properties Unreadiness and
+        // Notice.
         await Task.WhenAll(
             _parts.Servers.All.Select(
                 server => Task.Factory.StartNew(server.Probe, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)))
@@ -153,7 +153,7 @@ public sealed class LdapUserDirectory : IDirectoryProvider
         var password = request.Proof is null ? Password(request.Secret) : null;
         if (password is null && request.Proof is null)
         {
-            // Empty passwords and passwords with a NUL are not sent. The server would take an empty password for an anonymous login (RFC 4513 5.1.2), and
+            // Empty passwords and passwords with a NUL are not sent. The server would treat an empty password as an anonymous login (RFC 4513 5.1.2), and
             // libldap would cut a password at a NUL.
             return new AuthenticationResult(AuthenticationOutcome.WrongPassword, Detail: "the password is empty, contains a NUL or is not UTF-8");
         }
@@ -249,8 +249,8 @@ public sealed class LdapUserDirectory : IDirectoryProvider
             : StoredPasswords.Parse(account.Passwords, account.AppPasswords);
         if (stored.All.Count == 0 && !stored.HasLocked)
         {
-            // The server returned no password for this entry, perhaps because the service account has no right to read it. So nobody knows whether the user's
-            // password is right, and the login fails with a temporary error.
+            // The server returned no password for this entry, perhaps because the service account has no right to read it. The user's password cannot be
+            // checked, so the login fails with a temporary error.
             throw new LdapFaultException(
                 LdapFault.Unusable, $"{account?.Dn}: {stored.Problem ?? $"shows no password; does '{_options.BindDn}' have the right to read it?"}");
         }
@@ -258,7 +258,7 @@ public sealed class LdapUserDirectory : IDirectoryProvider
         var usable = stored.All.Where(password => password.IsFor(request.Protocol)).ToList();
         if (usable.Count == 0)
         {
-            // The password is compared with another user's hash, so that the refusal takes as long as for a wrong password.
+            // The password is compared with a decoy (another user's hash), so that the refusal takes as long as for a wrong password.
             await MatchesAsync(_decoys.For(request.AuthenticationId), request, cancellationToken);
         }
 
@@ -303,7 +303,7 @@ public sealed class LdapUserDirectory : IDirectoryProvider
         }
     }
 
-    /// <summary>Decides whether a user may log in after the password was right.</summary>
+    /// <summary>Decides whether a user may log in, after the password was accepted.</summary>
     private async Task<AuthenticationResult> AuthorizeAsync(
         LdapParts parts, LdapAccount owner, BindVerdict verdict, AuthenticationRequest request, CancellationToken cancellationToken)
     {
@@ -365,7 +365,7 @@ public sealed class LdapUserDirectory : IDirectoryProvider
         }
     }
 
-    // Returns a copy of the password, because the caller can clear the original while an LDAP thread still needs the password.
+    // Returns a copy of the password, because the caller can wipe the original while an LDAP thread still needs the password.
     private static string? Password(Secret secret)
     {
         var octets = secret.Octets.Span;

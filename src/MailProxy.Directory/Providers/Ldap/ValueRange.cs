@@ -3,8 +3,8 @@ namespace MailProxy.Directory.Providers.Ldap;
 // description = attribute ";range=" first "-" (last / "*")            MS-ADTS 3.1.1.3.1.3.3
 
 /// <summary>
-/// The name under which a server returns a part of an attribute's values. If an attribute has more than 1,500 values, Active Directory returns them in parts,
-/// and adds the positions of the returned values to the attribute's name.
+/// An attribute name with a range, such as <c>member;range=0-1499</c>. If an attribute has more than 1,500 values, Active Directory returns them in parts, and
+/// adds each part's range to the attribute's name.
 /// </summary>
 /// <param name="Attribute">The name of the attribute without the positions.</param>
 /// <param name="Next">The position of the next value, or null if this was the last part.</param>

@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Providers.Ldap;
 
 /// <summary>
-/// Remembers wrong passwords, so that the LDAP server does not lock an account because of a telephone with an old password. A wrong password is sent again only
-/// after a change of the user's entry, or after a pause that grows with each refusal.
+/// Remembers wrong passwords, so that a phone that keeps retrying an old password does not make the LDAP server lock the account. A wrong password is sent to
+/// the server again only after the user's entry has changed, or after a pause that grows with each refusal.
 /// </summary>
 /// <param name="longest">The longest pause before a wrong password is sent again, or zero if passwords are always sent.</param>
 internal sealed class WrongPasswords(TimeSpan longest, TimeProvider time)
@@ -11,7 +11,7 @@ internal sealed class WrongPasswords(TimeSpan longest, TimeProvider time)
     private const int Entries = 50_000;
 
     // Each pause is six times as long as the previous pause: 10 minutes, an hour, 6 hours, a day. Active Directory locks an account after several failures
-    // within half an hour. In this time, it gets the same wrong password only twice.
+    // within half an hour. With these pauses, it gets the same wrong password only twice in half an hour.
     private const int Growth = 6;
 
     // While an account is locked, a server may refuse even the right password. The first pause is short, so that the user can log in soon after the account is
@@ -65,8 +65,8 @@ internal sealed class WrongPasswords(TimeSpan longest, TimeProvider time)
             return TimeSpan.Zero;
         }
 
-        // Some servers do not tell when an entry has changed. In this case every pause is short, so that a user who changes the password can soon log in, even
-        // if the new password was wrong before.
+        // The pause does not grow if the server does not report when an entry changes. Otherwise a user whose new password was refused before it was set would
+        // have to wait a long time.
         var pause = First;
         for (var refusal = 1; refusal < refusals && pause < longest && account.Changed.Length > 0; refusal++)
         {

@@ -4,8 +4,8 @@ namespace MailProxy.Directory.Providers.OAuth;
 // XOAUTH2:         {"status":"401","schemes":"bearer","scope":"..."}     (Google and Microsoft; 400 if the token only lacks a scope)
 
 /// <summary>
-/// Writes the error about a refused token. The client gets this error before the protocol's own refusal. The error gives a reason only if the token lacks a
-/// scope.
+/// Writes the SASL challenge that tells a client that its token was refused. The client gets this challenge before the failure reply. The challenge gives a
+/// specific reason only if the token lacks a scope.
 /// </summary>
 internal static class BearerError
 {

@@ -12,8 +12,8 @@ internal sealed class JwtVerifier : ITokenVerifier
     // The accepted types of tokens (RFC 8725 3.11, RFC 9068 2.1). Many issuers still write "JWT", or leave out the type.
     private static readonly string[] Types = ["at+jwt", "application/at+jwt", "JWT"];
 
-    // The maximum number of keys that are tried for a token. A token with a key id matches only one key, or two while keys are replaced. A token without a key
-    // id is verified with one key after the other, which takes CPU time.
+    // The maximum number of keys that are tried for a token. A token with a key id matches only one key, or two during a key rotation. A token without a key id
+    // is verified with one key after the other, which takes CPU time.
     private const int MostTried = 8;
 
     private readonly OAuthOptions _options;
@@ -92,7 +92,7 @@ internal sealed class JwtVerifier : ITokenVerifier
         _client.Dispose();
     }
 
-    // For some invalid tokens, the library throws an exception. For all other invalid tokens, it returns an error.
+    // The library throws for some invalid tokens and returns an error for others. This method returns an error in both cases.
     private async Task<TokenValidationResult> ValidateAsync(string token, string issuer, IReadOnlyList<JsonWebKey> keys)
     {
         try

@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Providers.OAuth;
 
 /// <summary>
-/// The issuer's public keys, which are fetched regularly in the background. If a token names an unknown key, the keys are fetched at once. Anybody can invent
-/// the name of a key, so unknown keys cause a request at most every ten seconds.
+/// The issuer's public keys, which are fetched regularly in the background. If a token names an unknown key, the keys are fetched at once. Anybody can make up
+/// a key id, so such fetches are limited to one every ten seconds.
 /// </summary>
 internal sealed class KeyRing(Func<CancellationToken, Task<KeySet>> load, OAuthOptions options, ILogger logger, TimeProvider time) : IAsyncDisposable
 {
@@ -103,7 +103,7 @@ internal sealed class KeyRing(Func<CancellationToken, Task<KeySet>> load, OAuthO
         ? options.Refresh
         : Backoff.After(Math.Max(0, Volatile.Read(ref _failures) - 1), FirstPause, LongestPause, Random.Shared.NextDouble());
 
-    // Fetches the keys. If several callers need the keys at the same time, all wait for the same request.
+    // Fetches the keys. Concurrent callers share one request.
     private Task LoadAsync()
     {
         lock (_lock)

@@ -57,6 +57,6 @@ internal sealed class KeySource(OAuthOptions options, IssuerClient client)
 }
 
 /// <summary>
-/// The issuer cannot be reached or its answer is not valid, so nobody knows whether a token is valid. The exception's message is for the operator.
+/// The issuer cannot be reached or its answer is not valid, so it is unknown whether a token is valid. The exception's message is for the operator.
 /// </summary>
 internal sealed class IssuerFaultException(string message) : Exception(message);

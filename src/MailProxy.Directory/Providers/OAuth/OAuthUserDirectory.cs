@@ -32,7 +32,7 @@ public sealed class OAuthUserDirectory : IDirectoryProvider
 
     public CredentialKinds Takes => CredentialKinds.Tokens;
 
-    /// <summary>The version of the issuer's keys. The version changes with the keys, so the cache does not use logins from before a change.</summary>
+    /// <summary>The version of the issuer's keys. When the keys change, the new version invalidates the cached logins.</summary>
     public long Version => _verifier.Version;
 
     public async ValueTask StartAsync(CancellationToken cancellationToken) => await _verifier.StartAsync(cancellationToken);

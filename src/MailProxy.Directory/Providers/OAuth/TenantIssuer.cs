@@ -1,12 +1,12 @@
 namespace MailProxy.Directory.Providers.OAuth;
 
 /// <summary>
-/// In Entra ID, each tenant has an issuer of its own, but all tenants share a single set of keys. The discovery document and the settings name the issuer
+/// In Entra ID, each tenant has its own issuer, but all tenants share a single set of keys. The discovery document and the settings name the issuer
 /// <c>https://login.microsoftonline.com/{tenantid}/v2.0</c>. In a token, the issuer has the tenant's id in place of <c>{tenantid}</c>.
 /// </summary>
 internal static partial class TenantIssuer
 {
-    /// <summary>The text that an issuer's name has in place of a tenant's id.</summary>
+    /// <summary>The placeholder for the tenant's id in an issuer's name.</summary>
     public const string Place = "{tenantid}";
 
     // In URLs of Entra ID, this word in place of a tenant's id means all tenants.

@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Providers.OAuth;
 
 /// <summary>
-/// A JSON object from an issuer or a token, such as the claims of a token (RFC 7519 4). Very long texts and lists are ignored. An object with the same member
-/// twice is not valid, because some programs use the first value and others the second.
+/// A JSON object from an issuer's response or from a token, such as the claims of a token (RFC 7519 4). Very long texts and lists are ignored. An object with
+/// the same member twice is not valid, because some programs use the first value and others the second.
 /// </summary>
 internal sealed class TokenClaims
 {
@@ -44,7 +44,7 @@ internal sealed class TokenClaims
     public string? Text(string name) => _root.TryGetProperty(name, out var value) ? TextOf(value) : null;
 
     /// <summary>
-    /// Returns true or false, or null if the member is missing or has another value. The texts "true" and "false" are also accepted, because a few issuers
+    /// Returns a Boolean member, or null if the member is missing or not a Boolean. The strings "true" and "false" are also accepted, because a few issuers
     /// write them.
     /// </summary>
     public bool? Flag(string name) => !_root.TryGetProperty(name, out var value) ? null : value.ValueKind switch
@@ -83,9 +83,7 @@ internal sealed class TokenClaims
     /// <summary>
     /// Reads a time in seconds since 1970 (RFC 7519 2). Returns false if the value is not a time. If the member is missing, the time is null.
     /// </summary>
-    /// <param name="isLoose">
-    /// True for the answer to an introspection. There, the time may be written as a text, and 0 means that the token does not expire.
-    /// </param>
+    /// <param name="isLoose">True for an introspection response, in which the time may be a string, and 0 means that the token does not expire.</param>
     public bool TryTime(string name, bool isLoose, out DateTimeOffset? time)
     {
         time = null;

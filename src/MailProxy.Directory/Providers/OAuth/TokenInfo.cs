@@ -7,8 +7,8 @@ namespace MailProxy.Directory.Providers.OAuth;
 //          400 {"error":"invalid_token", ...}
 
 /// <summary>
-/// Asks Google about a token. In place of RFC 7662, Google has its own protocol, which needs no client secret. Google describes only valid tokens, so its
-/// answer has no member <c>active</c>.
+/// Asks Google about a token. Google does not use RFC 7662, but its own protocol, which needs no client secret. Its answer has no member <c>active</c>, because
+/// an invalid token gets an HTTP error.
 /// </summary>
 internal static class TokenInfo
 {

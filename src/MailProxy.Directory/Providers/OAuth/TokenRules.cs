@@ -1,6 +1,6 @@
 namespace MailProxy.Directory.Providers.OAuth;
 
-/// <summary>Checks the claims of a token. The token's signature was verified before, or the issuer has confirmed the token.</summary>
+/// <summary>Checks the claims of a token. The caller has already verified the token, by its signature or by asking the issuer.</summary>
 internal sealed class TokenRules(OAuthOptions options, TimeProvider time)
 {
     /// <summary>

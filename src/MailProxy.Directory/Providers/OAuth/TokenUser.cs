@@ -30,7 +30,7 @@ internal sealed class TokenUser(OAuthOptions options)
             : (null, $"'{HeaderText.Printable(text, 100)}' (claim {options.UserClaim}) is not of the form user@domain{(options.Domain.Length == 0 ? $"; {nameof(options.Domain)} would be appended" : "")}");
     }
 
-    /// <summary>Returns true if the client has sent the name of the token's user, or no name.</summary>
+    /// <summary>Returns true if the user name that the client sent is empty or matches the token's user.</summary>
     public bool IsSame(string written, string name) => written.Length == 0 || Canonical(written) == name;
 
     /// <summary>Reads the id of the user's store from the token. Returns false if the id is not valid.</summary>

@@ -1,6 +1,6 @@
 namespace MailProxy.Directory.Providers.Sql;
 
-/// <summary>One or several MySQL or MariaDB servers with the same users. A server is used until it fails, and then the next one.</summary>
+/// <summary>One or several MySQL or MariaDB servers with the same users. Queries go to one server until it fails, and then to the next server.</summary>
 internal sealed class MySqlDatabase(SqlDirectoryOptions options, TimeProvider time) : ISqlDatabase
 {
     private readonly MySqlHost[] _hosts = [.. MySqlSettings.ForEachHost(options).Select(settings => new MySqlHost(options, settings, time))];

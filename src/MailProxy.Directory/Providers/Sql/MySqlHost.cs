@@ -39,7 +39,7 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
         _stopping.Dispose();
     }
 
-    // MySQL has many types for numbers, and keeps text in binary columns too.
+    // Converts a value to a common type, because MySQL has many numeric types, and can also store text in binary columns.
     private static object? Plain(object? value) => value switch
     {
         sbyte or byte or short or ushort or uint or ulong => Convert.ToDecimal(value, CultureInfo.InvariantCulture),
@@ -47,7 +47,7 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
         _ => value,
     };
 
-    // Never throws, because the caller has perhaps stopped waiting for the result.
+    // Never throws, because the caller may have stopped waiting for the result.
     private async Task<SqlAnswer> WorkAsync(SqlQuery query, SqlArguments arguments, TimeSpan patience)
     {
         try
@@ -85,7 +85,8 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
         }
         catch (MySqlException exception) when (MySqlFault.IsAboutCharacters(exception))
         {
-            // The name has letters that the table's character set lacks, so no row has it. The answer for an unknown name has the right columns.
+            // The name has characters that the table's character set lacks, so no row can match. The empty result still needs the query's columns, so the query
+            // is run again with a dummy name.
             return await QueryAsync(connection, query, SqlArguments.Probe) is var nobody && nobody.Rows is { } rows
                 ? nobody with { Rows = rows with { Values = [] } }
                 : nobody;
@@ -97,7 +98,8 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
                 throw;
             }
 
-            // The server has closed the connection, for example at its restart. The pool does not test connections that were used a moment ago.
+            // The server has closed the connection, for example because it restarted. The pool did not notice, because it does not test recently used
+            // connections.
             await MySqlConnection.ClearPoolAsync(connection, cancellationToken);
             await connection.CloseAsync();
         }
@@ -105,7 +107,8 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
         return await ConnectAndQueryAsync(query, arguments, mayRepeat: false, cancellationToken);
     }
 
-    // The text of the query comes from the settings. Values that users write are parameters. The connection's own time limit ends the query.
+    // SQL injection is not possible: the query text comes from the settings, and user input is passed as parameters. No cancellation token is needed, because
+    // the connection's command timeout ends the query.
     [SuppressMessage("Security", "CA2100:Review SQL queries for security vulnerabilities", Justification = "The query is configuration; see SqlQuery.")]
     private async Task<SqlAnswer> QueryAsync(MySqlConnection connection, SqlQuery query, SqlArguments arguments)
     {

@@ -7,14 +7,16 @@ internal static class MySqlSettings
 {
     private const string Form = "Write for example Host=db1,db2;Database=mail;Username=mailproxy;SSL Mode=VerifyFull.";
 
-    /// <summary>Returns what is wrong with the connection string, or null. The text has none of its values, because one may be a password.</summary>
+    /// <summary>
+    /// Returns what is wrong with the connection string, or null. The message quotes no value from the connection string, because a value may be a password.
+    /// </summary>
     public static string? FindProblem(SqlDirectoryOptions options)
     {
         try
         {
             var settings = new MySqlConnectionStringBuilder(options.ConnectionString);
 
-            // Dovecot's form, "host=db dbname=mail", looks like a single host with blanks in its name.
+            // A connection string in Dovecot's form, "host=db dbname=mail", is parsed as a single host name with blanks in it.
             return HostsOf(settings).Any(host => host.Length == 0 || host.AsSpan().ContainsAny(' ', '='))
                 ? $"names no Host, or its options are not separated by semicolons. {Form}"
                 : settings.Database.Length == 0 ? $"names no Database. {Form}"
@@ -38,13 +40,14 @@ internal static class MySqlSettings
             MaximumPoolSize = (uint)options.Connections,
             MinimumPoolSize = 0,
 
-            // The proxy changes nothing in a connection, and a reset would delete its prepared statements.
+            // Pooled connections are not reset, because the proxy changes no session state, and a reset would discard the prepared statements.
             ConnectionReset = false,
 
-            // mailcow keeps the numbers 0 to 2 in columns that look like flags.
+            // MySqlConnector would read TINYINT(1) columns as Booleans, but mailcow stores the numbers 0 to 2 in them.
             TreatTinyAsBoolean = false,
 
-            // A connection whose server does not answer in time is closed. -1: no second connection asks the server to end the query.
+            // After a timeout, the connection is simply closed. With CancellationTimeout = -1, MySqlConnector does not open a second connection to cancel the
+            // query.
             ConnectionTimeout = seconds,
             DefaultCommandTimeout = seconds,
             CancellationTimeout = -1,

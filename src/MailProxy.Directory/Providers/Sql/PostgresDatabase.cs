@@ -33,8 +33,8 @@ internal sealed class PostgresDatabase : ISqlDatabase
             return (await _servers[0].Host.AskAsync(query, arguments, isPicky: false, _timeout, cancellationToken)).Answer;
         }
 
-        // If no server can be used, the caller gets the error of a failed server. Only if no server failed, it gets the error of a server with the wrong role
-        // (primary or standby).
+        // If no server can be used, one error is returned. A server's failure takes priority over the error that a server has the wrong role (primary or
+        // standby).
         SqlAnswer? failed = null;
         SqlAnswer? other = null;
         var others = new List<PostgresMonitor>();
@@ -79,7 +79,7 @@ internal sealed class PostgresDatabase : ISqlDatabase
 
     public async ValueTask DisposeAsync() => await Task.WhenAll(_servers.Select(server => server.DisposeAsync().AsTask()));
 
-    // Returns the servers to ask, in their order. The result has only the servers that work, or all servers if none works.
+    // Returns the working servers in the order in which to try them, or all servers if none works.
     private List<PostgresMonitor> Order()
     {
         var first = _isBalanced ? (int)((uint)Interlocked.Increment(ref _turn) % (uint)_servers.Length) : 0;

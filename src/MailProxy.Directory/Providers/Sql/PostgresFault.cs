@@ -25,8 +25,8 @@ internal static class PostgresFault
             return new SqlFault($"{database}: {Advice(refused.SqlState, null)} (SQLSTATE {refused.SqlState})");
         }
 
-        // If an SQL state begins with one of these codes, the cause is one user's data or the operator's own SQL, and not the server. For these codes, the
-        // server's text is left out, because it may contain a value, even a password.
+        // If an SQL state begins with one of these codes, the cause is one user's data or the operator's own SQL, and not the server. The server's message is
+        // then left out, because it may quote data such as a password.
         var isOfQuestion = refused.SqlState[..2] is "21" or "22" or "P0";
         var text = isOfQuestion || query.JudgesPassword ? "" : $": {refused.MessageText}";
         return new SqlFault($"{database}: {Advice(refused.SqlState, query)} (SQLSTATE {refused.SqlState}{text})", isOfQuestion) { HasAnswered = isOfQuestion };

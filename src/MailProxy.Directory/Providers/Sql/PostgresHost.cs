@@ -60,7 +60,7 @@ internal sealed class PostgresHost : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    /// <summary>Runs a query. The method never throws, because the caller has perhaps stopped waiting for the result.</summary>
+    /// <summary>Runs a query. The method never throws, because the caller may have stopped waiting for the result.</summary>
     private async Task<PostgresReply> WorkAsync(SqlQuery query, SqlArguments arguments, bool isPicky, TimeSpan patience, CancellationToken cancellationToken)
     {
         try
@@ -130,7 +130,7 @@ internal sealed class PostgresHost : IAsyncDisposable
         }
     }
 
-    // The text of the query comes from the settings. Values that users write are sent separately, as parameters.
+    // SQL injection is not possible: the query text comes from the settings, and user input is passed as parameters.
     [SuppressMessage("Security", "CA2100:Review SQL queries for security vulnerabilities", Justification = "The query is configuration; see SqlQuery.")]
     private async Task<SqlAnswer> QueryAsync(NpgsqlConnection connection, SqlQuery query, SqlArguments arguments, CancellationToken cancellationToken)
     {
@@ -154,13 +154,13 @@ internal sealed class PostgresHost : IAsyncDisposable
     }
 
     // Finds out whether the connection goes through a connection pooler, such as pgbouncer. Prepared statements do not work with a pooler, because it can send
-    // each query to another server process. The query below returns the id of the server process that answers it. Without a pooler, this is the process whose
-    // id Npgsql got when it connected.
+    // each query to another server process. The query below returns the id of the server process that answers it. Without a pooler, this id equals the id that
+    // Npgsql got when it connected.
     private async Task FindPoolerAsync(NpgsqlConnection connection)
     {
         if (_prepares)
         {
-            // This query needs a time limit of its own, because Npgsql passes no cancellation token to this method.
+            // This query needs its own timeout, because Npgsql passes no cancellation token to this method.
             using var patience = new CancellationTokenSource(_patience, _time);
             using var given = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, _stopping.Token);
             await using var command = new NpgsqlCommand("SELECT pg_backend_pid()", connection);

@@ -6,7 +6,7 @@ namespace MailProxy.Directory.Providers.Sql;
 /// </summary>
 internal sealed class PostgresRole(PostgresTarget target, TimeProvider time)
 {
-    /// <summary>The time for which the result of a check is used. A standby needs more time than this to become the primary.</summary>
+    /// <summary>How long the result of a role check is cached. Promoting a standby to primary takes longer than this.</summary>
     private static readonly TimeSpan Good = TimeSpan.FromSeconds(10);
 
     private long _askedAt;

@@ -78,8 +78,8 @@ internal sealed partial record PostgresSettings(
         _ => null,
     };
 
-    // Recognises connection strings in the form of Dovecot, Postfix and psql: a URL, or a list of pairs separated by blanks. Npgsql would take a list of pairs
-    // without semicolons for one long host name.
+    // Recognises connection strings in the form of Dovecot, Postfix and psql: a URL, or a list of pairs separated by blanks. Npgsql would parse a list of pairs
+    // without semicolons as one long host name.
     [GeneratedRegex(
         @"^\s*(postgres(ql)?://|dbname\s*=[^;]*$|(host|hostaddr|port|dbname|user|password|sslmode)\s*=\s*('(\\.|[^'\\])*'|[^\s;']*)\s+"
         + @"(host|hostaddr|port|dbname|database|user|username|password|passfile|sslmode|sslrootcert|connect_timeout|application_name|target_session_attrs|options)\s*=)",

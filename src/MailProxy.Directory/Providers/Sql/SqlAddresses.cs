@@ -82,8 +82,8 @@ internal sealed class SqlAddresses(
             : (name.CatchAll, all, ", by the catch-all address of the domain");
     }
 
-    // Returns true if the AddressQuery gives the same result for every address of the domain. Before such a result is used for user+detail@domain, user@domain
-    // is looked up as well, because this user may exist.
+    // Returns true if the result is a catch-all: the AddressQuery returns it for every address of the domain. A catch-all must not be used for
+    // user+detail@domain until user@domain has been looked up, because that user may exist.
     private async Task<bool> IsForAllAsync(AddressName name, IReadOnlyList<SqlMember> found, CancellationToken cancellationToken) =>
         (await ExactlyAsync(name with { Local = _nobody }, cancellationToken)).Select(member => member.Name).ToHashSet() is { Count: > 0 } everybodys
             && everybodys.SetEquals(found.Select(member => member.Name));
@@ -101,7 +101,7 @@ internal sealed class SqlAddresses(
     }
 
     /// <summary>Looks up the members of an alias, and adds the users and foreign addresses to the results.</summary>
-    /// <param name="by">The form in which the address was found.</param>
+    /// <param name="by">The form of the address that matched: user+detail@domain, user@domain or @domain.</param>
     /// <param name="depth">The number of aliases that led to these members.</param>
     private async Task ExpandAsync(
         AddressName asked, AddressName by, IReadOnlyList<SqlMember> members, SqlExpansion found, int depth, CancellationToken cancellationToken)
@@ -198,7 +198,9 @@ internal sealed class SqlFaultException(SqlFault fault) : Exception(fault.Text)
     public SqlFault Fault => fault;
 }
 
-/// <param name="Text">The member as the database writes it. If the member is in a foreign domain, its mail is sent to this address.</param>
+/// <param name="Text">
+/// The address of an alias's member, as it is stored in the database. If the member is in a foreign domain, its mail is sent to this address.
+/// </param>
 /// <param name="User">The user's data, or null if the row contains several addresses.</param>
 /// <param name="IsUser">True if the member is a user, false if not, and null if the query does not tell.</param>
 internal sealed record SqlMember(string Text, AddressName Name, DirectoryUser? User, bool? IsUser);

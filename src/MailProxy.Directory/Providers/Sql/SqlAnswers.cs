@@ -5,7 +5,7 @@ internal static class SqlAnswers
     /// <summary>The maximum number of passwords of one user. Fifty passwords can be compared within a second.</summary>
     public const int MaxPasswords = 50;
 
-    /// <summary>Checks the names of the columns, which works even if there are no rows. Returns null if the names are right.</summary>
+    /// <summary>Checks the column names of a result, even if it has no rows. Returns null if the names are valid.</summary>
     public static SqlFault? CheckColumns(SqlQuery query, SqlQueryKind kind, SqlRows rows)
     {
         bool has(string column) => rows.Columns.Contains(column);

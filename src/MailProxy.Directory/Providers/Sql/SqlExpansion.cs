@@ -10,7 +10,7 @@ internal sealed class SqlExpansion
     /// <summary>The members that do not exist, although their domains are local.</summary>
     public HashSet<string> Left { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The names that were already looked up. Each name is looked up only once, because aliases can lead to each other in a circle.</summary>
+    /// <summary>The names that were already looked up. Each name is looked up only once, because aliases can form cycles.</summary>
     public HashSet<string> Seen { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The domains that were already looked up. The value is true if the domain is local.</summary>

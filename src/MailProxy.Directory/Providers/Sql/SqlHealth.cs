@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Providers.Sql;
 
 /// <summary>
-/// Watches the health of the database. After a failure, the database gets test queries in the background until it works again. The pauses between test
-/// queries become longer, up to a limit. Their length is partly random, so that the proxies do not all test the database at the same time.
+/// Watches the health of the database. After a failure, test queries run in the background until the database works again. They use exponential backoff with
+/// jitter, so that the proxies do not all test the database at the same time.
 /// </summary>
 internal sealed class SqlHealth(string database, Func<CancellationToken, Task<SqlFault?>> probe, ILogger logger, TimeProvider time) : IAsyncDisposable
 {
@@ -84,7 +84,7 @@ internal sealed class SqlHealth(string database, Func<CancellationToken, Task<Sq
         }
         catch (SemaphoreFullException)
         {
-            // A test query is already requested.
+            // A test query has already been requested.
         }
     }
 

@@ -1,11 +1,10 @@
 namespace MailProxy.Directory.Providers.Sql;
 
-/// <summary>A query from the settings. Values that users write are never put into the text of a query, but are sent separately, as parameters.</summary>
+/// <summary>An SQL query from the settings. User input is never inserted into the query text. It is always passed as parameters.</summary>
 /// <param name="name">The setting that contains the query, such as <c>UserQuery</c>, for messages.</param>
 /// <param name="text">The text of the query, whose parameters have names such as <c>@user</c>.</param>
 /// <param name="parameters">
-/// The names of the parameters, without the at sign and without duplicates. The names are written as in the query, because upper and lower case are different
-/// in SQLite.
+/// The names of the parameters, without the at sign and without duplicates. The names are written as in the query, because they are case-sensitive in SQLite.
 /// </param>
 internal sealed class SqlQuery(string name, string text, IReadOnlyList<string> parameters)
 {

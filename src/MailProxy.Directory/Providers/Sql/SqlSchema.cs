@@ -3,7 +3,7 @@ namespace MailProxy.Directory.Providers.Sql;
 /// <summary>The queries that are used if the operator configures none. They fit the tables of MailProxy, or of another product.</summary>
 internal static class SqlSchema
 {
-    /// <summary>The name for the tables that the scripts in config/sql/ create.</summary>
+    /// <summary>The value of the setting Schema for MailProxy's own tables, which the scripts in config/sql/ create.</summary>
     public const string Own = "mailproxy";
 
     private const string UserQuery = """
@@ -14,8 +14,8 @@ internal static class SqlSchema
           FROM {0}users AS u JOIN {0}passwords AS p ON p.user_name = u.name WHERE u.name = @user
         """;
 
-    // Follows aliases that lead to other aliases, up to 16 in a row, as in the users' file. UNION removes duplicates, so that a circle of aliases does no harm.
-    // The result can contain more than users and aliases: foreign addresses, users who do not exist, and whole domains.
+    // Follows aliases that lead to other aliases, up to 16 in a row, as in the users' file. UNION removes duplicates, so that a cycle of aliases does no harm.
+    // Besides users and aliases, the result can contain foreign addresses, users who do not exist, and whole domains.
     private const string AddressQuery = """
         WITH RECURSIVE found (name, depth) AS (
           SELECT {1}, 0
@@ -28,7 +28,7 @@ internal static class SqlSchema
 
     private const string DomainQuery = "SELECT 1 FROM {0}domains WHERE name = @domain";
 
-    /// <summary>Returns the rest of an error message if there are no queries for a schema, and otherwise null.</summary>
+    /// <summary>Returns an error message if there are no built-in queries for this schema and database, and otherwise null.</summary>
     public static string? FindProblem(string schema, SqlDialect dialect) => schema == Own ? null
         : Read($"{schema}.queries.sql") is null ? $"'{schema}' is not {Own}, postfixadmin, mailcow, iredmail or ispconfig."
         : dialect != SqlDialect.MySql ? $"the queries for {schema} are for the provider mysql. Write your own, as docs/directory.md shows."
@@ -38,7 +38,7 @@ internal static class SqlSchema
     {
         if (schema != Own)
         {
-            // Each query of the file follows a line with its name, and ends at a semicolon at the end of a line.
+            // In the file, each query follows a line with its name, such as "-- UserQuery". The query ends at the first line that ends with a semicolon.
             return Read($"{schema}.queries.sql")!.ReplaceLineEndings("\n").Split($"-- {kind}Query\n")[1].Split(";\n")[0];
         }
 

@@ -235,7 +235,7 @@ public sealed class SqlUserDirectory : IDirectoryProvider
 
         if (candidates.FirstOrDefault(candidate => candidate is { IsForProtocol: true, Problem: not null }) is { } unreadable)
         {
-            // A stored password that cannot be read is perhaps the one that the user entered, so the result is a temporary fault.
+            // The user may have entered the stored password that cannot be parsed. So the result is a temporary fault, and not "wrong password".
             return Unavailable($"the stored password of {unreadable.User.Name} {unreadable.Problem}") with { HasAnswered = true };
         }
 
@@ -281,7 +281,7 @@ public sealed class SqlUserDirectory : IDirectoryProvider
         }
     }
 
-    /// <summary>Decides whether a user whose password was right is allowed to log in.</summary>
+    /// <summary>Decides whether a user may log in, after the password was accepted.</summary>
     private async ValueTask<AuthenticationResult> JudgeAsync(SqlCandidate owner, AuthenticationRequest request, string how, CancellationToken cancellationToken)
     {
         if (owner.IsDisabled || owner.IsExpired)

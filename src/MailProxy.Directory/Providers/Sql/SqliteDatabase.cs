@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Providers.Sql;
 
 /// <summary>
-/// Runs queries in an SQLite database. The queries run on threads of their own, because even the asynchronous methods of Microsoft.Data.Sqlite block. Each
-/// thread has its own connection to the file.
+/// Runs queries in an SQLite database. The queries run on dedicated threads, because even the asynchronous methods of Microsoft.Data.Sqlite block. Each thread
+/// has its own connection to the file.
 /// </summary>
 internal sealed class SqliteDatabase : ISqlDatabase
 {

@@ -23,7 +23,7 @@ internal static class SqliteFault
             _ => $"{query.Name} failed",
         };
 
-        // If the query gets the password, the library's text is left out, because it may contain the password.
+        // If the password is a parameter of the query, the exception's message is left out, because it may contain the password.
         return new SqlFault($"SQLite '{path}': {what} (SQLite error {code}{(query.JudgesPassword ? "" : $": {exception.Message}")})");
     }
 }

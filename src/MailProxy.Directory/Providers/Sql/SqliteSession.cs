@@ -9,7 +9,7 @@ namespace MailProxy.Directory.Providers.Sql;
 internal sealed class SqliteSession(string path, string name, TimeSpan timeout) : IDisposable
 {
     /// <summary>
-    /// The number of instructions after which SQLite checks whether the caller still waits. Ten thousand instructions take some tens of microseconds.
+    /// SQLite checks for cancellation after this many instructions of its virtual machine. Ten thousand instructions take some tens of microseconds.
     /// </summary>
     private const int InstructionsBetweenLooks = 10_000;
 
@@ -49,8 +49,8 @@ internal sealed class SqliteSession(string path, string name, TimeSpan timeout) 
     public void Dispose() => Close();
 
     /// <summary>
-    /// Opens the database again if its file was replaced, because SQLite would continue to read the old file. A new file is recognised by its time and length.
-    /// The check does not open the file, because closing it again would remove all locks that this process has on the file (POSIX).
+    /// Opens the database again if its file was replaced, because SQLite would continue to read the old file. A new file is recognised by its modification time
+    /// and length. The check does not open the file, because closing it again would remove all locks that this process has on the file (POSIX).
     /// </summary>
     private void FollowFile()
     {
@@ -89,7 +89,7 @@ internal sealed class SqliteSession(string path, string name, TimeSpan timeout) 
         }
     }
 
-    // The text of the query comes from the settings. Values that users write are sent separately, as parameters.
+    // SQL injection is not possible: the query text comes from the settings, and user input is passed as parameters.
     [SuppressMessage("Security", "CA2100:Review SQL queries for security vulnerabilities", Justification = "The query is configuration; see SqlQuery.")]
     private SqliteCommand CommandFor(SqlQuery query)
     {

@@ -21,7 +21,7 @@ public sealed class StaticUserDirectory : IDirectoryProvider
     /// <summary>Compares the password on the caller's thread. A slow password scheme would block this thread.</summary>
     public ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken)
     {
-        // If this provider is the only one, it also gets tokens, and must refuse them.
+        // If no other provider is configured, logins with tokens also arrive here, and must be refused.
         var matches = request.IsVouched
             || (request.Proof is { } proof ? proof.IsVerified || proof.Matches(_password)
                 : request.Kind == CredentialKinds.Passwords && _password.Verify(request.Secret.Octets.Span));
