@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Engine;
 
-/// <summary>Decides which engine a data folder has. The folder's file <c>engine</c> names it.</summary>
+/// <summary>Decides which engine a data folder uses. The file <c>engine</c> in the folder contains the engine's name.</summary>
 internal static class EngineChoice
 {
     public static string NameOf(EngineKind engine) => engine.ToString().ToLowerInvariant();
@@ -23,7 +23,7 @@ internal static class EngineChoice
                 : $"{folders.EngineFile} names an engine that this program does not know; use the program that wrote it.");
     }
 
-    /// <summary>Returns the engine of a locked folder. A new folder gets the engine of the settings.</summary>
+    /// <summary>Returns the engine of a locked folder. A new folder gets the configured engine.</summary>
     public static EngineKind Make(StoreFolders folders, StoreOptions options, ILogger logger)
     {
         var present = Read(folders);
@@ -76,6 +76,6 @@ public enum EngineKind
     /// <summary>Everything is in PostgreSQL.</summary>
     Database,
 
-    /// <summary>Like <see cref="Hashed"/>, and each user has a Maildir with further hard links.</summary>
+    /// <summary>Like <see cref="Hashed"/>, and each user has a Maildir with additional hard links to the message files.</summary>
     Maildir,
 }

@@ -79,7 +79,9 @@ public sealed record MailboxSnapshot(uint UidValidity, uint UidNext, ulong Highe
 /// <param name="Keywords">The flags that are not system flags. Each keyword keeps its first spelling.</param>
 /// <param name="InternalDate">The time at which the message arrived, or the date that the client gave with APPEND.</param>
 /// <param name="Size">RFC822.SIZE in octets.</param>
-/// <param name="Saved">When the message came into its mailbox, in seconds since 1970. It is 0 if the internal date is the best that is known.</param>
+/// <param name="Saved">
+/// The time at which the message was added to its mailbox, in seconds since 1970. If the value is 0, the internal date is used instead.
+/// </param>
 [System.Runtime.InteropServices.StructLayout(System.Runtime.InteropServices.LayoutKind.Auto)]
 public readonly record struct MessageEntry(
     uint Uid, ulong ModSeq, MessageFlags Flags, ImmutableArray<string> Keywords, DateTimeOffset InternalDate, long Size, uint Saved = 0)

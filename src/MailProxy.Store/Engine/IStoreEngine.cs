@@ -28,7 +28,7 @@ public interface IStoreEngine : IAsyncDisposable
     /// Announces that a sender will deliver a message again, because the sender did not get the reply. The store then ignores the next equal message for the
     /// given users. The call has no effect for users who did not get the message, or who have received an equal message since then.
     /// </summary>
-    /// <param name="attempt">The proxy's name for the first delivery (<see cref="DeliveryId.Attempt"/>).</param>
+    /// <param name="attempt">The id that the proxy gave to the first delivery (<see cref="DeliveryId.Attempt"/>).</param>
     /// <exception cref="StoreFaultException">A user is being moved or has moved away. Nothing was recorded for any user.</exception>
     ValueTask AwaitRepeatAsync(string attempt, IReadOnlyList<string> users, CancellationToken cancellationToken);
 
@@ -46,10 +46,10 @@ public interface IStoreEngine : IAsyncDisposable
     /// <summary>True if the user's INBOX is small and in memory, so that it opens at once. This method does not wait for the disk.</summary>
     bool HasInboxAtHand(string user);
 
-    /// <summary>True if the user has a limit of mail. This method does not wait for the disk.</summary>
+    /// <summary>True if the user has a quota. This method does not wait for the disk.</summary>
     bool HasQuota(string user);
 
-    /// <summary>Returns how much mail a user has and may have, or null if the user has no limit. This method may wait for the disk.</summary>
+    /// <summary>Returns a user's usage and quota, or null if the user has no quota. This method may wait for the disk.</summary>
     ValueTask<QuotaState?> ReadQuotaAsync(string user, CancellationToken cancellationToken);
 
     /// <summary>Opens a user's mail. The user's name must be canonical.</summary>
@@ -58,8 +58,9 @@ public interface IStoreEngine : IAsyncDisposable
 
 /// <summary>Identifies a delivered message, so that the store can recognize a repeated delivery.</summary>
 /// <param name="Digest">A digest of 32 octets. Equal messages have the same digest.</param>
-/// <param name="Attempt">The proxy's name for this delivery, or an empty string. If an equal message is delivered again, that delivery has another
-/// name.</param>
+/// <param name="Attempt">
+/// The id that the proxy gave to this delivery attempt, or an empty string. Each attempt has a different id, even for an equal message.
+/// </param>
 public sealed record DeliveryId(byte[] Digest, string Attempt);
 
 /// <summary>Thrown if the store cannot start. The exception's message tells the operator what to do.</summary>

@@ -8,7 +8,7 @@ public interface IUserMail
     /// <summary>Raised when a mailbox, a name or a subscription may have changed. Handlers must neither block nor throw.</summary>
     event Action Changed;
 
-    /// <summary>The counters of all mailboxes, by name. A \Noselect name has zeros. No message is read.</summary>
+    /// <summary>Returns the counters of all mailboxes by name, without reading any message. The counters of a \Noselect name are 0.</summary>
     IReadOnlyDictionary<string, MailboxMarks> ReadMarks();
 
     /// <summary>All mailboxes, sorted by name. INBOX is always there.</summary>

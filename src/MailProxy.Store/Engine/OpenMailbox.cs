@@ -9,8 +9,7 @@ internal sealed class OpenMailbox : IMailbox
     private int _disposed;
 
     /// <summary>
-    /// Before this call, <paramref name="user"/> and <paramref name="state"/> must be loaded into memory. Disposing the mailbox releases the user and the
-    /// state.
+    /// Before this call, <paramref name="user"/> and <paramref name="state"/> must be loaded into memory. Disposing this object releases both.
     /// </summary>
     public OpenMailbox(StoreParts parts, UserState user, MailboxState state, string name)
     {

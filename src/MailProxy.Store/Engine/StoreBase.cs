@@ -5,7 +5,7 @@ using MailProxy.Store.Engine.Postgres;
 
 namespace MailProxy.Store.Engine;
 
-/// <summary>A locked data folder with its open database. This class chooses the parts in which the engines differ.</summary>
+/// <summary>A locked data folder with its open database. This class also creates the components that are specific to the engine.</summary>
 internal sealed class StoreBase : IDisposable
 {
     private readonly StoreLock _lock;

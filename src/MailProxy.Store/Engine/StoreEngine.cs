@@ -6,15 +6,15 @@ using MailProxy.Store.Engine.Maildir;
 namespace MailProxy.Store.Engine;
 
 /// <summary>
-/// The store with any of its engines (docs/store-engines.md). A delivery first receives the message as a draft. The committer then writes all waiting changes
-/// with one sync, and answers the clients.
+/// The mail store. This class is used with every storage engine (docs/store-engines.md). A delivery first receives the message as a draft. The committer then
+/// writes all waiting changes with one sync, and answers the clients.
 /// </summary>
 public sealed class StoreEngine : IStoreEngine
 {
     // The maximum length of a user name in octets. RFC 5321 4.5.3.1 allows 64 + 1 + 255, and internationalized addresses need some more.
     private const int MaxUserOctets = 512;
 
-    // A session needs some microseconds to look at so many messages.
+    // The maximum number of messages in an INBOX that counts as small. A session can scan this many in a few microseconds.
     private const int SmallInbox = 1_000;
 
     private readonly StoreParts _parts;
@@ -45,7 +45,7 @@ public sealed class StoreEngine : IStoreEngine
         parts.Sweeper.Start(parts.Committer, removesMailboxes: !parts.Base.IsCopy);
     }
 
-    /// <summary>Raised before a large mailbox is read from the disk. Its user waits, so other work should give way.</summary>
+    /// <summary>Raised before a large mailbox is read from the disk. A user is waiting for the mailbox, so background work should yield.</summary>
     public event Action? LoadingLargeMailbox
     {
         add => _parts.Loaded.LoadingLarge += value;
@@ -117,7 +117,7 @@ public sealed class StoreEngine : IStoreEngine
     private async Task ReportLossAsync() =>
         _parts.Base.Logger.LogCritical("The store cannot use its database any more, and must start again: {Problem}", await _parts.Database.Lost);
 
-    // Scripts wait for the disk, so they run on another thread.
+    // Sieve scripts run on the thread pool, because they block on disk reads.
     private async Task<IReadOnlyList<string>> RunScriptsAndDeliverAsync(
         IMessageDraft draft, string sender, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken)
     {

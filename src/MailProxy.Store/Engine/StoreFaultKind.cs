@@ -29,7 +29,7 @@ public enum StoreFaultKind
     /// <summary>A step of a move is not possible in the user's current state, or another move is in progress. Mail clients never get this error.</summary>
     MoveConflict,
 
-    /// <summary>The user has too much mail. Clients get <c>552 5.2.2</c> or <c>NO [OVERQUOTA]</c>.</summary>
+    /// <summary>The user is over quota. Clients get <c>552 5.2.2</c> or <c>NO [OVERQUOTA]</c>.</summary>
     OverQuota,
 
     /// <summary>The user logs in by POP3 too often. Clients get <c>-ERR [LOGIN-DELAY]</c>.</summary>

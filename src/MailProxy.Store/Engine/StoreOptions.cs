@@ -21,12 +21,13 @@ public sealed class StoreOptions
     public EngineKind Engine { get; set; }
 
     /// <summary>
-    /// What messages share on the disk. delivery: a message with several recipients, and its copies, are stored once. content: so are equal bodies of different
-    /// deliveries. parts: so are equal attachments, and everything is decoded and compressed. content and parts need the engine heap or database.
+    /// What messages share on the disk. delivery: a message with several recipients, and its copies, are stored once. content: equal bodies of different
+    /// deliveries are also stored once. parts: equal attachments are also stored once, and everything is decoded and compressed. The values content and parts
+    /// need the engine heap or database.
     /// </summary>
     public SingleInstance SingleInstance { get; set; }
 
-    /// <summary>When the engine heap wins back the space of deleted mail.</summary>
+    /// <summary>When the engine heap reclaims the disk space of deleted mail.</summary>
     public HeapOptions Heap { get; set; } = new();
 
     /// <summary>Connection to PostgreSQL for the engine database.</summary>
@@ -108,7 +109,9 @@ public sealed class StoreOptions
         }
     }
 
-    /// <summary>Returns settings for a copy of this store. A copy takes all mail, even if the limit of the size is lower now.</summary>
+    /// <summary>
+    /// Returns the settings for a copy of this store. The copy has no limit on message size, because existing mail may exceed the current limit.
+    /// </summary>
     internal StoreOptions With(string data, EngineKind engine)
     {
         var copy = (StoreOptions)MemberwiseClone();
@@ -116,7 +119,7 @@ public sealed class StoreOptions
         return copy;
     }
 
-    /// <summary>Returns the setting that an engine cannot work with, and what to do. Returns null if all is well.</summary>
+    /// <summary>Returns a text that names a setting which the engine does not support, and how to fix it. Returns null if there is no such setting.</summary>
     internal string? ProblemWith(EngineKind engine) => engine switch
     {
         EngineKind.Database when Database.FindProblem() is { } problem => $"{nameof(Database)}:{problem}",
@@ -129,7 +132,7 @@ public sealed class StoreOptions
 /// <summary>What messages share on the disk. Each setting includes the ones before it.</summary>
 public enum SingleInstance
 {
-    /// <summary>The recipients of one delivery, and copies, share the message.</summary>
+    /// <summary>A message is stored once for all recipients of a delivery, and for all its copies.</summary>
     Delivery,
 
     /// <summary>Messages share an equal body.</summary>

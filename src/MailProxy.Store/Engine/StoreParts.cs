@@ -3,7 +3,7 @@ using MailProxy.Store.Engine.Filters;
 
 namespace MailProxy.Store.Engine;
 
-/// <summary>The parts that all engines have, on top of the contents and the database of one engine.</summary>
+/// <summary>The components that all engines share. They are built on one engine's content storage and database.</summary>
 internal sealed class StoreParts : IDisposable
 {
     private readonly StoreBase _store;
@@ -89,7 +89,7 @@ internal sealed class StoreParts : IDisposable
             }
         }
 
-        // If the message is still there, the sweeper will see this reader.
+        // The message is looked up again after its content was opened. If it still exists, the background cleanup will not remove the content while it is open.
         if (mailbox.Find(uid, Database) is not null)
         {
             return content ?? throw new StoreFaultException("The store failed while opening a message: its content is missing.");

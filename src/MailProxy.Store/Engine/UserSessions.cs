@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Engine;
 
-/// <summary>The current sessions of each user, so that a move can end them.</summary>
+/// <summary>The current sessions of each user, so that they can be ended when the user moves to another store.</summary>
 public sealed class UserSessions(TimeProvider time)
 {
     private readonly Lock _gate = new();

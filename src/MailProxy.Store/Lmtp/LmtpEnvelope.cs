@@ -15,7 +15,7 @@ internal sealed class LmtpEnvelope
     /// <summary>The reverse-path without brackets, which is empty for delivery reports.</summary>
     public string Sender { get; }
 
-    /// <summary>The proxy's name for this delivery attempt (XREPEAT), or an empty string.</summary>
+    /// <summary>The proxy's id for this delivery attempt (XREPEAT), or an empty string.</summary>
     public string Attempt { get; }
 
     /// <summary>

@@ -115,7 +115,8 @@ internal sealed class LmtpTransaction(LmtpSession session)
         }
     }
 
-    // The quota is checked only here, so a user's last message may exceed it. After the message, an MX could not refuse one recipient alone.
+    // The quota is checked only at RCPT, so the message that fills a mailbox may exceed the quota. A check after DATA would be too late, because SMTP does not
+    // let an MX refuse a single recipient then.
     private async ValueTask CheckQuotaAsync(LmtpEnvelope envelope, LmtpReply reply)
     {
         var user = envelope.Recipients[^1];

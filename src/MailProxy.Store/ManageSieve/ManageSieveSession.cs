@@ -11,7 +11,7 @@ internal sealed class ManageSieveSession(
     private const string Protocol = "sieve";
     private const string Moving = "(TRYLATER) \"Your mail is being moved, please connect again.\"";
 
-    // The same limits as in POP3.
+    // The limits in this block are the same as in the POP3 server.
     private const int JunkLimit = 20;
     private const int FailedLoginLimit = 3;
     private const int SaslMessageLimit = 9_216;
@@ -20,7 +20,7 @@ internal sealed class ManageSieveSession(
     private static readonly TimeSpan WriteLimit = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan HandshakeLimit = TimeSpan.FromSeconds(30);
 
-    // RFC 5804 1.2.
+    // RFC 5804 1.2 requires an idle timeout of at least 30 minutes after login.
     private static readonly TimeSpan IdleLimit = TimeSpan.FromMinutes(30);
 
     // A script that is somewhat too large is still read, so that the session can go on after the refusal.
@@ -62,7 +62,7 @@ internal sealed class ManageSieveSession(
         _peer.Dispose();
     }
 
-    // Returns null if the line was invalid or the session has ended. The client has its response then.
+    // Reads a line. Returns null if the line was invalid or the session has ended. In both cases, the response has already been written.
     private async ValueTask<SieveLine?> ReadAsync()
     {
         var idle = _visit is null ? TimeSpan.FromTicks(Math.Max(0, (LoginLimit - time.GetElapsedTime(_start)).Ticks)) : IdleLimit;
@@ -84,7 +84,7 @@ internal sealed class ManageSieveSession(
         return status == LineReadStatus.Done ? _line : null;
     }
 
-    // Literals without a plus are accepted too. Otherwise the lines of such a script would be taken for commands.
+    // Literals of the form {n} are accepted as well as {n+}. Otherwise, the lines of a script in such a literal would be taken for commands.
     private ReadStatus Frame(in ReadOnlySequence<byte> buffer, out SequencePosition end) =>
         SieveLineReader.TryRead(buffer, _visit is null ? SieveLimits.BeforeLogin : AfterLogin, SieveLiteralForm.FromServer, out _line, out end);
 
@@ -154,7 +154,7 @@ internal sealed class ManageSieveSession(
         _isOver = await _peer.StartTlsAsync(startTls!, HandshakeLimit) is not null;
         if (!_isOver)
         {
-            // RFC 5804 2.2.
+            // The server must send its capabilities again after STARTTLS (RFC 5804 2.2).
             ListCapabilities();
         }
     }
@@ -202,7 +202,7 @@ internal sealed class ManageSieveSession(
         }
     }
 
-    // Returns null if the command has its response already.
+    // Sends a SASL challenge and returns the client's response. Returns null on an error, for which the reply has already been written.
     private async ValueTask<byte[]?> AskAsync(string challenge)
     {
         Say(SieveStringWriter.ForClient(challenge));

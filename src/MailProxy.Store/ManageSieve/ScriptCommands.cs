@@ -17,7 +17,7 @@ internal sealed class ScriptCommands(StoreParts parts, string user)
 
     private UserScripts Scripts => parts.Filters.ReadScripts(user) ?? UserScripts.None;
 
-    /// <summary>Returns null if there is no command with these arguments.</summary>
+    /// <summary>Runs a command and returns its response. Returns null if the command is unknown, or has the wrong arguments.</summary>
     /// <exception cref="StoreFaultException">The user is being moved, or the store has failed.</exception>
     public async Task<string?> RunAsync(SieveLine line)
     {

@@ -4,22 +4,22 @@ using MimeKit.Utils;
 
 namespace MailProxy.Store.Mime;
 
-/// <summary>Reads the body of a part without its transfer encoding.</summary>
+/// <summary>Reads the body of a MIME part and decodes its transfer encoding.</summary>
 internal static class DecodedPart
 {
-    /// <summary>Returns null if the encoding is unknown.</summary>
+    /// <summary>Returns a part's transfer encoding, or null if the encoding is unknown.</summary>
     public static ContentEncoding? EncodingOf(MimeNode part) =>
         part.Kind == MimeNodeKind.Multipart || part.Field(HeaderId.ContentTransferEncoding) is not { Value.Length: > 0 } field ? ContentEncoding.Default
         : MimeUtils.TryParse(field.Value, out ContentEncoding encoding) ? encoding : null;
 
-    /// <summary>A part with an unknown encoding is read as it is. Disposing the stream leaves the message open.</summary>
+    /// <summary>Opens a part's decoded body. A part with an unknown encoding is not decoded. Disposing the stream leaves the message open.</summary>
     public static Stream Open(Stream message, MimeNode part)
     {
         var encoding = EncodingOf(part) ?? ContentEncoding.Default;
         var decoded = new FilteredStream(new BoundStream(message, part.HeaderEnd, part.End, leaveOpen: true));
         if (encoding == ContentEncoding.QuotedPrintable)
         {
-            // White space at the end of a line was added on the way (RFC 2045 6.7, rule 3).
+            // White space at the end of a quoted-printable line is removed, because it was added in transit (RFC 2045 6.7, rule 3).
             decoded.Add(new TrailingWhitespaceFilter());
         }
 

@@ -23,7 +23,7 @@ internal static class Envelope
         return addresses;
     }
 
-    /// <summary>Returns a field as it is written.</summary>
+    /// <summary>Returns a field's raw octets, in IMAP syntax.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static ReadOnlySpan<byte> Raw(ReadOnlySpan<byte> envelope, EnvelopeField field)
     {

@@ -8,10 +8,10 @@ internal static class MessagePreview
     // RFC 8970 3.3 advises 200 characters.
     private const int Length = 200;
 
-    // Only this many octets of the text are read. The styles of a newsletter often take 30 KB.
+    // Only this many octets of the text are read. The CSS styles of a newsletter often take 30 KB.
     private const int ReadLimit = 128 * 1024;
 
-    /// <summary>Returns an empty text if the message has none.</summary>
+    /// <summary>Returns the preview, or an empty string if the message has no text.</summary>
     public static string Of(Stream content, MimeNode tree)
     {
         var texts = tree.Leaves.Where(part => !IsAttachment(part)).ToList();

@@ -36,7 +36,9 @@ internal sealed class MessageSections(Stream content, MimeNode? tree = null)
 
     public MimeNode ReadTree(CancellationToken cancellationToken) => Tree ??= MimeTreeReader.Read(content, cancellationToken);
 
-    /// <summary>Returns the part to which a section's numbers lead, or null. Without numbers, the whole message counts as the body of a part.</summary>
+    /// <summary>
+    /// Returns the part that a section's part numbers select, or null if there is none. Without numbers, returns a part whose body is the whole message.
+    /// </summary>
     public MimeNode? FindPart(SectionSpec section, CancellationToken cancellationToken) =>
         section.Path.Count == 0 ? new() { Kind = MimeNodeKind.Leaf, End = content.Length } : Follow(ReadTree(cancellationToken), section.Path);
 

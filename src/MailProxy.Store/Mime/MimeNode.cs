@@ -29,7 +29,7 @@ internal sealed class MimeNode
     /// <summary>The number of octets in the body.</summary>
     public long Size => End - HeaderEnd;
 
-    /// <summary>The entities without parts, in order, also those in embedded messages.</summary>
+    /// <summary>The leaf entities in order, including those in embedded messages.</summary>
     public IEnumerable<MimeNode> Leaves => Kind == MimeNodeKind.Leaf ? [this] : Children.SelectMany(child => child.Leaves);
 
     public Header? Field(HeaderId id) => Find(id, 0, 1);

@@ -19,7 +19,8 @@ internal sealed class MimeTreeReader : MimeReader
         HeaderId.ContentTransferEncoding, HeaderId.ContentMd5, HeaderId.ContentDisposition, HeaderId.ContentLanguage, HeaderId.ContentLocation,
     ];
 
-    // A reader has buffers of several kB, so each thread uses its reader again. A large message may have made these buffers large.
+    // Each thread reuses its reader, because a reader has buffers of several kB. A reader is not kept after a large message, which may have enlarged the
+    // buffers.
     [ThreadStatic]
     private static MimeTreeReader? _spare;
 

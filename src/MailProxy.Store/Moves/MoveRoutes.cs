@@ -17,7 +17,7 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
     private const int MaxLeaseSeconds = 600;
     private const int MaxWaitSeconds = 30;
 
-    // The maximum number of users in an answer. The JSON for so many users takes at most a few hundred kilobytes.
+    // The maximum number of users in an answer. The JSON for this many users takes at most a few hundred kilobytes.
     private const int MaxPage = 1_000;
 
     // The index of the user's name if the path /moves/users/{user}/... is split at each slash.

@@ -52,7 +52,7 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
         return new NewcomersState(storeId, move, IsClosed: true);
     }
 
-    /// <summary>Accepts new users again, unless another move still refuses them.</summary>
+    /// <summary>Accepts new users again, unless another move is still blocking them.</summary>
     public async Task<NewcomersState> OpenToNewcomersAsync(string move, CancellationToken cancellationToken)
     {
         await engine.Moves.OpenToNewcomersAsync(move, cancellationToken);

@@ -1,27 +1,29 @@
 namespace MailProxy.Store.Pairs;
 
 /// <summary>
-/// Keeps the record that says which node of a pair serves. The serving node answers no client before the listed standby has the change, and only the listed
-/// standby may take over. Each write names the version that was read, so if both nodes try to go on alone, only one succeeds.
+/// Stores the pair's record, which says which node serves and which node is its standby. The serving node acknowledges a change only after the recorded standby
+/// has it, and only that standby may take over. Writes are compare-and-swap, so if both nodes try to continue alone, only one succeeds.
 /// </summary>
 public interface IPairBook
 {
-    /// <summary>Reads the newest record, never an old one. Returns null if there is none.</summary>
-    /// <exception cref="IOException">There is no answer.</exception>
+    /// <summary>Reads the current record, never a stale one. Returns null if there is no record.</summary>
+    /// <exception cref="IOException">The service that stores the record did not answer.</exception>
     Task<PairRecord?> ReadAsync(CancellationToken cancellationToken);
 
-    /// <summary>Writes a record if the one in the book still has its <see cref="PairRecord.Version"/>. Version 0 means that there is none.</summary>
-    /// <exception cref="IOException">There is no answer. The record may be written, now or later.</exception>
+    /// <summary>
+    /// Writes a record if the stored record still has the same <see cref="PairRecord.Version"/>. With version 0, writes only if there is no record yet.
+    /// </summary>
+    /// <exception cref="IOException">The service that stores the record did not answer. The write may have succeeded, or may still succeed later.</exception>
     Task<bool> TryWriteAsync(PairRecord record, CancellationToken cancellationToken);
 }
 
-/// <param name="Term">Grows each time a node begins to serve.</param>
+/// <param name="Term">A counter that increases each time a node begins to serve.</param>
 /// <param name="Serving">The name of the node that serves.</param>
 /// <param name="Host">The host to which the standby connects.</param>
-/// <param name="Standby">The name of the node that has every acknowledged change, or null if none has.</param>
+/// <param name="Standby">The name of the standby that has every acknowledged change, or null if there is no such standby.</param>
 public sealed record PairRecord(ulong Term, string Serving, string Host, int Port, string? Standby)
 {
-    /// <summary>Makes each written record differ from all earlier ones.</summary>
+    /// <summary>A counter of writes, which makes each written record differ from all earlier ones.</summary>
     public ulong Change { get; init; }
 
     [JsonIgnore]

@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Pairs;
 
-/// <summary>Runs work that blocks on a new thread, so that the thread pool stays free.</summary>
+/// <summary>Runs blocking work on a new thread, so that the thread pool stays free.</summary>
 internal static class OwnThread
 {
     private const TaskCreationOptions Options = TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously;

@@ -1,37 +1,40 @@
 namespace MailProxy.Store.Pairs;
 
-/// <summary>The kinds of frames. The standby answers each Contents, Page and End with one Done, and each Group with one Written.</summary>
+/// <summary>
+/// The kinds of frames between a serving node and its standby. The standby answers each Contents, Page and End frame with one Done frame, and each Group frame
+/// with one Written frame.
+/// </summary>
 internal enum PairFrame : byte
 {
     Heartbeat,
 
-    /// <summary>From the standby: version and its name. From the serving node: version and the store's id.</summary>
+    /// <summary>The first frame. The standby sends the protocol version and its name. The serving node sends the protocol version and the store's id.</summary>
     Hello,
 
-    /// <summary>A link's number, the length of its content, and the content. It belongs to the next Group or Contents.</summary>
+    /// <summary>A message's content: its link number, its length, and its octets. The standby stores it with the next Group or Contents frame.</summary>
     Content,
 
-    /// <summary>A link's number, and the number of the link with the same content. It belongs to the next Group or Contents.</summary>
+    /// <summary>A link that shares the content of another link: the two link numbers. The standby stores it with the next Group or Contents frame.</summary>
     Copy,
 
     /// <summary>The number of a commit group, and its rows.</summary>
     Group,
 
-    /// <summary>Ends the links that the standby has asked for.</summary>
+    /// <summary>Ends a series of Content and Copy frames that the standby has asked for with Wanted.</summary>
     Contents,
 
-    /// <summary>A table, the start of a range, its end (empty: none), and its rows.</summary>
+    /// <summary>A range of database rows: the table, the start key, the end key (empty at the table's end), and the rows.</summary>
     Page,
 
-    /// <summary>All pages and contents are sent.</summary>
+    /// <summary>The serving node has sent all pages and all requested content.</summary>
     End,
 
-    /// <summary>From the standby: the number of a group that is durable there.</summary>
+    /// <summary>From the standby: the number of a commit group that is durable on the standby.</summary>
     Written,
 
-    /// <summary>From the standby: a count, and so many links whose content it needs.</summary>
+    /// <summary>From the standby: a count, followed by that many numbers of links whose content the standby needs.</summary>
     Wanted,
 
-    /// <summary>From the standby: 1 if it has everything now, otherwise 0.</summary>
+    /// <summary>From the standby: 1 if it has caught up completely, otherwise 0.</summary>
     Done,
 }

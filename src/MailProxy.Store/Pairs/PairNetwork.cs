@@ -13,10 +13,10 @@ namespace MailProxy.Store.Pairs;
 /// </summary>
 /// <param name="Host">This node's address, as the other node knows it.</param>
 /// <param name="Tls">This node's certificate, or null if the store has none.</param>
-/// <param name="ClientOptions">Reads the certificate that this node shows to other stores, and their CAs.</param>
+/// <param name="ClientOptions">Returns the TLS client options: the certificate that this node shows to other stores, and the CAs of their certificates.</param>
 public sealed record PairNetwork(string Host, int Port, StoreAccess Access, ServerTls? Tls, Func<SslClientAuthenticationOptions> ClientOptions)
 {
-    /// <summary>A node that sends nothing for so long counts as dead.</summary>
+    /// <summary>The timeout after which a silent node counts as dead.</summary>
     internal TimeSpan Silence { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <exception cref="ListenFailedException">The port cannot be used.</exception>
@@ -42,8 +42,8 @@ public sealed record PairNetwork(string Host, int Port, StoreAccess Access, Serv
         }
     }
 
-    /// <summary>Checks who has connected. The call blocks.</summary>
-    /// <exception cref="IOException">The peer may not be a standby. The socket is closed.</exception>
+    /// <summary>Authenticates a standby that has connected. The call blocks.</summary>
+    /// <exception cref="IOException">The peer is not allowed to be a standby. The socket is closed.</exception>
     internal PairWire Admit(Socket socket) => Open(socket, tls =>
     {
         tls.AuthenticateAsServer(PullClients.ServerOptions(Tls!));
@@ -54,10 +54,10 @@ public sealed record PairNetwork(string Host, int Port, StoreAccess Access, Serv
     });
 
     /// <summary>Connects to the serving node. The call blocks.</summary>
-    /// <exception cref="IOException">There is no connection.</exception>
+    /// <exception cref="IOException">The connection could not be made.</exception>
     internal PairWire Connect(string host, int port)
     {
-        // The socket stays in blocking mode, which saves a thread's wake-up for each group.
+        // The socket stays in blocking mode, which saves one thread wake-up for each commit group.
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         using var limit = new CancellationTokenSource(Silence);
         try

@@ -6,12 +6,12 @@ namespace MailProxy.Store.Pairs;
 public sealed class PairOptions
 {
     /// <summary>
-    /// none: this node is the whole store. first: the node that has the mail, and serves at the beginning. second: the node that begins as the standby. Both
-    /// have the same Node:Name. After a takeover, leave the settings as they are.
+    /// This node's role. none: the store has only this node. first: the node that has the mail, and serves at the beginning. second: the node that begins as
+    /// the standby. Both nodes have the same Node:Name. Do not change the roles after a takeover.
     /// </summary>
     public PairRole Role { get; set; }
 
-    /// <summary>Port at Node:Address on which the serving node sends its changes to the standby. The engine database does not use it.</summary>
+    /// <summary>Port at Node:Address on which the serving node sends its changes to the standby. Not used if Store:Engine is database.</summary>
     [Range(1, 65_535)]
     public int Port { get; set; } = 7_024;
 }

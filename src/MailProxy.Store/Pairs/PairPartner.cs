@@ -1,8 +1,9 @@
 namespace MailProxy.Store.Pairs;
 
 /// <summary>
-/// One node of a pair, with its name and its use of the book. The name has a random part that is kept in the data folder, so a node with a new disk is not
-/// taken for the one that had the mail. It also has the node's address, so a copied folder is another node.
+/// This node's identity in a pair, and its access to the pair's record (<see cref="IPairBook"/>). The node's name has a random part that is kept in the data
+/// folder, so a node with a new disk is not mistaken for the node that had the mail. The name also contains the node's address, so a copy of the folder on
+/// another machine counts as another node.
 /// </summary>
 internal sealed class PairPartner
 {
@@ -33,7 +34,7 @@ internal sealed class PairPartner
 
     public string Name => string.Create(CultureInfo.InvariantCulture, $"{Network.Host}:{Network.Port}/{_id}");
 
-    /// <summary>True if this node may begin to serve when the book has no record.</summary>
+    /// <summary>True if this node's last role was to serve. Only such a node may begin to serve when the pair has no record.</summary>
     public bool HasServedLast { get; private set; }
 
     private string PairFile => Path.Combine(_folders.Data, "pair");
@@ -44,11 +45,11 @@ internal sealed class PairPartner
         HasServedLast = isServing;
     }
 
-    /// <summary>Returns the record of a new term in which this node serves alone.</summary>
+    /// <summary>Returns a record with the next term number, in which this node serves without a standby.</summary>
     public PairRecord AsServing(PairRecord? before) =>
         new((before?.Term ?? 0) + 1, Name, Network.Host, Network.Port, null) { Change = before?.Change ?? 0, Version = before?.Version ?? 0 };
 
-    /// <summary>Reads the book, however long it takes to answer.</summary>
+    /// <summary>Reads the pair's record, and retries until the read succeeds.</summary>
     public async Task<PairRecord?> ReadAsync(CancellationToken stop)
     {
         while (true)
@@ -66,7 +67,9 @@ internal sealed class PairPartner
         }
     }
 
-    /// <summary>Returns false if the record has changed, or if nobody knows whether it was written. Read it again then.</summary>
+    /// <summary>
+    /// Writes the pair's record. Returns false if the record has changed in the meantime, or if the outcome is unknown. The caller must then read it again.
+    /// </summary>
     public async Task<bool> TryWriteAsync(PairRecord record, CancellationToken stop)
     {
         try

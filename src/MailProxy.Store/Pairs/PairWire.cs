@@ -4,12 +4,12 @@ using System.Net.Sockets;
 namespace MailProxy.Store.Pairs;
 
 /// <summary>
-/// The connection between the nodes of a pair. It carries frames: an octet for the kind, then numbers (8 octets, little-endian) and byte strings (a number,
-/// then so many octets). One thread reads, and any thread may send. All calls block. Each side sends a frame at least every second.
+/// The connection between the nodes of a pair. It carries frames: an octet for the kind, then numbers (8 octets, little-endian) and byte strings (a length,
+/// then the octets). One thread reads, and any thread may send. All calls block. Each side sends a frame at least every second.
 /// </summary>
 internal sealed class PairWire : IDisposable
 {
-    /// <summary>The first number that each side sends.</summary>
+    /// <summary>The protocol version, which is the first number that each side sends.</summary>
     public const ulong Version = 1;
 
     private const int BufferOctets = 64 * 1024;
@@ -20,12 +20,12 @@ internal sealed class PairWire : IDisposable
     private readonly Lock _sending = new();
     private readonly ManualResetEventSlim _closed = new();
 
-    /// <param name="silence">A node that sends nothing for so long counts as dead.</param>
+    /// <param name="silence">The timeout after which a silent node counts as dead.</param>
     public PairWire(Socket socket, SslStream? tls, TimeSpan silence)
     {
         (_socket, socket.NoDelay, socket.ReceiveTimeout) = (socket, true, (int)silence.TotalMilliseconds);
 
-        // A node whose disk hangs stops reading, but may still send heartbeats.
+        // Sending needs a timeout too, because a node whose disk hangs stops reading, but may still send heartbeats.
         socket.SendTimeout = 5 * socket.ReceiveTimeout;
         var stream = tls ?? (Stream)new NetworkStream(socket);
         _reader = new(new BufferedStream(stream, BufferOctets));
@@ -60,7 +60,7 @@ internal sealed class PairWire : IDisposable
             }
             catch (Exception error) when (IsEnd(error))
             {
-                // The reading thread reports the end.
+                // The error is ignored here, because the reading thread reports that the connection has ended.
             }
             finally
             {
@@ -72,7 +72,7 @@ internal sealed class PairWire : IDisposable
         }
     }
 
-    /// <summary>Sends a heartbeat every second, on a thread of its own, as long as the node is well.</summary>
+    /// <summary>Starts a thread that sends a heartbeat every second while <paramref name="isWell"/> returns true.</summary>
     public void StartHeartbeat(Func<bool> isWell) => new Thread(() =>
     {
         while (!_closed.Wait(TimeSpan.FromSeconds(1)))
@@ -106,7 +106,7 @@ internal sealed class PairWire : IDisposable
         return octets;
     }
 
-    /// <summary>Closes the connection. Calls that wait for it end.</summary>
+    /// <summary>Closes the connection. Calls that are blocked on the connection return or throw.</summary>
     public void Dispose()
     {
         _closed.Set();

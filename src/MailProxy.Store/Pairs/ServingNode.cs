@@ -2,10 +2,12 @@ using System.Net.Sockets;
 
 namespace MailProxy.Store.Pairs;
 
-/// <summary>The node of a pair whose turn it is. It accepts one standby at a time, and keeps the book's record of that standby true.</summary>
+/// <summary>
+/// The active node of a pair. It accepts one standby at a time, and keeps the standby's entry in the pair's record (<see cref="IPairBook"/>) up to date.
+/// </summary>
 public sealed class ServingNode : IAsyncDisposable
 {
-    // The book is read again after this time, in case an operator has promoted the other node.
+    // The pair's record is read again after this time, in case an operator has promoted the other node.
     private static readonly TimeSpan CheckEvery = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
@@ -19,7 +21,9 @@ public sealed class ServingNode : IAsyncDisposable
     private readonly Task _running = Task.CompletedTask;
     private volatile PairWire? _wire;
 
-    /// <param name="partner">Null for the engine <c>database</c>, whose server keeps the second copy.</param>
+    /// <param name="partner">
+    /// This node's access to the pair's record. Null for the engine <c>database</c>, where PostgreSQL keeps the second copy of the mail.
+    /// </param>
     internal ServingNode(StoreEngine engine, ulong term, PairPartner? partner, Socket? listener)
     {
         (Engine, Term, _partner, _listener, _feed) = (engine, term, partner, listener, new(engine.Parts.Base.Time));
@@ -34,13 +38,13 @@ public sealed class ServingNode : IAsyncDisposable
     /// <summary>The open store. Disposing this node closes it.</summary>
     public StoreEngine Engine { get; }
 
-    /// <summary>Proxies use the node with the highest term.</summary>
+    /// <summary>A counter that increases each time a node begins to serve. Proxies use the node with the highest term.</summary>
     public ulong Term { get; }
 
-    /// <summary>Completes if the other node serves now. This process must then stop.</summary>
+    /// <summary>Completes when the other node has taken over. This process must then stop.</summary>
     public Task Lost => _lost.Task;
 
-    /// <summary>A sentence for operators if no standby could take over, otherwise null.</summary>
+    /// <summary>A warning for operators while no standby is ready to take over, otherwise null.</summary>
     public string? Trouble { get; private set; }
 
     private static string NoStandby => "No standby has all mail.";
@@ -52,7 +56,7 @@ public sealed class ServingNode : IAsyncDisposable
     {
         await _stop.CancelAsync();
 
-        // The last changes may wait for a standby that is gone, while Consul does not answer.
+        // Closing needs a timeout. If the standby is gone and Consul does not answer, the last changes would wait forever.
         await using (TimeProvider.System.CreateTimer(_ => _feed.GiveUp(), null, Patience, Timeout.InfiniteTimeSpan))
         {
             await Task.Run(Engine.Close);
@@ -149,7 +153,8 @@ public sealed class ServingNode : IAsyncDisposable
         _oneStandby.Release();
     }
 
-    // Returns false if the other node serves. The record is always written, so that an earlier write that is still on its way fails.
+    // Records the standby's name. Returns false if the other node has taken over. The record is written even if the name is unchanged, so that an earlier write
+    // that is still in flight fails its version check.
     private async Task<bool> SetStandbyAsync(string? name)
     {
         while (await ReadOwnAsync() is { } record)

@@ -4,12 +4,13 @@ using MailProxy.Store.Engine.Copies;
 namespace MailProxy.Store.Pairs;
 
 /// <summary>
-/// Brings a standby up to date while the store serves. The standby gets all rows, and the contents that it lacks. Pages are read on the committer's thread,
-/// so each has its exact place between the groups that <see cref="StandbyFeed"/> sends.
+/// Brings a standby up to date while the store serves users. The standby gets all database rows, and the message content that it lacks. Pages of rows are read
+/// on the committer's thread, so they are ordered correctly with the commit groups that <see cref="StandbyFeed"/> sends.
 /// </summary>
 internal sealed class StandbyCatchUp(StoreParts parts, StandbyFeed feed, PairWire wire)
 {
-    // The standby writes up to so many contents, or about so many octets, with one sync. The store's own changes wait while they are sent.
+    // Limits for one batch of message content, which the standby writes with one sync: the number of links, and the approximate size in octets. The serving
+    // node's own changes wait while a batch is sent.
     private const int LinksTogether = 64;
     private const int OctetsTogether = 1 << 20;
 
@@ -47,7 +48,9 @@ internal sealed class StandbyCatchUp(StoreParts parts, StandbyFeed feed, PairWir
         }
     }
 
-    /// <summary>Returns true when the standby has everything and is required. Returns false if the connection has ended.</summary>
+    /// <summary>
+    /// Runs the catch-up. Returns true when the standby has everything, and every later commit waits for it. Returns false if the connection has ended.
+    /// </summary>
     /// <exception cref="IOException">A message cannot be read, or the connection has ended.</exception>
     /// <exception cref="StoreFaultException">The store accepts no changes.</exception>
     public bool Run()

@@ -1,15 +1,16 @@
 namespace MailProxy.Store.Pairs;
 
 /// <summary>
-/// Sends each commit group to the standby while the serving node writes it too. While a standby is required, no client gets an answer before both nodes have
-/// the group. If the standby is gone, the committer waits until <see cref="Release"/> or <see cref="GiveUp"/> is called.
+/// Sends each commit group to the standby, in parallel with the local write. Once the standby has caught up (<see cref="Require"/>), no client gets an answer
+/// until both nodes have the group. If that standby is lost, the committer waits until <see cref="Release"/> or <see cref="GiveUp"/> is called.
 /// </summary>
 internal sealed class StandbyFeed(TimeProvider time) : ICommitWatcher
 {
-    // A disk that needs longer for a group counts as dead, although its node still sends heartbeats.
+    // The timeout for writing one commit group. A slower disk counts as dead, even if its node still sends heartbeats.
     private static readonly TimeSpan Stall = TimeSpan.FromSeconds(15);
 
-    // A standby that catches up may be so many groups behind. Without a limit, a slower standby would never get there.
+    // The maximum number of commit groups by which a standby may lag while it catches up. Beyond that, the committer waits. Otherwise, a slower standby would
+    // never catch up.
     private const ulong MaxLag = 16;
 
     private readonly object _gate = new();
@@ -23,12 +24,14 @@ internal sealed class StandbyFeed(TimeProvider time) : ICommitWatcher
     /// <summary>False if this node's own disk hangs, so that the standby should take over.</summary>
     public bool IsWell => Interlocked.Read(ref _writingSince) is var since && (since == 0 || time.GetElapsedTime(since) < Stall);
 
-    /// <summary>Sends all later groups to a standby. Call this on the committer's thread.</summary>
+    /// <summary>Sends all later commit groups to a standby. Call this on the committer's thread.</summary>
     public void Attach(PairWire wire) => Change(() => (_wire, _written) = (wire, _sent));
 
     public void NoteWritten(ulong group) => Change(() => _written = group);
 
-    /// <summary>From now on, each group waits for the standby. Returns when the standby has all earlier groups, or false if its connection has ended.</summary>
+    /// <summary>
+    /// Makes every later commit group wait for the standby. Blocks until the standby has all earlier groups. Returns false if the connection has ended.
+    /// </summary>
     public bool Require(PairWire wire)
     {
         lock (_gate)
@@ -43,10 +46,10 @@ internal sealed class StandbyFeed(TimeProvider time) : ICommitWatcher
         }
     }
 
-    /// <summary>The book lists no standby any more, so this node may go on alone.</summary>
+    /// <summary>Lets this node continue alone. Call this when the pair's record lists no standby.</summary>
     public void Release() => Change(() => (_wire, _isRequired) = (null, false));
 
-    /// <summary>This node must not answer any more clients without the standby.</summary>
+    /// <summary>Makes commits fail instead of waiting for the standby. Call this when this node must not continue alone.</summary>
     public void GiveUp() => Change(() => (_isRequired, _isGivenUp) = (true, true));
 
     public void Writing(CommitGroup group, ReadOnlyMemory<byte> rows)
@@ -58,7 +61,7 @@ internal sealed class StandbyFeed(TimeProvider time) : ICommitWatcher
             (wire, number) = (_wire, ++_sent);
         }
 
-        // The links and the group are one unit: contents that the standby has asked for must not come between them.
+        // The group's links and rows are written in one Send call, so that content that the standby has asked for cannot come between them.
         wire?.Send(PairFrame.Heartbeat, writer =>
         {
             Dictionary<MessageDraft, ulong> drafts = [];
@@ -82,7 +85,8 @@ internal sealed class StandbyFeed(TimeProvider time) : ICommitWatcher
         {
             if (!isWritten)
             {
-                // The standby has a group that this node has refused. If the standby is required, it is the better node now.
+                // The local write has failed, but the group was already sent to the standby. If the standby has caught up, it should take over, so this node
+                // stops.
                 if (_isRequired)
                 {
                     throw Stop("This node could not write a change, so its standby takes over.");
@@ -106,7 +110,9 @@ internal sealed class StandbyFeed(TimeProvider time) : ICommitWatcher
         }
     }
 
-    /// <summary>Writes a frame with a link's content, or with the link that has the same content.</summary>
+    /// <summary>
+    /// Writes a Content frame with a link's content. If there is no content, writes a Copy frame that refers to the link <paramref name="source"/>.
+    /// </summary>
     public static void WriteLink(BinaryWriter writer, ulong link, Stream? content, ulong source)
     {
         writer.Write((byte)(content is null ? PairFrame.Copy : PairFrame.Content));

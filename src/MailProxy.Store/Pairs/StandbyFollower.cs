@@ -2,17 +2,17 @@ using MailProxy.Store.Engine.Copies;
 
 namespace MailProxy.Store.Pairs;
 
-/// <summary>The standby's side of one connection: writes what the serving node sends, and answers when it is durable.</summary>
+/// <summary>The standby's side of one connection: writes what the serving node sends, and acknowledges the data when they are durable.</summary>
 internal sealed class StandbyFollower(StoreParts parts, PairWire wire)
 {
     private readonly StoreCopy _copy = new(parts);
     private readonly List<NewLink> _links = [];
 
-    /// <summary>True if the copy has everything but the groups that are on their way.</summary>
+    /// <summary>True if this standby has all data, except for commit groups that are still in transit.</summary>
     public bool IsCaughtUp { get; private set; }
 
-    /// <summary>Returns when the connection ends.</summary>
-    /// <exception cref="StoreUnusableException">This node cannot be the other one's standby.</exception>
+    /// <summary>Applies what the serving node sends, until the connection ends.</summary>
+    /// <exception cref="StoreUnusableException">This node cannot be the serving node's standby.</exception>
     /// <exception cref="StoreFaultException">This node's disk has failed.</exception>
     public void Run(string name)
     {
@@ -68,7 +68,7 @@ internal sealed class StandbyFollower(StoreParts parts, PairWire wire)
                 Answer(_copy.Apply(new TablePage(table, start, end.Length > 0 ? end : null, wire.ReadOctets())), PairFrame.Done, 0);
                 break;
             case PairFrame.End:
-                // The serving node skips a wanted link if it has not written that link itself yet, so missing links are asked for again.
+                // Missing links are requested again, because the serving node skips a requested link that it has not yet written itself.
                 IsCaughtUp = _copy.TryEnd();
                 Answer([.. _copy.Missing], PairFrame.Done, IsCaughtUp ? 1u : 0);
                 break;

@@ -1,9 +1,10 @@
 namespace MailProxy.Store.Pairs;
 
-/// <summary>A node of a pair until its turn comes. Meanwhile it follows the serving node as its standby (docs/store-standby.md).</summary>
+/// <summary>A node of a pair that does not serve yet. While it waits, it is the standby of the serving node (docs/store-standby.md).</summary>
 public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork network, IPairBook book, ILogger logger, TimeProvider time)
 {
-    // A node skips so many link numbers when it begins to serve. After a crash, the other node may have links that this node has never stored.
+    // The number of link numbers that a node skips when it begins to serve. After a crash, the other node may have links that this node has never stored, and
+    // their numbers must not be reused.
     private const ulong LinkGap = 1 << 22;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
@@ -11,13 +12,13 @@ public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork
     private readonly MimeKitMessageAnalyzer _analyzer = new();
     private StoreEngine? _copy;
 
-    /// <summary>What the node does, for operators.</summary>
+    /// <summary>A text for operators that says what the node is doing.</summary>
     public string Status { get; private set; } = "Starting";
 
-    /// <summary>How long a node that has served waits after its restart, so that its standby can take over.</summary>
+    /// <summary>How long the serving node waits after a restart before it serves again, so that its standby can take over.</summary>
     internal TimeSpan HandOver { get; init; } = TimeSpan.FromSeconds(6);
 
-    /// <summary>Completes when this node serves. It uses real time, because it talks to other processes.</summary>
+    /// <summary>Completes when this node begins to serve. The waits use the system clock, because they depend on other processes.</summary>
     /// <exception cref="StoreUnusableException">The node cannot take part in the pair.</exception>
     public async Task<ServingNode> WaitForTurnAsync(CancellationToken stop)
     {
@@ -58,8 +59,8 @@ public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork
     }
 
     /// <summary>Lets this stopped node serve at its next start, even if it lacks mail that the other node has acknowledged.</summary>
-    /// <exception cref="StoreUnusableException">The node runs, or has no complete copy.</exception>
-    /// <exception cref="IOException">The book cannot be written.</exception>
+    /// <exception cref="StoreUnusableException">The node is running, or has no complete copy of the mail.</exception>
+    /// <exception cref="IOException">The pair's record cannot be written.</exception>
     public async Task PromoteAsync(CancellationToken stop)
     {
         var folders = new StoreFolders(options.Data);
@@ -68,7 +69,7 @@ public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork
             throw new StoreUnusableException($"{folders.Data} has no mail of its own, so there is nothing to promote.");
         }
 
-        // Opening the store refuses an incomplete copy.
+        // The store is opened only as a check: opening fails if the copy is incomplete.
         await (await StoreEngine.OpenAsync(options, _analyzer, logger, time, stop)).DisposeAsync();
         await using (_copy = StoreEngine.Open(options, _analyzer, isCopy: true, logger, time))
         {
@@ -115,7 +116,7 @@ public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork
             {
                 await FollowAsync(partner, record, stop);
 
-                // The book is read at once after each new failure, so that a standby takes over without a pause.
+                // After the first failure to reach a serving node, the pair's record is read again without a pause, so that a standby can take over at once.
                 (var earlier, hasFailedIn) = (hasFailedIn, record);
                 if (earlier != record || await partner.ReadAsync(stop) != record)
                 {
@@ -127,7 +128,7 @@ public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork
         }
     }
 
-    // Returns when the serving node does not answer any more.
+    // Acts as the standby, until the serving node stops answering.
     private async Task FollowAsync(PairPartner partner, PairRecord record, CancellationToken stop)
     {
         if (partner.HasServedLast)
@@ -161,7 +162,7 @@ public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork
         _copy.Parts.Committer.Commit(group => group.SetRow(StoreTable.Default, StoreKeys.NextLink, next));
     }
 
-    // PostgreSQL gives its lock to one node at a time.
+    // Waits until this node can open the store in PostgreSQL. An advisory lock admits only one node at a time.
     private async Task<ServingNode> WaitForTablesAsync(CancellationToken stop)
     {
         while (true)

@@ -10,7 +10,7 @@ internal sealed class Maildrop : IAsyncDisposable
     private readonly HashSet<int> _deleted = [];
     private readonly HashSet<int> _retrieved = [];
 
-    // An early login opens the INBOX only when it needs a message.
+    // A login within the login delay uses a cached snapshot, and opens the INBOX only when it needs a message.
     private IMailbox? _inbox;
     private bool _isReleased;
 
@@ -132,7 +132,7 @@ internal sealed class Maildrop : IAsyncDisposable
     private static async ValueTask<IMailbox> OpenInboxAsync(IUserMail mail, CancellationToken cancellationToken) =>
         await mail.OpenAsync("INBOX", cancellationToken) ?? throw new StoreFaultException($"{mail.User} has no INBOX.");
 
-    // If the user has moved away and back since the snapshot, its UIDs may mean other messages.
+    // UIDVALIDITY is checked, because the user may have moved to another store and back since the snapshot. The snapshot's UIDs could then mean other messages.
     private async ValueTask<IMailbox> InboxAsync(CancellationToken cancellationToken) =>
         (_inbox ??= await OpenInboxAsync(_mail, cancellationToken)).Snapshot.UidValidity == _snapshot.UidValidity
             ? _inbox : throw new StoreFaultException("The INBOX is another one now.");

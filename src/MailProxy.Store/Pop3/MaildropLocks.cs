@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace MailProxy.Store.Pop3;
 
 /// <summary>Lets only one session open a user's maildrop (RFC 1939 4).</summary>
-/// <param name="recent">The limit of logins, or null if there is none.</param>
+/// <param name="recent">Enforces the minimum time between two logins of a user. Null if there is no such limit.</param>
 internal sealed class MaildropLocks(RecentLogins? recent = null)
 {
     private readonly ConcurrentDictionary<string, bool> _held = new(StringComparer.Ordinal);

@@ -1,13 +1,15 @@
 namespace MailProxy.Store.Pop3;
 
-/// <summary>Remembers what each user's last look at the INBOX showed, until <see cref="Pop3Options.LoginDelay"/> has passed. A restart forgets it.</summary>
+/// <summary>
+/// Remembers each user's last login and its snapshot of the INBOX, until <see cref="Pop3Options.LoginDelay"/> has passed. The data are only in memory.
+/// </summary>
 internal sealed class RecentLogins(Pop3Options options, TimeProvider time)
 {
     private readonly Dictionary<string, MailboxSnapshot?> _known = new(StringComparer.Ordinal);
     private readonly Queue<(string User, long Time)> _byAge = [];
 
-    /// <summary>True if the user has looked lately.</summary>
-    /// <param name="known">What an early login may see, or null if it is refused.</param>
+    /// <summary>True if the login delay has not passed since the user's last login.</summary>
+    /// <param name="known">The cached snapshot that the new login sees, or null if the login must be refused.</param>
     public bool IsEarly(string user, out MailboxSnapshot? known)
     {
         lock (_known)
@@ -21,7 +23,7 @@ internal sealed class RecentLogins(Pop3Options options, TimeProvider time)
         }
     }
 
-    /// <summary>Notes a login that has looked at the INBOX. Early logins do not make the wait longer.</summary>
+    /// <summary>Records a login and its snapshot of the INBOX. A login within the login delay does not restart the delay.</summary>
     public void Add(string user, MailboxSnapshot seen)
     {
         lock (_known)
@@ -33,7 +35,7 @@ internal sealed class RecentLogins(Pop3Options options, TimeProvider time)
         }
     }
 
-    /// <summary>Takes messages that a session has deleted out of what early logins see.</summary>
+    /// <summary>Removes messages that a session has deleted from the user's cached snapshot.</summary>
     public void Remove(string user, IReadOnlySet<uint> uids)
     {
         lock (_known)

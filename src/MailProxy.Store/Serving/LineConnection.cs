@@ -51,7 +51,9 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
     /// <param name="limit">The maximum length of the line in octets, with its CRLF.</param>
     /// <param name="idle">The time for which the client may be silent.</param>
     /// <param name="stop">If this token is cancelled, the wait ends with <see cref="LineReadStatus.Stopping"/>.</param>
-    /// <param name="framing">Reads the line of a protocol with literals. It has its own limit, and keeps the line for the caller.</param>
+    /// <param name="framing">
+    /// An optional parser for a protocol whose lines can contain literals. The parser applies its own length limit, and keeps the parsed line for the caller.
+    /// </param>
     public async ValueTask<LineRead> ReadLineAsync(int limit, TimeSpan idle, LineFraming? framing, CancellationToken stop)
     {
         if (stop.IsCancellationRequested)

@@ -1,16 +1,16 @@
 namespace MailProxy.Store.Serving;
 
-/// <summary>The time limit of a connection's waits, one after the other. They share one timer, which saves CPU time for each command.</summary>
+/// <summary>A reusable timeout for a connection's consecutive waits. All waits share one timer, which saves CPU time for each command.</summary>
 internal sealed class WaitLimit(TimeProvider time) : IDisposable
 {
     private CancellationTokenSource _source = new(Timeout.InfiniteTimeSpan, time);
     private CancellationTokenRegistration _stop;
     private bool _isRunning;
 
-    /// <summary>Read this property again for each wait.</summary>
+    /// <summary>The token that the timeout cancels. Read this property again for each wait, because a cancelled token is replaced.</summary>
     public CancellationToken Token => _source.Token;
 
-    /// <summary>Starts the time, unless it runs already. <paramref name="stop"/> cancels <see cref="Token"/> too.</summary>
+    /// <summary>Starts the timeout, unless it is already running. <paramref name="stop"/> cancels <see cref="Token"/> too.</summary>
     public void Start(TimeSpan limit, CancellationToken stop = default)
     {
         if (!_isRunning)
@@ -21,7 +21,7 @@ internal sealed class WaitLimit(TimeProvider time) : IDisposable
         }
     }
 
-    /// <summary>Call this after each wait, however it has ended.</summary>
+    /// <summary>Stops the timeout. Call this after each wait, even if the wait has failed.</summary>
     public void End()
     {
         if (!_isRunning)

@@ -3,15 +3,18 @@ namespace MailProxy.Store.Sieve;
 /// <summary>Mail addresses in scripts (RFC 5228 2.4.2.3, 2.7.4).</summary>
 internal static class SieveAddress
 {
-    // Longer text is not given to the parser, whose depth grows with nested groups.
+    // The maximum length of the text in characters. It limits the parser's recursion, which grows with nested groups.
     private const int MaxLength = 1_000;
 
-    /// <summary>Reads one address, perhaps with a name. Returns null unless the address is safe in an SMTP command and in a header.</summary>
+    /// <summary>Reads one address, with an optional display name. Returns null unless the address is safe in an SMTP command and in a header.</summary>
     public static MailboxAddress? TryRead(string text) =>
         text.Length <= MaxLength && !text.Any(char.IsControl) && MailboxAddress.TryParse(text, out var mailbox)
         && CanonicalUser.TryParse(mailbox.Address, out _) ? mailbox : null;
 
-    /// <summary>Returns the part that a tag names, or null if the address lacks it. The detail follows the first <c>+</c> (RFC 5233).</summary>
+    /// <summary>
+    /// Returns the address part that a tag such as <c>:domain</c> selects, or null if the address has no such part. The part <c>:detail</c> is the text after
+    /// the first <c>+</c> (RFC 5233).
+    /// </summary>
     public static string? Part(string address, string? tag)
     {
         // The empty sender matches the empty string, whatever the part is (RFC 5228 5.4).

@@ -2,7 +2,9 @@ using static MailProxy.Store.Sieve.SieveException;
 
 namespace MailProxy.Store.Sieve;
 
-/// <summary>Checks commands and tests against <see cref="SieveSyntax"/>, and sorts their tags. The first error is thrown.</summary>
+/// <summary>
+/// Checks commands and tests against <see cref="SieveSyntax"/>, and moves their tagged arguments to <see cref="SieveNode.Tags"/>. Throws at the first error.
+/// </summary>
 internal sealed class SieveChecker(bool maySend)
 {
     public const string NoRelay = "this server sends no mail, so redirect and vacation are not available.";
@@ -120,7 +122,7 @@ internal sealed class SieveChecker(bool maySend)
         }
     }
 
-    // A string with variables can only be judged when the script runs.
+    // Checks each string of an argument. A string with variables is accepted, because it can be checked only when the script runs.
     private void MustAll(SieveNode node, SieveWord? word, Func<string, bool> isValid, string wanted)
     {
         foreach (var text in word?.Texts ?? [])

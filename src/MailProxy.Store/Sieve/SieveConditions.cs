@@ -2,10 +2,10 @@ using MimeKit.Utils;
 
 namespace MailProxy.Store.Sieve;
 
-/// <summary>Evaluates the tests of one run.</summary>
+/// <summary>Evaluates the tests in one run of a Sieve script.</summary>
 internal sealed class SieveConditions(SieveDelivery delivery, SieveMatcher matcher, SieveVariables variables)
 {
-    // The steps that it costs to parse one octet of a header field.
+    // The cost of parsing one octet of a header field, in the steps with which SieveMatcher limits a script's work.
     private const int StepsOfAnOctet = 20;
 
     private SieveMessage Message => delivery.Message;
@@ -58,7 +58,7 @@ internal sealed class SieveConditions(SieveDelivery delivery, SieveMatcher match
 
     private string? Envelope(string part) => part.ToLowerInvariant() switch { "from" => Message.Sender, "to" => delivery.User, _ => null };
 
-    // Empty strings and the empty sender count as 0 (RFC 5229 5, RFC 5231 4.2).
+    // The match type :count does not count empty strings or the empty sender (RFC 5229 5, RFC 5231 4.2).
     private static IEnumerable<string> Counted(SieveNode test, IEnumerable<string> values) =>
         values.Where(value => value.Length > 0 || test.Tag("match") != ":count");
 

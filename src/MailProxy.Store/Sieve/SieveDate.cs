@@ -9,7 +9,7 @@ internal static class SieveDate
         text is ['+' or '-', _, _, _, _] && TimeSpan.TryParseExact(text.AsSpan(1), "hhmm", CultureInfo.InvariantCulture, out var zone) && zone.TotalHours <= 14
             ? (text[0] == '-' ? -zone : zone) : null;
 
-    /// <summary>Returns null if there is no such part.</summary>
+    /// <summary>Returns the named part of a date, such as "year". Returns null if the name is unknown.</summary>
     public static string? Part(DateTimeOffset time, string part)
     {
         var zone = Format("zzz").Replace(":", "", StringComparison.Ordinal);

@@ -7,13 +7,13 @@ internal sealed class SieveMatcher
     public const string CaseMap = "i;ascii-casemap";
     public const string Numeric = "i;ascii-numeric";
 
-    // A step is about one compared octet. All steps take less than a second.
+    // The limit on the work of one run. A step costs about as much as comparing one octet. This many steps take less than a second.
     private const long MaxSteps = 100_000_000;
     private const int StepsOfACall = 50;
 
     private long _steps;
 
-    /// <summary>The text of the last successful <c>:matches</c>, and what each wildcard stood for (RFC 5229 3.2).</summary>
+    /// <summary>The text that the last successful <c>:matches</c> matched, followed by the text that each wildcard matched (RFC 5229 3.2).</summary>
     public IReadOnlyList<string> Groups { get; private set; } = [];
 
     /// <exception cref="SieveException">The run has used up its steps.</exception>
@@ -65,7 +65,7 @@ internal sealed class SieveMatcher
         _ => order == 0,
     };
 
-    // A string that does not begin with a digit is infinite (RFC 4790 9.1.1).
+    // A string that does not begin with a digit counts as positive infinity (RFC 4790 9.1.1).
     private static int CompareNumbers(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
     {
         left = Digits(left);
@@ -89,7 +89,7 @@ internal sealed class SieveMatcher
         return Encoding.UTF8.GetBytes(text);
     }
 
-    // After a mismatch only the last star grows, so the time is at most the product of the two lengths.
+    // After a mismatch, the search backtracks only to the last "*". So the time is at most proportional to the text's length times the pattern's length.
     private bool MatchesPattern(SieveNode test, byte[] original, byte[] text, byte[] pattern)
     {
         List<(int Start, int End)> groups = [(0, text.Length)];

@@ -4,7 +4,7 @@ namespace MailProxy.Store.Sieve;
 /// <param name="sender">The envelope's sender, which is empty for delivery reports.</param>
 internal sealed class SieveMessage(string sender, long size, Func<Stream> open)
 {
-    // Scripts see only so many octets of the header, and of the whole message.
+    // The maximum number of octets that scripts see of the header, and of the whole message.
     private const int HeaderLimit = 256 * 1024;
     private const int MessageLimit = 1024 * 1024;
 

@@ -4,10 +4,10 @@ namespace MailProxy.Store.Sieve;
 /// <param name="Name">The name in lower case.</param>
 internal sealed record SieveNode(string Name, int Line)
 {
-    /// <summary>The arguments. The checker moves the tagged ones to <see cref="Tags"/>.</summary>
+    /// <summary>The arguments. <see cref="SieveChecker"/> moves the tagged arguments to <see cref="Tags"/>.</summary>
     public List<SieveWord> Arguments { get; } = [];
 
-    /// <summary>The tags by their group, each with its argument. The tags of one group exclude each other.</summary>
+    /// <summary>The tags with their arguments, by group. A group is a set of mutually exclusive tags, such as the match types.</summary>
     public Dictionary<string, (string Name, SieveWord? Value)> Tags { get; } = [];
 
     public List<SieveNode> Tests { get; } = [];

@@ -1,11 +1,11 @@
 namespace MailProxy.Store.Sieve;
 
-/// <summary>What a script wants to happen to a message. Without filings and redirects, the message is discarded.</summary>
+/// <summary>The actions that a script has chosen for a message. If the message is neither filed into a mailbox nor redirected, it is discarded.</summary>
 internal sealed class SieveOutcome
 {
     public List<Filing> Filings { get; } = [];
 
-    /// <summary>Valid addresses, each once.</summary>
+    /// <summary>The addresses to which the message is redirected. They are valid, and there are no duplicates.</summary>
     public List<string> Redirects { get; } = [];
 
     public Vacation? Vacation { get; set; }

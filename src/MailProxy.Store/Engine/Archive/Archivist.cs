@@ -1,9 +1,11 @@
 namespace MailProxy.Store.Engine.Archive;
 
-/// <summary>Uploads archived messages to the bucket, and deletes those that are too old. While the bucket fails, messages wait on the store's disk.</summary>
+/// <summary>
+/// Uploads archived messages to the archive's bucket, and deletes those that are too old. While the bucket is unavailable, messages wait on the store's disk.
+/// </summary>
 internal sealed class Archivist : IDisposable
 {
-    // So many messages are uploaded or deleted at once.
+    // The maximum number of messages that are uploaded or deleted in parallel.
     private const int Together = 32;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
@@ -22,12 +24,12 @@ internal sealed class Archivist : IDisposable
         _timer = parts.Base.Time.CreateTimer(state => _ = _oneRound.CurrentCount > 0 ? RunAsync() : null, null, Interval, Interval);
     }
 
-    /// <summary>A sentence for operators while the bucket fails, otherwise null.</summary>
+    /// <summary>A problem description for operators if the last run failed, otherwise null.</summary>
     public string? Trouble { get; private set; }
 
     private ArchiveBucket Bucket => _bucket ?? throw new IOException("Archived messages belong in a bucket, but Store:Archive:Url is not set.");
 
-    /// <summary>Does what is due now. The task completes when that is done, or has failed.</summary>
+    /// <summary>Uploads the waiting messages and deletes the expired ones. The task completes normally even if the work fails.</summary>
     public async Task RunAsync()
     {
         await _oneRound.WaitAsync();
@@ -54,7 +56,8 @@ internal sealed class Archivist : IDisposable
     /// <exception cref="IOException">The message cannot be read.</exception>
     public async Task<Stream?> OpenAsync(ArchiveEntry entry, CancellationToken stop)
     {
-        // If the entry still has its link after the link was opened, the sweeper will see this reader.
+        // The content is opened first, and the entry is checked afterwards. If the message is still on this store then, the background cleanup will not remove
+        // the content while it is open.
         var content = entry.Object.Length == 0 ? _parts.Readers.Open(entry.Link) : null;
         var now = _parts.Archive.Refresh(entry);
         if (now?.Object.Length == 0)

@@ -2,21 +2,24 @@ using System.Buffers.Text;
 
 namespace MailProxy.Store.Engine.Blobs;
 
-/// <summary>Base64 in lines of equal length, each with CRLF (RFC 2045 6.8). The last line may be shorter, and may lack its CRLF.</summary>
+/// <summary>
+/// Encodes and decodes base64 in lines of equal length that end with CRLF (RFC 2045 6.8). The last line may be shorter, and may lack its CRLF.
+/// </summary>
 internal static class Base64Lines
 {
-    /// <summary>The encoded size of a piece with the shortest lines.</summary>
+    /// <summary>The maximum size of one piece of a message in base64. The shortest lines give this size, because they need the most CRLFs.</summary>
     public const int MaxEncodedOctets = DecodedOctets / 3 * 4 / MinLine * (MinLine + 2);
 
-    // Lines of 64, 72 and 76 characters divide this size evenly, so an attachment gives the same blobs with each of them.
+    // The decoded size of a full piece. It fills a whole number of lines of 64, 72 or 76 characters, so an attachment is split into the same blobs with any of
+    // these line lengths.
     private const int DecodedOctets = 57 * 54 * 64;
     private const int MinLine = 16;
 
-    /// <summary>Returns the length of the first line, or null if the text cannot be such lines.</summary>
+    /// <summary>Returns the length of the first line, or null if that is not a supported length for base64 lines.</summary>
     public static byte? LineLengthOf(ReadOnlySpan<byte> text) =>
         text.IndexOf("\r\n"u8) is >= MinLine and <= byte.MaxValue and var length && length % 4 == 0 ? (byte)length : null;
 
-    /// <summary>The number of a message's octets that make a whole piece.</summary>
+    /// <summary>Returns the size of a full piece in base64 with the given line length, including CRLFs.</summary>
     public static int EncodedOctets(byte lineLength) => DecodedOctets / (lineLength / 4 * 3) * (lineLength + 2);
 
     public static ReadOnlySpan<byte> WithoutBlankLines(ReadOnlySpan<byte> lines)
@@ -29,7 +32,7 @@ internal static class Base64Lines
         return lines;
     }
 
-    /// <summary>Decodes lines, and returns the number of octets. Returns null unless <see cref="Encode"/> gives exactly these lines back.</summary>
+    /// <summary>Decodes lines, and returns the decoded length. Returns null if <see cref="Encode"/> would not reproduce the lines exactly.</summary>
     public static int? Decode(ReadOnlySpan<byte> lines, byte lineLength, Span<byte> decoded)
     {
         if (Base64.DecodeFromUtf8(lines, decoded, out _, out var length) != OperationStatus.Done || length == 0)
@@ -42,7 +45,7 @@ internal static class Base64Lines
         return encoded.StartsWith(lines) && encoded.Length - lines.Length <= 2 ? length : null;
     }
 
-    /// <summary>Writes lines that all end with CRLF, and returns the number of their octets.</summary>
+    /// <summary>Encodes octets as lines that all end with CRLF, and returns the encoded length.</summary>
     public static int Encode(ReadOnlySpan<byte> decoded, byte lineLength, Span<byte> lines)
     {
         var (perLine, at) = (lineLength / 4 * 3, 0);

@@ -1,9 +1,9 @@
 namespace MailProxy.Store.Engine.Blobs;
 
-/// <summary>The links and blobs that one commit group makes and deletes.</summary>
+/// <summary>Collects the links and blobs that one commit group creates and deletes.</summary>
 internal sealed class BlobChanges(BlobContents contents, StoreDatabase database, IBlobStore store) : IContentChanges
 {
-    // Rows to write. Null, or a blob without uses, deletes the row.
+    // The database rows to write. A link's row is deleted if its value is null. A blob's row is deleted if its reference count (Uses) is 0.
     private readonly Dictionary<ulong, Piece[]?> _links = [];
     private readonly Dictionary<ulong, BlobRow> _blobs = [];
 
@@ -41,7 +41,7 @@ internal sealed class BlobChanges(BlobContents contents, StoreDatabase database,
         _links[link] = null;
     }
 
-    /// <summary>Writes a blob again at the end of the heap, if it is still in use at its old place.</summary>
+    /// <summary>Copies a blob to the end of the heap's files. Does nothing if the blob has been deleted or moved in the meantime.</summary>
     public void Move(ulong blob, Heap.HeapPlace from, ReadOnlySpan<byte> octets)
     {
         if (RowOf(blob) is { Uses: > 0 } row && row.Place == from)

@@ -11,7 +11,8 @@ internal sealed class BlobContents(StoreBase store, IBlobStore blobs) : IMessage
 
     private SingleInstance Setting => store.Options.SingleInstance;
 
-    // Sessions can compress their messages in parallel. PostgreSQL compresses one after the other, while all sessions wait.
+    // With PostgreSQL, the drafts compress their messages, because sessions can do that in parallel. The server would compress one message at a time while all
+    // sessions wait.
     public MessageDraft NewDraft() => new BlobDraft(
         store.Folders, store.Analyzer, store.Options.MaxMessageOctets, compresses: store.Engine == EngineKind.Database && Setting == SingleInstance.Delivery);
 
@@ -38,7 +39,7 @@ internal sealed class BlobContents(StoreBase store, IBlobStore blobs) : IMessage
     public MessageContent? Open(ulong link) =>
         store.Database.Get(StoreTable.Pieces, StoreKeys.Number(link)) is { } pieces ? new PieceContent(Piece.Read(pieces), store.Database, blobs) : null;
 
-    // The change that forgets a link also deletes its blobs.
+    // There is nothing to do here, because BlobChanges.Forget deletes the link together with its unused blobs.
     public void Remove(ulong link)
     {
     }

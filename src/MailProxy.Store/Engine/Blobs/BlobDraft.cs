@@ -2,19 +2,19 @@ using K4os.Compression.LZ4;
 
 namespace MailProxy.Store.Engine.Blobs;
 
-/// <summary>A draft that becomes blobs.</summary>
-/// <param name="compresses">True to compress a small message as a whole. Other messages cannot share its parts then.</param>
+/// <summary>A message that is being received and will be stored as blobs.</summary>
+/// <param name="compresses">True to compress a small message as a whole. Its parts then cannot be shared with other messages.</param>
 internal sealed class BlobDraft(StoreFolders folders, IMessageAnalyzer analyzer, long maxOctets, bool compresses)
     : MessageDraft(folders, analyzer, maxOctets, Piece.MaxOctets)
 {
     private const int CompressedFrom = 2 * 1024;
 
-    // A larger message would keep the other sessions of its thread waiting for too long.
+    // The maximum size in octets of a message that is compressed. Compressing a larger one would block the other sessions on the same thread for too long.
     private const int CompressedUntil = 64 * 1024;
 
     private List<DraftPiece>? _split;
 
-    // Decoded and compressed pieces of a large message follow the message in its file.
+    // The total size of the decoded or compressed pieces that were appended to the draft's file, after the message itself.
     private long _keptOctets;
 
     /// <summary>The pieces of the message, in their order.</summary>
@@ -44,7 +44,7 @@ internal sealed class BlobDraft(StoreFolders folders, IMessageAnalyzer analyzer,
             return;
         }
 
-        // Compression must save a tenth, because each reader pays for it.
+        // The compressed form is used only if it is at least 10% smaller, because every read has to decompress it.
         using var compressed = MemoryPool<byte>.Shared.Rent(Content.Length);
         if (LZ4Codec.Encode(Content, compressed.Memory.Span[..(Content.Length / 10 * 9)]) is > 0 and var length)
         {
@@ -53,7 +53,7 @@ internal sealed class BlobDraft(StoreFolders folders, IMessageAnalyzer analyzer,
     }
 
     /// <summary>Returns the octets that a piece's blob stores.</summary>
-    /// <param name="buffer">Room for the octets of any blob.</param>
+    /// <param name="buffer">A buffer that is large enough for any blob.</param>
     public ReadOnlySpan<byte> OctetsOf(DraftPiece piece, Span<byte> buffer)
     {
         MustBeComplete();
@@ -89,10 +89,10 @@ internal sealed class BlobDraft(StoreFolders folders, IMessageAnalyzer analyzer,
     }
 }
 
-/// <summary>A piece that has no blob yet.</summary>
-/// <param name="Length">The number of octets in the message.</param>
-/// <param name="Offset">The position of the blob's octets in the draft, unless <see cref="Octets"/> has them.</param>
-/// <param name="StoredLength">The number of the blob's octets.</param>
+/// <summary>A piece of a message that has not been stored in a blob yet.</summary>
+/// <param name="Length">The number of octets that this piece takes up in the message.</param>
+/// <param name="Offset">The position of the blob's data in the draft. Unused if <see cref="Octets"/> is set.</param>
+/// <param name="StoredLength">The size of the blob's data, after any decoding and compression.</param>
 internal sealed record DraftPiece(int Length, long Offset, int StoredLength)
 {
     public byte LineLength { get; init; }

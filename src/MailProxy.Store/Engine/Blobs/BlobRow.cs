@@ -2,11 +2,11 @@ using MailProxy.Store.Engine.Heap;
 
 namespace MailProxy.Store.Engine.Blobs;
 
-/// <summary>What the database knows about a blob. A blob's octets never change.</summary>
-/// <param name="Uses">The number of pieces that refer to the blob. The blob is deleted with its last use.</param>
+/// <summary>The database's record of a blob: an immutable block of message content.</summary>
+/// <param name="Uses">The reference count: the number of message pieces that use the blob. The blob is deleted when the count reaches 0.</param>
 /// <param name="Length">The number of stored octets.</param>
-/// <param name="Place">The blob's record in the heap. Unused in PostgreSQL.</param>
-/// <param name="Digest">The blob's key in the table <c>instances</c>, or an empty array if other messages cannot find the blob.</param>
+/// <param name="Place">The blob's position in the heap's files. Unused in PostgreSQL.</param>
+/// <param name="Digest">The blob's key in the table <c>instances</c>, or an empty array if the blob cannot be shared.</param>
 internal readonly record struct BlobRow(long Uses, int Length, BlobCompression Compression, HeapPlace Place, byte[] Digest)
 {
     private const int FixedOctets = 13 + HeapPlace.Octets;
@@ -27,7 +27,7 @@ internal readonly record struct BlobRow(long Uses, int Length, BlobCompression C
     }
 }
 
-/// <summary>How a blob is compressed. The numbers are on the disk, so they must not change.</summary>
+/// <summary>How a blob is compressed. The values are stored on the disk, so they must not change.</summary>
 internal enum BlobCompression : byte
 {
     None = 0,

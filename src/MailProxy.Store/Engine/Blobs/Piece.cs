@@ -1,9 +1,9 @@
 namespace MailProxy.Store.Engine.Blobs;
 
-/// <summary>A stretch of a message's content. The content is the sequence of its pieces.</summary>
-/// <param name="Blob">The number of the blob that has the piece's octets.</param>
-/// <param name="Length">The number of octets in the message.</param>
-/// <param name="LineLength">0 if the blob has the octets as they are. Otherwise, the message has the blob in base64, in lines of this length.</param>
+/// <summary>A contiguous section of a message. A message's content is the concatenation of its pieces.</summary>
+/// <param name="Blob">The id of the blob that stores the piece's data.</param>
+/// <param name="Length">The number of octets that this piece takes up in the message.</param>
+/// <param name="LineLength">0 if the blob's data appear in the message unchanged. Otherwise, they appear in base64, in lines of this length.</param>
 internal readonly record struct Piece(ulong Blob, int Length, byte LineLength)
 {
     /// <summary>The maximum size of a blob. A reader needs one piece in memory at a time.</summary>

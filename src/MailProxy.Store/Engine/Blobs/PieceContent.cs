@@ -6,7 +6,8 @@ namespace MailProxy.Store.Engine.Blobs;
 /// <summary>Puts a message together from its pieces. Only the piece that is being read is in memory.</summary>
 internal sealed class PieceContent(Piece[] pieces, StoreDatabase database, IBlobStore blobs) : MessageContent(pieces.Sum(piece => (long)piece.Length))
 {
-    // A blob moves at most once for each segment that is reclaimed, so a second attempt nearly always finds it.
+    // The maximum number of attempts to read a blob. A read fails if compaction has just moved the blob. A blob moves at most once for each compacted segment,
+    // so the second attempt nearly always succeeds.
     private const int Attempts = 5;
 
     private byte[]? _octets;
@@ -57,7 +58,7 @@ internal sealed class PieceContent(Piece[] pieces, StoreDatabase database, IBlob
         throw new IOException($"Blob {piece.Blob} of a message is missing.");
     }
 
-    // Undoes compression and decoding. Each step returns the array of the step before to the pool.
+    // Decompresses a blob and encodes it in base64 again, as needed. Each step returns its input array to the pool.
     private static byte[] Restore(byte[] octets, BlobRow row, Piece piece)
     {
         var length = row.Length;
@@ -77,7 +78,7 @@ internal sealed class PieceContent(Piece[] pieces, StoreDatabase database, IBlob
             octets = lines;
         }
 
-        // The rest of a pooled array has other people's mail.
+        // A blob that is too short must be an error, because the rest of the pooled array may contain other users' mail.
         return length >= piece.Length ? octets : throw new IOException($"Blob {piece.Blob} is too short for its message.");
     }
 

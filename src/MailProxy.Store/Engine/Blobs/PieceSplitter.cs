@@ -3,10 +3,10 @@ using System.IO.Compression;
 namespace MailProxy.Store.Engine.Blobs;
 
 /// <summary>Cuts a message into pieces so that other messages can share them (<see cref="SingleInstance"/>).</summary>
-/// <param name="keep">Stores octets that differ from the message's own, and returns the piece with their place.</param>
+/// <param name="keep">Stores the decoded or compressed data of a piece, and returns the piece with the location of these data.</param>
 internal sealed class PieceSplitter(Stream content, SingleInstance setting, PieceSplitter.Keep keep)
 {
-    /// <summary>Smaller bodies and parts are not shared. The rows of a shared blob take about 150 octets, and a lookup.</summary>
+    /// <summary>The minimum size in octets of a shared body or part. Sharing a blob costs about 150 octets of database rows, and one lookup.</summary>
     public const int SharedFrom = 2_048;
 
     private readonly List<DraftPiece> _pieces = [];
@@ -38,7 +38,7 @@ internal sealed class PieceSplitter(Stream content, SingleInstance setting, Piec
         }
     }
 
-    // Each delivery has trace fields of its own, so the header is never shared.
+    // The header is never shared, because its trace fields differ for each delivery.
     private IEnumerable<(long Begin, long End)> SharedRanges() => setting == SingleInstance.Content
         ? [(MimeTreeReader.ReadHeaderEnd(content, CancellationToken.None), content.Length)]
         : Leaves(MimeTreeReader.Read(content, CancellationToken.None));
@@ -55,7 +55,7 @@ internal sealed class PieceSplitter(Stream content, SingleInstance setting, Piec
         }
     }
 
-    // Stops at the first stretch that would not come back octet for octet.
+    // Adds base64 text as decoded pieces. Stops at the first piece whose text could not be reproduced exactly by encoding it again.
     private void AddEncodedUntil(long end, byte[] buffer)
     {
         if (setting != SingleInstance.Parts || Base64Lines.LineLengthOf(Read(buffer, Math.Min(256, end - _done))) is not { } lineLength)
@@ -81,7 +81,7 @@ internal sealed class PieceSplitter(Stream content, SingleInstance setting, Piec
         var piece = new DraftPiece(length, _done, octets.Length) { LineLength = lineLength, Digest = isShared ? SHA256.HashData(octets) : [] };
         _done += length;
 
-        // Compression must save a tenth, because each reader pays for it.
+        // The compressed form is used only if it is at least 10% smaller, because every read has to decompress it.
         using var compressed = MemoryPool<byte>.Shared.Rent(octets.Length);
         _pieces.Add(
             setting == SingleInstance.Parts && BrotliEncoder.TryCompress(octets, compressed.Memory.Span[..(octets.Length / 10 * 9)], out var written, 1, 18)

@@ -8,7 +8,7 @@ internal static class AddMessages
     /// Delivers a message to the INBOX of each user, and creates the mailboxes of new users. Returns the users who already had the message and therefore did
     /// not get it again.
     /// </summary>
-    /// <param name="placed">Other mailboxes than INBOX, for the users who have a script.</param>
+    /// <param name="placed">The target mailboxes that Sieve scripts have chosen, by user. A user without an entry gets the message in INBOX.</param>
     public static IReadOnlyList<string> Deliver(
         CommitGroup group, MessageDraft draft, IReadOnlyList<UserState> all, DeliveryId? id, DateTimeOffset now, Archive.ArchiveIndex? archive = null,
         Dictionary<string, IReadOnlyList<Placement>>? placed = null)
@@ -34,8 +34,8 @@ internal static class AddMessages
             group.SetStructure(link, draft.StructureRecord);
         }
 
-        // The delivery is recorded for all users, with IsAwaited = false. If a user already had the message, this one repeat was skipped. If an equal message
-        // comes after it, the user gets that message.
+        // The delivery is recorded for all users, including those who were skipped because they already had the message. The new record has IsAwaited = false,
+        // so only one repeat is skipped, and a later equal message is delivered.
         foreach (var user in id is null ? [] : all)
         {
             group.Deliveries.Add(user.Name, id!);

@@ -13,7 +13,7 @@ internal static class ChangeNames
         ("Trash", SpecialUse.Trash),
     ];
 
-    /// <summary>Returns the special use (RFC 6154) of an initial mailbox, such as Sent. Returns None for all other names.</summary>
+    /// <summary>Returns the special use (RFC 6154) of a mailbox that every new user gets, such as Sent. Returns None for all other names.</summary>
     public static SpecialUse InitialUseOf(string name) => Array.Find(Initial, initial => initial.Name == name).SpecialUse;
 
     /// <summary>Creates and subscribes the initial mailboxes of a new user.</summary>

@@ -3,8 +3,8 @@ using MailProxy.Store.Engine.Filters;
 namespace MailProxy.Store.Engine.Commit;
 
 /// <summary>
-/// Changes that are written to the disk together. Each change makes its links first, and updates users and mailboxes only afterwards. If a link cannot be made,
-/// only that change fails, and the rest of the group is written. Only the committer's thread uses a group.
+/// Changes that are written to the disk together. Each change first creates its links (references to message content), and only then updates users and
+/// mailboxes. If a link cannot be created, only that change fails, and the rest of the group is written. Only the committer's thread uses a group.
 /// </summary>
 internal sealed class CommitGroup(StoreBase store, IContentChanges contents, MoveGate gate, RecentDeliveries deliveries, FilterRows filters)
 {
@@ -22,13 +22,13 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
 
     private readonly Dictionary<string, MoveRecord> _moves = new(StringComparer.Ordinal);
 
-    // Database rows to write as they are. If the value is null, the row is deleted. Copies of this store do not get the local rows.
+    // Raw database rows to write. If the value is null, the row is deleted. Rows in _localRows are not replicated to copies of this store.
     private readonly List<(StoreTable Table, byte[] Key, byte[]? Value)> _rows = [];
     private readonly List<(StoreTable Table, byte[] Key, byte[]? Value)> _localRows = [];
 
     private bool _isWriteRequired;
 
-    /// <summary>The time in seconds since 1970.</summary>
+    /// <summary>The current time in seconds since 1970.</summary>
     public uint Seconds => (uint)store.Time.GetUtcNow().ToUnixTimeSeconds();
 
     public MoveGate Gate => gate;
@@ -62,7 +62,7 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
         _mailboxes.Count + _users.Count + _garbage.Count + _moves.Count + _links.Count + _structures.Count + _rows.Count + _localRows.Count > 0
         || !deliveries.IsIdle || _isWriteRequired;
 
-    /// <summary>Lets the group be written and synced even if it has no rows. Call this when only <see cref="Contents"/> changes.</summary>
+    /// <summary>Forces the group to be written and synced even if it has no rows. Call this when only <see cref="Contents"/> changes.</summary>
     public void RequireWrite() => _isWriteRequired = true;
 
     public void Touch(MailboxState mailbox) => _mailboxes.Add(mailbox);
@@ -107,10 +107,10 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
     public void SetStagedNames(string user, StagedNames? names) => SetRow(
         StoreTable.Staged, Encoding.UTF8.GetBytes(user), names is null ? null : JsonSerializer.SerializeToUtf8Bytes(names, MoveRecordJson.Default.StagedNames));
 
-    /// <summary>Writes a row as it is. Null deletes the row.</summary>
+    /// <summary>Writes a raw database row. Null deletes the row.</summary>
     public void SetRow(StoreTable table, byte[] key, byte[]? value) => _rows.Add((table, key, value));
 
-    /// <summary>Writes a row that copies of this store do not get.</summary>
+    /// <summary>Writes a database row that is not replicated to copies of this store.</summary>
     public void SetLocalRow(StoreTable table, byte[] key, byte[]? value) => _localRows.Add((table, key, value));
 
     public void RaiseUidValidity(uint value) => store.Sequences.RaiseUidValidity(value);
@@ -167,7 +167,7 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
         }
     }
 
-    /// <summary>Stores the digest of a link's content. Copies of this store can compute it again.</summary>
+    /// <summary>Stores the digest of a link's content. The digest is not replicated, because a copy of this store can compute it itself.</summary>
     public void SetDigest(ulong link, byte[] digest) => SetLocalRow(StoreTable.Digests, StoreKeys.Number(link), digest);
 
     /// <summary>Marks a link for removal from the disk.</summary>
@@ -178,7 +178,7 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
         _garbage.Add(new(GarbageKind.Link, link));
     }
 
-    /// <summary>Deletes the last rows of a link that the sweeper has removed.</summary>
+    /// <summary>Deletes a link's remaining database rows. Call this after the <see cref="Sweeper"/> has removed the link from the disk.</summary>
     public void ForgetLink(ulong link)
     {
         contents.Forget(link);
@@ -205,10 +205,10 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
         }
     }
 
-    /// <summary>Marks links for removal. Earlier groups have made these links, but failed before the database recorded them.</summary>
+    /// <summary>Marks links for removal that failed groups have created but never recorded in the database.</summary>
     public void AddGarbage(IEnumerable<Garbage> left) => _garbage.AddRange(left);
 
-    /// <summary>Adds the rows to a batch that copies of this store get as well.</summary>
+    /// <summary>Adds this group's replicated rows to a batch. Copies of this store get the same batch.</summary>
     public void WriteRows(StoreBatch batch)
     {
         foreach (var mailbox in _mailboxes)
@@ -242,7 +242,7 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
         store.Sequences.Write(batch);
     }
 
-    /// <summary>Adds the local rows to a batch from <see cref="WriteRows"/>, and writes it.</summary>
+    /// <summary>Adds the rows that are not replicated to a batch from <see cref="WriteRows"/>, and writes the batch.</summary>
     public void Write(StoreBatch batch)
     {
         _localRows.ForEach(row => batch.Set(row.Table, row.Key, row.Value));
@@ -271,7 +271,7 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
         _links.ForEach(link => store.Sequences.Links.Close(link.Number));
         _garbage.FindAll(one => one.Kind == GarbageKind.Link).ForEach(one => store.Sequences.Links.Close(one.Id));
 
-        // Moves are published last. Users can log in as soon as their move is published, and must then find all their mail.
+        // Users' moves between stores are published last. A user who has moved here can log in as soon as the move is published, and must then find all mail.
         foreach ((var user, var record) in _moves)
         {
             gate.Publish(user, record);
@@ -295,7 +295,7 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
     }
 }
 
-/// <summary>A link that a group has made.</summary>
+/// <summary>A link (a reference to message content) that a commit group has created.</summary>
 /// <param name="Draft">The link's content, or null if the link is a copy.</param>
 /// <param name="Source">The link that was copied.</param>
 /// <param name="IsAbandoned">True if the link's change has failed.</param>

@@ -26,7 +26,7 @@ internal sealed class Committer : IDisposable
     private volatile StoreFaultException? _broken;
     private volatile bool _isWithoutRoom;
 
-    // The changes of the last group, and those that were waiting at its end.
+    // An estimate of the number of active callers: the number of changes in the last group, plus those that were queued when it ended.
     private int _callers;
 
     public Committer(Func<CommitGroup> newGroup, StoreCounters counters, Sweeper sweeper, FullDiskRecovery fullDisk, ILogger logger)
@@ -71,7 +71,7 @@ internal sealed class Committer : IDisposable
         }
     }
 
-    /// <summary>Adds a watcher for all later groups.</summary>
+    /// <summary>Adds a watcher that is notified of every later commit group.</summary>
     public void Watch(ICommitWatcher watcher) => _watchers = _watchers.Add(watcher);
 
     /// <summary>Submits a change. The change fails if the store is stopping.</summary>
@@ -109,8 +109,8 @@ internal sealed class Committer : IDisposable
                 changes.ForEach(change => change.Fail(fault));
             }
 
-            // A small group needs a sync just like a large one. So a busy store waits a moment, until two in five of its callers have sent a change.
-            // It does not wait for all of them, because then the sessions would have nothing to do during the sync.
+            // Each group costs one sync, however small it is. So a busy store waits a moment, until 40% of its active callers have submitted a change. It does
+            // not wait for all callers, because then the sessions would have nothing to do during the sync.
             if (_callers * 2 / 5 is > 1 and var wanted)
             {
                 _queue.Gather(wanted, MaxGatherTime);
@@ -143,8 +143,8 @@ internal sealed class Committer : IDisposable
             _counters.AddGroup(applied.Count);
         }
 
-        // The sweeper gets all garbage before the callers are answered. Callers can then wait until the sweeper has removed their expunged messages from the
-        // disk.
+        // The removals are queued for the sweeper before the callers are answered. A caller who then waits for the sweeper can be sure that its expunged
+        // messages are gone from the disk.
         foreach (var one in group.Garbage)
         {
             _sweeper.Add(one);

@@ -6,8 +6,8 @@ namespace MailProxy.Store.Engine.Commit;
 /// </summary>
 internal sealed class FullDiskRecovery(StoreDatabase database, StoreSequences sequences, DiskRoom room, ILogger logger, TimeProvider time)
 {
-    // The pause between two attempts to open the database. Attempts must be rare, because nobody can read the database during an attempt. If a quota is full,
-    // attempts fail even though the disk has room.
+    // The pause between two attempts to open the database. Attempts must be rare, because nobody can read the database during an attempt. If a disk quota is
+    // exceeded, attempts fail even though the disk has room.
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
     private bool _isFull;
@@ -26,7 +26,7 @@ internal sealed class FullDiskRecovery(StoreDatabase database, StoreSequences se
         return true;
     }
 
-    /// <summary>Call this method if the disk was too full for something other than the database.</summary>
+    /// <summary>Discards the cached free space. Call this method if a write outside the database has failed on a full disk.</summary>
     public void LookAgain() => room.LookAgain();
 
     /// <summary>Returns true if changes can be written. If a write has failed and the disk has room, this method first opens the database again.</summary>

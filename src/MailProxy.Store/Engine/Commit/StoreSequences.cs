@@ -4,7 +4,7 @@ namespace MailProxy.Store.Engine.Commit;
 /// Hands out numbers that are never reused, even if the change that took them fails. Any thread may use <see cref="Links"/> and <see cref="LastUidValidity"/>.
 /// Only the committer's thread may use the other members.
 /// </summary>
-/// <param name="isCopy">True if the store is a copy of another store, which hands out the numbers.</param>
+/// <param name="isCopy">True if this store is a copy of another store. In that case, the other store assigns the numbers.</param>
 internal sealed class StoreSequences(StoreDatabase database, TimeProvider time, bool isCopy)
 {
     private ulong _nextMailbox = database.GetNumber(StoreKeys.NextMailbox) ?? 1;

@@ -5,7 +5,7 @@ internal sealed class ContentDigests(StoreParts parts) : IDisposable
 {
     private readonly List<(ulong Link, byte[] Digest)> _computed = [];
 
-    /// <summary>Returns null if the message is gone.</summary>
+    /// <summary>Returns a message's digest, or null if the message is gone.</summary>
     public byte[]? Of(MailboxState mailbox, uint uid)
     {
         if (mailbox.Find(uid, parts.Database) is not { Link: var link })
@@ -28,7 +28,8 @@ internal sealed class ContentDigests(StoreParts parts) : IDisposable
         return _computed[^1].Digest;
     }
 
-    // Nobody waits for the digests to be stored, because lost digests can be computed again. Operators must be able to move users away from a full disk.
+    // This method does not wait for the write and ignores its failure, because lost digests can be computed again. Otherwise, operators could not move users
+    // away from a full disk.
     public void Dispose()
     {
         if (_computed.Count > 0)

@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Engine.Contents;
 
-/// <summary>The first octets of a file.</summary>
+/// <summary>Message content that is read from the start of a file, up to the given length.</summary>
 /// <param name="ownsFile">True if disposing the stream closes the file.</param>
 internal sealed class FileContent(DiskFiles files, SafeFileHandle file, long length, bool ownsFile) : MessageContent(length)
 {

@@ -1,29 +1,29 @@
 namespace MailProxy.Store.Engine.Contents;
 
-/// <summary>The changes of contents that belong to one commit group. A method that throws has changed nothing, except that the link may exist.</summary>
+/// <summary>One commit group's changes to message content. A method that throws has changed nothing, except that it may have created the link.</summary>
 internal interface IContentChanges
 {
-    /// <summary>Lets a new link lead to a draft's content. A draft can get several links.</summary>
+    /// <summary>Creates a link that refers to a draft's content. A draft can get several links.</summary>
     void Add(ulong link, MessageDraft draft);
 
-    /// <summary>Lets a new link lead to the content of another link.</summary>
+    /// <summary>Creates a link that refers to the same content as another link.</summary>
     void Copy(ulong link, ulong source);
 
-    /// <summary>No message has this link any more. The sweeper will remove it.</summary>
+    /// <summary>Called when no message uses the link any more. The <see cref="Sweeper"/> removes the link later.</summary>
     void Release(ulong link);
 
-    /// <summary>The sweeper has removed this link.</summary>
+    /// <summary>Called after the <see cref="Sweeper"/> has removed the link.</summary>
     void Forget(ulong link);
 
-    /// <summary>Makes the contents and the batch durable. After a crash, the batch is never there without its contents.</summary>
-    /// <param name="durable">False if the batch may be lost in a crash. Such a group has no changes of contents.</param>
+    /// <summary>Makes the message content and the database batch durable. The batch never survives a crash without the content.</summary>
+    /// <param name="durable">False if the batch may be lost in a crash. Such a group changes no message content.</param>
     /// <exception cref="IOException">Nothing was written, and the next group may succeed.</exception>
     /// <exception cref="DatabaseException">The database failed.</exception>
     void Write(StoreBatch batch, bool durable);
 
-    /// <summary>The group is written.</summary>
+    /// <summary>Called after the commit group was written.</summary>
     void Publish();
 
-    /// <summary>The group could not be written.</summary>
+    /// <summary>Called if the commit group could not be written.</summary>
     void Rollback();
 }

@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Engine.Contents;
 
 /// <summary>
-/// Keeps the content of messages. This is the part in which the engines differ. Each message in each mailbox has a <em>link</em>: a number that leads to its
-/// content. Several links can lead to the same content.
+/// Keeps the content of messages. This is the part in which the engines differ. Each message in each mailbox has a <em>link</em>: a number that refers to its
+/// content. Several links can refer to the same content.
 /// </summary>
 internal interface IMessageContents : IDisposable
 {
@@ -13,10 +13,10 @@ internal interface IMessageContents : IDisposable
 
     MessageDraft NewDraft();
 
-    /// <summary>True if <see cref="Prepare"/> must run before a change adds this draft to so many mailboxes.</summary>
+    /// <summary>True if <see cref="Prepare"/> must run before a change adds this draft to the given number of mailboxes.</summary>
     bool NeedsPreparing(MessageDraft draft, int links);
 
-    /// <summary>Does the slow part of adding a draft, so that the committer need not. Any thread may call this method.</summary>
+    /// <summary>Does the slow part of adding a draft, so that it does not hold up the committer. Any thread may call this method.</summary>
     /// <exception cref="StoreFaultException">The draft cannot be added.</exception>
     void Prepare(MessageDraft draft);
 
@@ -26,7 +26,7 @@ internal interface IMessageContents : IDisposable
     /// <summary>Opens a link's content. Returns null if there is none. The stream works until the link is removed.</summary>
     MessageContent? Open(ulong link);
 
-    /// <summary>The first step of removing a link that no message has any more. <see cref="IContentChanges.Forget"/> is the last step.</summary>
+    /// <summary>Removes a link that no message uses any more. <see cref="IContentChanges.Forget"/> must follow to complete the removal.</summary>
     void Remove(ulong link);
 
     /// <summary>Makes the earlier calls of <see cref="Remove"/> durable.</summary>

@@ -1,6 +1,8 @@
 namespace MailProxy.Store.Engine.Contents;
 
-/// <summary>Opens contents, and knows which links are being read. The sweeper leaves a link alone until its last reader has finished.</summary>
+/// <summary>
+/// Opens message content, and tracks which links are being read. The <see cref="Sweeper"/> does not remove a link until its last reader has finished.
+/// </summary>
 internal sealed class LinkReaders(IMessageContents contents)
 {
     private readonly Dictionary<ulong, (int Count, Action? Then)> _read = [];

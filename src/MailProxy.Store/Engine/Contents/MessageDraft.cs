@@ -25,7 +25,7 @@ internal class MessageDraft(StoreFolders folders, IMessageAnalyzer analyzer, lon
     /// <summary>The content of a message that is in memory. Do not use it after the draft was disposed.</summary>
     public ReadOnlySpan<byte> Content => _buffer.AsSpan(0, _buffered);
 
-    /// <summary>The number that the draft's first link must get, or null if any number will do.</summary>
+    /// <summary>The number that the draft's first link must get, or null if no number is reserved.</summary>
     public virtual ulong? ReservedLink => null;
 
     protected StoreFolders Folders => folders;
@@ -90,8 +90,8 @@ internal class MessageDraft(StoreFolders folders, IMessageAnalyzer analyzer, lon
         }
     }
 
-    /// <summary>Reads a whole message that another store has. The message's structure comes from that store too, in a row of its own.</summary>
-    /// <exception cref="EndOfStreamException">The stream has fewer octets.</exception>
+    /// <summary>Copies a whole message from another store. The message is not parsed, because its structure is copied separately as a database row.</summary>
+    /// <exception cref="EndOfStreamException">The stream is shorter than the given length.</exception>
     public void CopyFrom(Stream source, long length)
     {
         using var buffer = MemoryPool<byte>.Shared.Rent(64 * 1024);

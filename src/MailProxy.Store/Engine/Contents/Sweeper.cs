@@ -7,7 +7,7 @@ namespace MailProxy.Store.Engine.Contents;
 /// </summary>
 internal sealed class Sweeper(StoreDatabase database, IMessageContents contents, LinkReaders readers, ILogger logger) : IDisposable
 {
-    // The number of messages or links in one change.
+    // The maximum number of messages or links that one change removes.
     private const int Chunk = 1_024;
 
     private readonly WorkQueue<Action> _queue = new();
@@ -19,8 +19,10 @@ internal sealed class Sweeper(StoreDatabase database, IMessageContents contents,
     private Thread? _thread;
     private bool _removesMailboxes;
 
-    /// <summary>Begins with what the last run has left.</summary>
-    /// <param name="removesMailboxes">False for a copy of another store. That store empties deleted mailboxes, and sends the changes.</param>
+    /// <summary>Starts the sweeper's thread, and queues the removals that were unfinished when the store last stopped.</summary>
+    /// <param name="removesMailboxes">
+    /// False if this store is a copy of another store. The other store then empties deleted mailboxes, and sends the resulting changes.
+    /// </param>
     public void Start(Committer committer, bool removesMailboxes)
     {
         (_committer, _removesMailboxes) = (committer, removesMailboxes);
@@ -47,7 +49,7 @@ internal sealed class Sweeper(StoreDatabase database, IMessageContents contents,
         return _queue.TryAdd(() => Finish(drained.SetResult)) ? drained.Task : Task.FromException(StoreFaultException.Stopping());
     }
 
-    /// <summary>Waits for what <see cref="DrainAsync"/> waits for.</summary>
+    /// <summary>The blocking form of <see cref="DrainAsync"/>.</summary>
     public void Drain()
     {
         using var drained = new ManualResetEventSlim();
@@ -67,7 +69,7 @@ internal sealed class Sweeper(StoreDatabase database, IMessageContents contents,
         }
     }
 
-    // Emptying a mailbox queues its links, so one round through the queue is not enough.
+    // Runs an action when all removals are done. Emptying a mailbox adds its links to the queue, so one pass through the queue is not enough.
     private void Finish(Action then) => _queue.TryAdd(() =>
     {
         Try(Forget);

@@ -1,18 +1,19 @@
 namespace MailProxy.Store.Engine.Copies;
 
-/// <summary>Reads a store for a <see cref="StoreCopy"/>: its rows page by page, and the contents that the copy asks for.</summary>
+/// <summary>Reads a store for a <see cref="StoreCopy"/>: the database rows page by page, and the message content that the copy asks for.</summary>
 internal sealed class CopySource(StoreParts parts)
 {
     private const int RowsPerPage = 1_000;
 
-    // Contents that were sent lately are remembered, so that the copy shares them as well. Links to the same content mostly have near numbers.
+    // The maximum number of cached digests of recently sent content. With them, links that share content here also share it in the copy. Recent digests are
+    // enough, because links to the same content usually have numbers that are close together.
     private const int RememberedContents = 200_000;
 
     private readonly Dictionary<byte[], ulong> _sent = new(KeyComparer.Instance);
     private int _table;
     private byte[] _start = [];
 
-    /// <summary>Returns the store's id, and gives the store one if it has none.</summary>
+    /// <summary>Returns the store's id. Creates the id if the store has none yet.</summary>
     public ulong TakeId()
     {
         if (parts.Database.GetNumber(StoreKeys.StoreId) is null)
@@ -52,7 +53,7 @@ internal sealed class CopySource(StoreParts parts)
         return null;
     }
 
-    /// <summary>Returns an earlier link with the same content, if there is one. The stream is at its start afterwards.</summary>
+    /// <summary>Returns a link with the same content that was sent earlier, or null. Rewinds the stream to its start.</summary>
     public ulong? FindEqual(ulong link, Stream content)
     {
         var digest = SHA256.HashData(content);
@@ -67,7 +68,8 @@ internal sealed class CopySource(StoreParts parts)
             return null;
         }
 
-        // If the copy has lost the earlier link, it asks again. A link refers only to a lower one, so the lowest link then gets the content itself.
+        // If the copy no longer has the earlier link, it asks for this link again. Only links with lower numbers are returned, so this cannot loop: the lowest
+        // link is sent with its content.
         (var earlier, _sent[digest]) = (_sent[digest], link);
         return earlier < link ? earlier : null;
     }

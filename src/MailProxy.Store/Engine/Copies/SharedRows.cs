@@ -1,9 +1,15 @@
 namespace MailProxy.Store.Engine.Copies;
 
-/// <summary>The rows that a store and its copies have in common, whatever their engines are. All other rows belong to one engine on one machine.</summary>
+/// <summary>
+/// Defines the database rows that are replicated from a store to its copies, even if their engines differ. All other rows are local to one engine on one
+/// machine.
+/// </summary>
 internal static class SharedRows
 {
-    /// <summary>The tables in the order in which they are copied. The numbers come first, because a copy must know how far the links go.</summary>
+    /// <summary>
+    /// The tables in the order in which they are copied. The table with the sequence numbers comes first, because a copy must know the range of link numbers in
+    /// use.
+    /// </summary>
     public static readonly StoreTable[] Tables =
     [
         StoreTable.Default, StoreTable.Structures, StoreTable.Messages, StoreTable.Counters, StoreTable.Mailboxes, StoreTable.Subscriptions,
@@ -16,13 +22,13 @@ internal static class SharedRows
     {
         StoreTable.Default => Numbers.Contains(key.ToArray(), KeyComparer.Instance),
 
-        // Each copy removes its links at its own pace.
+        // Garbage rows of links are not replicated, because each copy removes its links at its own pace.
         StoreTable.Garbage => StoreKeys.GarbageOf(key).Kind == GarbageKind.Mailbox,
         _ => Tables.Contains(table),
     };
 }
 
-/// <summary>A range of a table with all its rows.</summary>
+/// <summary>All rows in one key range of a table.</summary>
 /// <param name="End">The first key after the range, or null if the range goes to the table's end.</param>
 /// <param name="Rows">The rows in the form of a <see cref="StoreBatch"/>.</param>
 internal sealed record TablePage(StoreTable Table, byte[] Start, byte[]? End, byte[] Rows);

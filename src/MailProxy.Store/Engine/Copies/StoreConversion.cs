@@ -3,15 +3,15 @@ using MailProxy.Store.Engine.Transfer;
 namespace MailProxy.Store.Engine.Copies;
 
 /// <summary>
-/// Gives a data folder another engine. The mail is copied into the folder <c>converting</c> and compared with its source. Only then do the folders change
-/// places. A conversion that was interrupted continues when it is run again.
+/// Converts a data folder to another engine. The mail is copied into the folder <c>converting</c> and compared with the original. Only then are the old and new
+/// folders swapped. An interrupted conversion continues when it is run again.
 /// </summary>
 public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analyzer, TransferCounts counts, ILogger logger, TimeProvider time)
 {
-    /// <summary>The content of the file <c>engine</c> while the folders change places.</summary>
+    /// <summary>The content of the file <c>engine</c> while the old and new folders are being swapped.</summary>
     internal const string Mark = "converting";
 
-    // So many contents are written with one sync.
+    // The maximum number of messages whose content is written with one sync.
     private const int Together = 64;
 
     private static readonly string[] Parts = ["db", "messages", "heap", "maildir"];
@@ -19,13 +19,13 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
     private readonly StoreFolders _folders = new(options.Data);
     private readonly StoreFolders _new = new(Path.Combine(options.Data, "converting"));
 
-    /// <summary>After the conversion, this is a data folder with the old engine and the mail as it was.</summary>
+    /// <summary>The data folder that keeps the original mail, with the old engine, after the conversion.</summary>
     public string Before => Path.Combine(_folders.Data, "before-conversion");
 
-    /// <summary>After the conversion, this is the old engine.</summary>
+    /// <summary>The old engine. Read this property only after the conversion.</summary>
     public EngineKind? From => EngineChoice.Read(new(Before));
 
-    /// <summary>Returns false if the folder has the engine already.</summary>
+    /// <summary>Runs the conversion. Returns false if the folder already uses the given engine.</summary>
     /// <exception cref="StoreUnusableException">The conversion is not possible. The folder still has its old engine, unless the message says
     /// otherwise.</exception>
     public async Task<bool> RunAsync(EngineKind engine, CancellationToken stop)
@@ -76,7 +76,7 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
             Compare(source.Parts, target.Parts, stop);
         }
 
-        // The engine maildir writes its Maildirs when it is opened.
+        // The store is opened once, because the engine "maildir" writes its Maildirs when it is opened.
         StoreEngine.Open(targetOptions, analyzer, isCopy: false, logger, time).Close();
         foreach (var part in Parts)
         {
@@ -144,7 +144,7 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
         }
     }
 
-    // Each step can be repeated after a crash.
+    // Swaps the old and new folders. Each step is idempotent, so the method can run again after a crash.
     private void ChangePlaces()
     {
         using var locked = StoreLock.Take(_folders);

@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Engine.Copies;
 
 /// <summary>
-/// Makes a store equal to another one, its source. The copy gets pages of rows and commit groups in the order in which the source had them. Links keep their
-/// numbers. A link's structure is written together with its content, so a row in <c>structures</c> means that the content is there. Each method waits until
+/// Makes this store (the copy) identical to another store (the source). The copy receives pages of rows and commit groups, in the source's order. Links keep
+/// their numbers. A link's structure is written together with its content, so a row in <c>structures</c> means that the content exists. Each method waits until
 /// its change is durable. After an exception, do not use the object again.
 /// </summary>
 internal sealed class StoreCopy(StoreParts parts)
@@ -10,11 +10,11 @@ internal sealed class StoreCopy(StoreParts parts)
     // The structures of links whose content is still missing.
     private readonly Dictionary<ulong, byte[]> _missing = [];
 
-    // The links that the current change has added, and those whose content it has found missing.
+    // _added: the links that the current change has added. _wanted: the links whose content the current change has found missing.
     private readonly HashSet<ulong> _added = [];
     private List<ulong> _wanted = [];
 
-    // The links below this number were compared with the source's. A higher link that is here may have other content there.
+    // Links below this number have been compared with the source. A local link with a higher number may have different content at the source.
     private ulong _compared;
 
     /// <summary>The links whose content the copy needs.</summary>
@@ -41,8 +41,8 @@ internal sealed class StoreCopy(StoreParts parts)
         }
     }
 
-    /// <summary>Marks the store as incomplete, so that it cannot be served before <see cref="TryEnd"/>.</summary>
-    /// <exception cref="StoreUnusableException">The store has mail that is not the source's.</exception>
+    /// <summary>Marks the store as incomplete, so that it serves no users until <see cref="TryEnd"/> succeeds.</summary>
+    /// <exception cref="StoreUnusableException">This store already contains mail that did not come from the source.</exception>
     public void Begin(ulong sourceId)
     {
         if (parts.Database.GetNumber(StoreKeys.StoreId) != sourceId && parts.Database.ReadAll(StoreTable.Mailboxes, [], (_, _) => true, 1).Count > 0)
@@ -52,7 +52,7 @@ internal sealed class StoreCopy(StoreParts parts)
                 + "another store. Nothing was changed. A copy needs an empty place.");
         }
 
-        // The source may still have links that this store has deleted.
+        // Pending removals must finish first, because the source may send links again that this store has deleted.
         parts.Sweeper.Drain();
         Commit(group =>
         {
@@ -74,7 +74,7 @@ internal sealed class StoreCopy(StoreParts parts)
             var key = row.Key.ToArray();
             if (SharedRows.Has(page.Table, key) && !(own.Remove(key, out var value) && row.Value.SequenceEqual(value)))
             {
-                // If the link is here with another structure, it may have other content.
+                // If a local link has a different structure, its content may differ too, so the content is requested again.
                 Set(group, page.Table, key, row.Value.ToArray(), _ => false);
             }
         }
@@ -90,7 +90,7 @@ internal sealed class StoreCopy(StoreParts parts)
         }
     });
 
-    /// <summary>Repeats a commit group of the source. Returns the links whose content the copy needs.</summary>
+    /// <summary>Replays a commit group of the source. Returns the links whose content the copy needs.</summary>
     public List<ulong> Apply(IReadOnlyList<NewLink> links, byte[] rows) => Commit(group =>
     {
         foreach (var link in links.Where(link => link.Draft is not null || Has(link.Source)))
@@ -107,7 +107,10 @@ internal sealed class StoreCopy(StoreParts parts)
         }
     });
 
-    /// <summary>Adds contents that the copy has asked for. Returns the links that it still needs, because their source is gone.</summary>
+    /// <summary>
+    /// Adds message content that the copy has asked for. Returns the links that must be requested again, because the link whose content they were to share is
+    /// gone.
+    /// </summary>
     public List<ulong> Add(IReadOnlyList<NewLink> links) => Commit(group =>
     {
         foreach (var link in links.Where(link => _missing.ContainsKey(link.Number)))
@@ -124,7 +127,7 @@ internal sealed class StoreCopy(StoreParts parts)
         }
     });
 
-    /// <summary>Call this after the last page. Returns false, and changes nothing, if contents are still missing.</summary>
+    /// <summary>Marks the copy as complete. Call this after the last page. Returns false, and changes nothing, if message content is still missing.</summary>
     public bool TryEnd()
     {
         if (_missing.Count == 0)
@@ -145,7 +148,7 @@ internal sealed class StoreCopy(StoreParts parts)
 
     private void Add(CommitGroup group, NewLink link)
     {
-        // The link may be here with other content, or a crash may have left a file that the database does not know.
+        // Any old link with this number is removed first. It may have different content, or be a file from a crash that the database has not recorded.
         parts.Contents.Remove(link.Number);
         group.Contents.Forget(link.Number);
         group.AddLink(link);

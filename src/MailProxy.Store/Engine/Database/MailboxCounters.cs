@@ -5,7 +5,9 @@ namespace MailProxy.Store.Engine.Database;
 /// <summary>A mailbox's counters. <paramref name="UidNext"/> and <paramref name="HighestModSeq"/> never decrease.</summary>
 /// <param name="HighestModSeq">The highest mod-sequence (RFC 7162). Every change in the mailbox raises the highest mod-sequence, even an expunge.</param>
 /// <param name="FirstRecent">The lowest UID that no session has seen as \Recent yet (RFC 3501 2.3.2).</param>
-/// <param name="Usage">The mailbox's messages and their size. Null if they have not been counted, because an older program or another store wrote them.</param>
+/// <param name="Usage">
+/// The number and total size of the mailbox's messages. Null if an older version or another store wrote the messages, and they have not been counted yet.
+/// </param>
 internal readonly record struct MailboxCounters(uint UidNext, ulong HighestModSeq, uint FirstRecent, Usage? Usage = null)
 {
     /// <summary>The counters of a new mailbox. Mod-sequences start at 1 (RFC 7162).</summary>

@@ -3,20 +3,21 @@ using System.Runtime.CompilerServices;
 namespace MailProxy.Store.Engine.Database;
 
 /// <summary>
-/// Reads many rows of one mailbox at once. The code that runs for each row is optimized at its first call: a million rows would be over before .NET finds it
-/// hot.
+/// Reads many rows of one mailbox at once. The code that runs for each row uses AggressiveOptimization, because tiered compilation would optimize it only after
+/// a million rows had been read.
 /// </summary>
 internal static class MailboxRows
 {
-    /// <summary>From this number of UIDs on, several threads read a mailbox.</summary>
+    /// <summary>A mailbox with at least this many UIDs is read by several threads.</summary>
     public const uint LargeMailbox = 100_000;
 
     private const int MostThreads = 4;
 
-    // One scan reads the structures if at least every eighth link in their range is wanted. A step of a scan costs about an eighth of a lookup.
+    // Message structures are read with a range scan if at least one in eight links of the range is wanted. Scanning a row costs about an eighth of a lookup by
+    // key.
     private const ulong ScanStride = 8;
 
-    /// <summary>Reads the messages below a UID. Later messages may be written already, but are not published.</summary>
+    /// <summary>Reads the messages whose UID is below the given one. Later messages may already be in the database, but must not be visible yet.</summary>
     public static MessageList ReadMessages(StoreDatabase database, ulong mailbox, uint uidNext)
     {
         var parts = uidNext < LargeMailbox ? 1 : Math.Min(Environment.ProcessorCount, MostThreads);
@@ -52,7 +53,9 @@ internal static class MailboxRows
         byte[] KeyOf(int part) => StoreKeys.Message(mailbox, (uint)((long)uidNext * part / parts));
     }
 
-    /// <summary>Calls a function with the position of each link and its message's envelope, in any order. Links that are gone are left out.</summary>
+    /// <summary>
+    /// Calls a function for each link, in any order, with the link's index in the array and its message's envelope. Removed links are skipped.
+    /// </summary>
     /// <returns>The number of calls.</returns>
     public static int ReadEnvelopes(StoreDatabase database, ulong[] links, Action<int, ReadOnlySpan<byte>> each)
     {

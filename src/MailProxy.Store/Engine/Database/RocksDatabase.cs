@@ -26,7 +26,7 @@ internal sealed class RocksDatabase : StoreDatabase
     private readonly WriteOptions _synced = new WriteOptions().SetSync(true);
     private readonly WriteOptions _unsynced = new WriteOptions().SetSync(false);
 
-    // A search reads far more structures than the cache holds. They would only push other blocks out.
+    // Scans of message structures bypass the block cache. A search reads far more of them than the cache holds, so they would only evict other blocks.
     private readonly ReadOptions _uncached = new ReadOptions().SetFillCache(false);
 
     // Keeps the database open during a read. RocksDB is native code, and reading a closed database would crash the process.
@@ -180,7 +180,8 @@ internal sealed class RocksDatabase : StoreDatabase
         var options = new ColumnFamilyOptions().SetWriteBufferSize(WriteBufferOctets)
             .SetBlockBasedTableFactory(table is StoreTable.Messages or StoreTable.Structures ? blocks.SetBlockSize(ScannedBlockOctets) : blocks);
 
-        // The rows of unsynced live for a second, so they are not worth compressing. Three buffers are written together: most rows are deleted by then.
+        // Rows of the table "unsynced" live for about a second, so they are not worth compressing. RocksDB flushes the table only when three write buffers are
+        // full. By then, most rows have been deleted.
         return table == StoreTable.Unsynced
             ? options.SetCompression(Compression.No).SetMinWriteBufferNumberToMerge(3).SetMaxWriteBufferNumber(5) : options;
     }
@@ -198,7 +199,7 @@ internal sealed class RocksDatabase : StoreDatabase
             }
         }
 
-        // An iterator that meets a damaged file looks like one that has reached the table's end.
+        // This call throws if the scan hit a damaged file. Without the call, such an error would look like the end of the table.
         Native.Instance.rocksdb_iter_get_error(iterator.Handle);
         return true;
     }

@@ -3,13 +3,13 @@ using System.Runtime.InteropServices;
 
 namespace MailProxy.Store.Engine.Database;
 
-/// <summary>Steps through a RocksDB iterator with direct calls. The package's own calls are too slow for a million rows.</summary>
+/// <summary>Steps through a RocksDB iterator with direct native calls. The RocksDB package's wrappers are too slow for a million rows.</summary>
 /// <param name="handle">An iterator that stays open while this value is used.</param>
 internal readonly unsafe struct RocksIterator(nint handle)
 {
     private static readonly nint Library = FindLibrary();
 
-    // SuppressGCTransition makes a call cheaper, but is only safe if the call never waits. Next may wait for the disk, so it does not have it.
+    // SuppressGCTransition makes a call cheaper, but is only safe if the call never waits. Next may wait for the disk, so it is called without this attribute.
     private static readonly delegate* unmanaged[SuppressGCTransition]<nint, byte> CallValid =
         (delegate* unmanaged[SuppressGCTransition]<nint, byte>)NativeLibrary.GetExport(Library, "rocksdb_iter_valid");
 
@@ -21,7 +21,7 @@ internal readonly unsafe struct RocksIterator(nint handle)
 
     private static readonly delegate* unmanaged<nint, void> CallNext = (delegate* unmanaged<nint, void>)NativeLibrary.GetExport(Library, "rocksdb_iter_next");
 
-    /// <summary>Gives the current row, which is valid until <see cref="Next"/>. Returns false at the end, and after an error.</summary>
+    /// <summary>Gets the current row, which is valid until <see cref="Next"/>. Returns false at the end, and after an error.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool TryRead(out ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)
     {
@@ -35,7 +35,7 @@ internal readonly unsafe struct RocksIterator(nint handle)
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Next() => CallNext(handle);
 
-    // For Linux, the package has several builds of the library. The calls must go to the one that it has loaded.
+    // The RocksDB package contains several Linux builds of the native library. The direct calls must use the build that the package has loaded.
     private static nint FindLibrary()
     {
         const string Maps = "/proc/self/maps";

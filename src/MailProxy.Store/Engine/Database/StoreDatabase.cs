@@ -6,11 +6,11 @@ internal abstract class StoreDatabase : IDisposable
     /// <summary>Completes with the reason when this process cannot write any more.</summary>
     public virtual Task<string> Lost { get; } = new TaskCompletionSource<string>().Task;
 
-    /// <summary>Returns the keys of the deliveries whose repeat is awaited. Returns null if the database has no index of them.</summary>
+    /// <summary>Returns the keys of the deliveries that a sender is expected to repeat. Returns null if the database has no index of such deliveries.</summary>
     public virtual List<byte[]>? ListAwaited() => null;
 
     /// <summary>Writes a batch. If <paramref name="durable"/> is true, the method returns when the batch is on the disk.</summary>
-    /// <exception cref="DatabaseException">The batch was not written, or nobody knows whether it was.</exception>
+    /// <exception cref="DatabaseException">The batch was not written, or its outcome is unknown.</exception>
     public abstract void Write(StoreBatch batch, bool durable);
 
     public abstract byte[]? Get(StoreTable table, byte[] key);
@@ -52,7 +52,9 @@ internal abstract class StoreDatabase : IDisposable
         return entries;
     }
 
-    /// <summary>Adds rows to a batch, up to a number and to about 1 MB. Returns the key of the next row, or null at the table's end.</summary>
+    /// <summary>
+    /// Copies a page of rows into a batch: at most <paramref name="most"/> rows and about 1 MB. Returns the key of the next row, or null at the table's end.
+    /// </summary>
     /// <param name="except">The key of a row that is left out.</param>
     public byte[]? ReadPage(StoreTable table, byte[] start, int most, StoreBatch batch, byte[]? except = null)
     {
@@ -80,12 +82,12 @@ internal abstract class StoreDatabase : IDisposable
 
 internal enum DatabaseFault
 {
-    /// <summary>Nothing more can be written until somebody has looked at the disk.</summary>
+    /// <summary>Nothing more can be written until an operator has checked the disk.</summary>
     Broken,
 
     /// <summary>The disk or a quota is full. <see cref="StoreDatabase.TryReopen"/> helps when there is room again.</summary>
     DiskFull,
 
-    /// <summary>The batch may be durable. Only a restart finds out, and the store can work again after it.</summary>
+    /// <summary>The batch may or may not be durable. Only a restart can find out. After the restart, the store can work again.</summary>
     Unknown,
 }

@@ -13,15 +13,15 @@ internal static class StoreKeys
     public static readonly byte[] NextLink = "next-link"u8.ToArray();
 
     /// <summary>
-    /// The key of a link number. After a crash, the search for unrecorded links begins at this number. If the database lacks this key, use the value of
-    /// <see cref="NextLink"/>.
+    /// The key of the link number at which crash recovery begins to search for links that the database has not recorded. If the database lacks this key, use
+    /// the value of <see cref="NextLink"/>.
     /// </summary>
     public static readonly byte[] OpenLink = "open-link"u8.ToArray();
 
     /// <summary>The key of the id that the next new mailbox gets.</summary>
     public static readonly byte[] NextMailbox = "next-mailbox"u8.ToArray();
 
-    /// <summary>The key of the number that the last written group of changes had.</summary>
+    /// <summary>The key of the sequence number of the last commit group that was written.</summary>
     public static readonly byte[] LastGroup = "last-group"u8.ToArray();
 
     /// <summary>The key of the greatest UIDVALIDITY used so far.</summary>
@@ -30,19 +30,19 @@ internal static class StoreKeys
     /// <summary>The key of the number that the next new blob gets.</summary>
     public static readonly byte[] NextBlob = "next-blob"u8.ToArray();
 
-    /// <summary>The key of a <see cref="Heap.HeapPlace"/>. The database has all batches that the heap has before this place.</summary>
+    /// <summary>The key of a <see cref="Heap.HeapPlace"/>. All batches before this position in the heap have been applied to the database.</summary>
     public static readonly byte[] HeapEnd = "heap-end"u8.ToArray();
 
     /// <summary>This key exists if each user has a Maildir or is listed in the table <c>unwritten</c>.</summary>
     public static readonly byte[] HasMaildirs = "has-maildirs"u8.ToArray();
 
-    /// <summary>The key of a random number, which a store gets when it is first copied. Its copies have the same number.</summary>
+    /// <summary>The key of the store's id: a random number that is created when the store is first copied. All copies of the store have the same id.</summary>
     public static readonly byte[] StoreId = "store-id"u8.ToArray();
 
     /// <summary>This key exists while the database is a copy of another store that still lacks some of its mail.</summary>
     public static readonly byte[] Incomplete = "incomplete"u8.ToArray();
 
-    /// <summary>The key of the number of times that a node of a pair has taken the tables in PostgreSQL.</summary>
+    /// <summary>The key of a counter that increases each time one of a pair's two nodes takes over the tables in PostgreSQL.</summary>
     public static readonly byte[] Term = "term"u8.ToArray();
 
     /// <summary>

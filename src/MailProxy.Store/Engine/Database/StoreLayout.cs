@@ -1,12 +1,12 @@
 namespace MailProxy.Store.Engine.Database;
 
-/// <summary>The version of the layout, as described in docs/store-layout.md.</summary>
+/// <summary>The version of the store's on-disk layout, as described in docs/store-layout.md.</summary>
 internal static class StoreLayout
 {
     /// <summary>The newest layout that this program knows.</summary>
     public const uint Version = 5;
 
-    /// <summary>The layout of the engine <c>hashed</c>. Programs that know no other engine can open it.</summary>
+    /// <summary>The layout of the engine <c>hashed</c>. Older versions of the store, which have only this engine, can still open it.</summary>
     public const uint Hashed = 3;
 
     // The oldest layout that can be used. Layout 1 had no moves, and layout 2 had no rows for unsynced messages. Data in layouts 1 and 2 can be used as they

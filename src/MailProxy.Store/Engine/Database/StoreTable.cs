@@ -1,6 +1,8 @@
 namespace MailProxy.Store.Engine.Database;
 
-/// <summary>The database's tables. Their names are in lower case there. Batches contain their numbers, so a new table goes to the end.</summary>
+/// <summary>
+/// The database's tables. In the database, their names are in lower case. Stored batches contain the enum's values, so add new tables only at the end.
+/// </summary>
 internal enum StoreTable
 {
     /// <summary>The layout's version and the next free numbers, in RocksDB's default column family.</summary>
@@ -53,13 +55,13 @@ internal enum StoreTable
     /// <summary>Maps a blob's number to its octets. Only PostgreSQL has rows in this table.</summary>
     Octets,
 
-    /// <summary>Maps the number of a heap's segment to the number of its octets that belong to deleted blobs.</summary>
+    /// <summary>Maps the number of a heap segment to the total size of the deleted blobs in that segment.</summary>
     Segments,
 
-    /// <summary>Users whose Maildir lacks changes. The key of a row is the user, and the value is empty.</summary>
+    /// <summary>Users whose Maildir is not up to date. The key of a row is the user, and the value is empty.</summary>
     Unwritten,
 
-    /// <summary>The archived messages, by user, by age, and those that wait for their upload (<see cref="Engine.Archive.ArchiveEntry"/>).</summary>
+    /// <summary>Archived messages, indexed by user and by age, and the messages that wait to be uploaded (<see cref="Engine.Archive.ArchiveEntry"/>).</summary>
     Archive,
 
     /// <summary>Users' Sieve scripts, and the senders who got a vacation reply (<see cref="Filters.FilterRows"/>).</summary>

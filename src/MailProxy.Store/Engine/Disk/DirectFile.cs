@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace MailProxy.Store.Engine.Disk;
 
 /// <summary>
-/// Writes whole blocks of a file past the page cache (O_DIRECT). That saves the kernel's work for the pages, and the following sync has less to wait for.
+/// Writes whole blocks to a file, bypassing the page cache (O_DIRECT). The kernel then has no pages to manage, and the following sync is faster.
 /// </summary>
 internal sealed class DirectFile(DiskFiles files, SafeFileHandle file) : IDisposable
 {
@@ -19,7 +19,7 @@ internal sealed class DirectFile(DiskFiles files, SafeFileHandle file) : IDispos
         return pinned.AsMemory((int)(-Marshal.UnsafeAddrOfPinnedArrayElement(pinned, 0) & (BlockOctets - 1)), octets);
     }
 
-    /// <summary>Returns null if the system or the file system has no direct writes.</summary>
+    /// <summary>Opens a file for direct writes. Returns null if the operating system or the file system does not support them.</summary>
     public static DirectFile? TryOpen(DiskFiles files, string path)
     {
         var file = files.Open(path, FileAccess.Write);
@@ -32,9 +32,9 @@ internal sealed class DirectFile(DiskFiles files, SafeFileHandle file) : IDispos
         return null;
     }
 
-    /// <summary>Returns false if the file system refuses blocks of this size. Write the octets in the usual way then.</summary>
+    /// <summary>Writes blocks. Returns false if the file system refuses direct writes of this block size. The caller must then use a normal write.</summary>
     /// <param name="blocks">Whole blocks of memory from <see cref="Allocate"/>.</param>
-    /// <exception cref="IOException">A part of the blocks may be in the file.</exception>
+    /// <exception cref="IOException">The write failed. Some of the blocks may have been written.</exception>
     public bool TryWrite(ReadOnlySpan<byte> blocks, long offset)
     {
         try

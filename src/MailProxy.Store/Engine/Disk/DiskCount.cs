@@ -16,7 +16,7 @@ internal enum DiskCount
     OctetsRead,
     OctetsWritten,
 
-    /// <summary>The size of the batches that the database got. The database's own files grow by more.</summary>
+    /// <summary>The total size of the batches that were written to the database. The database's files grow by more than this.</summary>
     IndexOctets,
 
     IndexSyncs,

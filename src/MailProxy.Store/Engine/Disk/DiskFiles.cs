@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Engine.Disk;
 
-/// <summary>The file operations of a store. Each is one system call, and is counted if it succeeds (bench/formats).</summary>
+/// <summary>The file operations of a store. Each operation is one system call. Successful operations are counted for the benchmarks in bench/formats.</summary>
 internal sealed class DiskFiles
 {
     private const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
@@ -50,7 +50,7 @@ internal sealed class DiskFiles
         Add(DiskCount.Truncated, 1);
     }
 
-    /// <summary>Makes a folder and those above it, if they are missing.</summary>
+    /// <summary>Creates a folder and its parents, if they are missing.</summary>
     public void MakeFolder(string path)
     {
         if (!Directory.Exists(path))
@@ -64,7 +64,7 @@ internal sealed class DiskFiles
     /// <summary>Returns the names of the files in a folder.</summary>
     public string[] List(string folder) => Counted(DiskCount.FoldersRead, Array.ConvertAll(Directory.GetFiles(folder), path => Path.GetFileName(path)));
 
-    /// <summary>Returns the paths of the folders in a folder whose names match a pattern.</summary>
+    /// <summary>Returns the paths of the subfolders whose names match a pattern.</summary>
     public string[] ListFolders(string folder, string pattern) => Counted(DiskCount.FoldersRead, Directory.GetDirectories(folder, pattern));
 
     /// <summary>Makes a file's content and length durable.</summary>
@@ -124,7 +124,7 @@ internal sealed class DiskFiles
         Add(DiskCount.OctetsWritten, octets.Length);
     }
 
-    /// <summary>Gives a file new content. Readers see the old content or the new one, never a part.</summary>
+    /// <summary>Replaces a file's content atomically.</summary>
     /// <param name="durable">True to sync the file and its folder.</param>
     public void Replace(string path, ReadOnlySpan<byte> content, bool durable)
     {

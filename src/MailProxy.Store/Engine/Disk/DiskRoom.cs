@@ -15,7 +15,7 @@ internal sealed class DiskRoom
     /// <summary>The size of the reserve file, which is enough for about 100,000 deletions.</summary>
     private const long ReserveOctets = 16L << 20;
 
-    // The free space is read again after this time. Reading the free space for every message would cost too much.
+    // How long the free space is cached. Reading it for every message would cost too much.
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
@@ -93,7 +93,7 @@ internal sealed class DiskRoom
         }
     }
 
-    /// <summary>Forgets the free space that was read last.</summary>
+    /// <summary>Discards the cached free space, so that the next check reads it again.</summary>
     public void LookAgain()
     {
         lock (_gate)

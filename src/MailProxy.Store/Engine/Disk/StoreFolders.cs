@@ -23,7 +23,7 @@ internal sealed class StoreFolders(string data)
     /// <summary>The file that names the folder's engine.</summary>
     public string EngineFile => Path.Combine(Data, "engine");
 
-    /// <summary>The socket at which a running store takes operators' commands.</summary>
+    /// <summary>The Unix socket on which a running store accepts operators' commands.</summary>
     public string Control => Path.Combine(Data, "control");
 
     public DiskFiles Files { get; } = new();
@@ -48,7 +48,7 @@ internal sealed class StoreFolders(string data)
         }
     }
 
-    /// <summary>Creates a file for a draft in tmp. The file's name is free, because tmp is emptied at each start.</summary>
+    /// <summary>Creates a file for a draft in tmp. The name cannot collide with an old file, because tmp is emptied at each start.</summary>
     public (SafeFileHandle File, string Path) CreateDraft()
     {
         var path = Path.Combine(Drafts, $"{Interlocked.Increment(ref _lastDraft):x}");

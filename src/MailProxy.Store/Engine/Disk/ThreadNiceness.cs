@@ -5,10 +5,10 @@ namespace MailProxy.Store.Engine.Disk;
 /// <summary>Lowers a thread's priority. Thread.Priority has no effect on Linux.</summary>
 internal static class ThreadNiceness
 {
-    // On a busy processor, the thread still gets a tenth of another thread's time (sched(7)).
+    // The increase of the nice value. On a busy processor, the thread still gets a tenth of a normal thread's CPU time (sched(7)).
     private const int Increment = 10;
 
-    /// <summary>Changes the calling thread. Does nothing on other systems, where the whole process would change.</summary>
+    /// <summary>Lowers the calling thread's priority on Linux. Does nothing on other systems, where the call would affect the whole process.</summary>
     public static void LowerPriority()
     {
         if (OperatingSystem.IsLinux())

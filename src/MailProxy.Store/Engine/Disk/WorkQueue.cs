@@ -13,7 +13,7 @@ internal sealed class WorkQueue<T>
     private readonly Queue<T> _queue = [];
     private bool _isComplete;
 
-    // The number of items that wakes the thread in Gather.
+    // The queue length at which the thread that waits in Gather is woken.
     private int _awaited;
 
     public bool IsEmpty => Count == 0;
@@ -85,7 +85,9 @@ internal sealed class WorkQueue<T>
         return true;
     }
 
-    /// <summary>Waits until the queue has this many items, but at most for the given time. Only for a queue that a single thread takes from.</summary>
+    /// <summary>
+    /// Waits until the queue has the given number of items, or until the timeout. Use this method only if the queue has a single consumer thread.
+    /// </summary>
     public void Gather(int count, TimeSpan limit)
     {
         lock (_gate)

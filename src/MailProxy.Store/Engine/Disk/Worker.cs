@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Engine.Disk;
 
-/// <summary>A thread that does some slow work from time to time. If the work fails, the next round tries again.</summary>
+/// <summary>A background thread that runs slow work periodically. If the work fails, the next run tries again.</summary>
 internal sealed class Worker : IDisposable
 {
     private readonly WorkQueue<TaskCompletionSource> _rounds = new();
@@ -8,7 +8,7 @@ internal sealed class Worker : IDisposable
     private readonly Thread _thread;
     private readonly ITimer _timer;
 
-    /// <param name="doing">What the work does, as the start of a sentence for the log.</param>
+    /// <param name="doing">A description of the work. It is used as the start of a log message.</param>
     public Worker(string name, string doing, Action<CancellationToken> work, TimeSpan interval, ILogger logger, TimeProvider time)
     {
         _thread = new Thread(() => Run(doing, work, logger)) { IsBackground = true, Name = name };
@@ -16,14 +16,14 @@ internal sealed class Worker : IDisposable
         _timer = time.CreateTimer(_ => _rounds.TryAdd(new()), null, interval, interval);
     }
 
-    /// <summary>Asks for a round at once. The task completes when the round is over, even if it has failed.</summary>
+    /// <summary>Requests an immediate run. The task completes when the run is over, even if it has failed.</summary>
     public Task RunAsync()
     {
         var round = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         return _rounds.TryAdd(round) ? round.Task : Task.CompletedTask;
     }
 
-    /// <summary>Runs a last round, and waits for its end.</summary>
+    /// <summary>Runs the work one last time, and waits until it is done.</summary>
     public void Finish()
     {
         _rounds.TryAdd(new());
@@ -31,7 +31,7 @@ internal sealed class Worker : IDisposable
         _thread.Join();
     }
 
-    /// <summary>Cancels the current round, and waits for its end.</summary>
+    /// <summary>Cancels the current run, and waits until it has ended.</summary>
     public void Dispose()
     {
         _timer.Dispose();

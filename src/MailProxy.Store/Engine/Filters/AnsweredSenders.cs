@@ -1,14 +1,15 @@
 namespace MailProxy.Store.Engine.Filters;
 
 /// <summary>
-/// The list of a user's vacation replies, oldest first. An entry has 16 octets of a digest of sender and handle, and the int64 Unix time of the reply.
+/// Reads and writes the list of vacation replies that were sent for a user, oldest first. Each entry has two fields: 16 octets of a digest of the sender and
+/// the Sieve :handle, and the reply's Unix time as an int64.
 /// </summary>
 internal static class AnsweredSenders
 {
     private const int IdOctets = 16;
     private const int EntryOctets = IdOctets + sizeof(long);
 
-    // RFC 5230 4.2 asks for 1,000 entries.
+    // RFC 5230 4.2 asks a server to remember at least 1,000 replies.
     private const int MaxEntries = 1_000;
 
     public static bool IsValid(byte[] list) => list.Length % EntryOctets == 0 && list.Length <= MaxEntries * EntryOctets;

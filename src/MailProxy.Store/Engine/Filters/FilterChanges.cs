@@ -1,6 +1,8 @@
 namespace MailProxy.Store.Engine.Filters;
 
-/// <summary>Changes rows of the table <c>sieve</c>. The changes of a user take turns, because each reads a row and then replaces it.</summary>
+/// <summary>
+/// Changes rows of the table <c>sieve</c>. Changes for the same user run one at a time, because each change reads a row and then replaces it.
+/// </summary>
 internal sealed class FilterChanges(StoreParts parts)
 {
     private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, 64).Select(_ => new SemaphoreSlim(1))];

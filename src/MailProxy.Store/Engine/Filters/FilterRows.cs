@@ -9,14 +9,15 @@ internal sealed class FilterRows(StoreDatabase database)
     private const byte ScriptsKind = (byte)'S';
     private const byte AnsweredKind = (byte)'V';
 
-    // Nobody is removed while the store runs, because the change that removes a script can still fail.
+    // The users who may have an active script. Users are never removed from this set while the store runs, because the change that removes a script could still
+    // fail.
     private readonly ConcurrentDictionary<string, bool> _active =
         new(database.ReadAll(StoreTable.Sieve, [ActiveKind], (key, _) => KeyValuePair.Create(Encoding.UTF8.GetString(key[1..]), true)), StringComparer.Ordinal);
 
     /// <summary>False if the user has no active script. This method does not read the database.</summary>
     public bool MayHaveScript(string user) => _active.ContainsKey(user);
 
-    /// <summary>Returns null if the user has no scripts.</summary>
+    /// <summary>Returns a user's scripts, or null if the user has none.</summary>
     public UserScripts? ReadScripts(string user) =>
         database.Get(StoreTable.Sieve, Key(ScriptsKind, user)) is { } value ? JsonSerializer.Deserialize(value, FilterJson.Default.UserScripts) : null;
 

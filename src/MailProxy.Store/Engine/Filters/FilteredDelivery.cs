@@ -3,14 +3,14 @@ using MailProxy.Store.Sieve;
 namespace MailProxy.Store.Engine.Filters;
 
 /// <summary>
-/// The scripts' part in the delivery of one message. Redirects are sent before the commit, so that the message can be kept if one fails. Vacation replies are
-/// sent after the commit, so that only delivered mail is answered.
+/// Runs the recipients' Sieve scripts for the delivery of one message. Redirects are sent before the commit, so that the message can be stored if a redirect
+/// fails. Vacation replies are sent after the commit, so that only delivered mail is answered.
 /// </summary>
 internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, string sender)
 {
     private const string RedirectField = "X-Sieve-Redirected-From";
 
-    // A message with more Received fields is in a loop. Postfix has the same limit.
+    // A message with more than this many Received fields counts as a mail loop. Postfix has the same limit.
     private const int MaxHops = 50;
 
     private readonly SieveMessage _message = new(sender, draft.Size, draft.OpenContent);
@@ -20,7 +20,7 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, str
 
     private ILogger Logger => parts.Base.Logger;
 
-    /// <summary>The most copies that the scripts want beyond one for each user.</summary>
+    /// <summary>An upper bound on the number of additional copies that the scripts file. Each user's first copy is not counted.</summary>
     public int ExtraCopies => _outcomes.Values.Sum(outcome => Math.Max(0, outcome.Filings.Count - 1));
 
     /// <summary>Returns the mailboxes that get the message, for each user. Only the committer's thread may call this method.</summary>
@@ -104,7 +104,7 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, str
         {
             await using var content = draft.OpenContent();
 
-            // Return-Path belongs to the final delivery (RFC 5321 4.4).
+            // The Return-Path field that this store added is left out of the redirect, because only the final delivery adds this field (RFC 5321 4.4).
             var first = Encoding.UTF8.GetBytes($"Return-Path: <{sender}>\r\n");
             var start = new byte[first.Length];
             await content.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, CancellationToken.None);
@@ -146,7 +146,7 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, str
         var (now, id) = (parts.Base.Time.GetLocalNow(), AnsweredSenders.IdOf(sender, vacation.Handle));
         var reply = VacationReply.Write(vacation, _message, user, now);
 
-        // The reply is recorded first, so that neither a crash nor a parallel delivery leads to a second one.
+        // The reply is recorded first, so that neither a crash nor a parallel delivery causes a second reply.
         if (!await parts.FilterChanges.ChangeAnsweredAsync(
             user, list => AnsweredSenders.Has(list, id, now.AddDays(-vacation.Days)) ? null : AnsweredSenders.With(list, id, now)))
         {

@@ -12,8 +12,8 @@ internal sealed record Placement(string Mailbox, MessageFlags Flags, ImmutableAr
     public static IReadOnlyList<Placement> Inbox { get; } = [new(MailboxName.Inbox, MessageFlags.None, [])];
 
     /// <summary>
-    /// Turns a script's wishes into placements that cannot fail. INBOX stands in for a mailbox that cannot be used. A mailbox gets the message once, with the
-    /// flags that were named last. Invalid flags are ignored (RFC 5232 2, 3). Only the committer's thread may call this method.
+    /// Turns a script's filing actions into placements that cannot fail. If a mailbox cannot be used, INBOX is used instead. Each mailbox gets the message only
+    /// once, with the flags of the last action for that mailbox. Invalid flags are ignored (RFC 5232 2, 3). Only the committer's thread may call this method.
     /// </summary>
     public static IReadOnlyList<Placement> Of(IReadOnlyList<Filing> filings, UserState user, StoreOptions options)
     {
@@ -26,7 +26,7 @@ internal sealed record Placement(string Mailbox, MessageFlags Flags, ImmutableAr
                     || (filing.Creates && (room -= 1 + MailboxName.Parents(name).Count()) >= 0));
             name = isUsable ? name : MailboxName.Inbox;
 
-            // A message that is in INBOX only by mistake must not be hidden or expunged there.
+            // If INBOX is only the fallback for an unusable mailbox, the script's flags are dropped. They could hide the message or get it expunged.
             if (isUsable || !placements.ContainsKey(name))
             {
                 var flags = isUsable ? filing.Flags : [];
@@ -57,7 +57,7 @@ internal sealed record Placement(string Mailbox, MessageFlags Flags, ImmutableAr
         !user.PendingMailboxes.ContainsKey(written) && MailboxArgument.Canonical(ImapModifiedUtf7.DecodeLoosely(Encoding.UTF8.GetBytes(written))) is var decoded
         && user.PendingMailboxes.ContainsKey(decoded) ? decoded : written;
 
-    // An atom of IMAP (RFC 9051 9).
+    // A keyword must be an IMAP atom (RFC 9051 9).
     private static bool IsKeyword(string flag) =>
         flag.Length <= Changes.Keywords.MaxLength && flag.All(one => one is > ' ' and <= '~' and not ('(' or ')' or '{' or '%' or '*' or '"' or '\\' or ']'));
 }

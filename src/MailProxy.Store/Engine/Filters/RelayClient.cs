@@ -3,12 +3,12 @@ using System.Net.Sockets;
 
 namespace MailProxy.Store.Engine.Filters;
 
-/// <summary>Gives one message for one recipient to the SMTP relay (RFC 5321).</summary>
+/// <summary>Sends one message for one recipient to the SMTP relay (RFC 5321).</summary>
 internal sealed class RelayClient(PipeReader input, PipeWriter output, CancellationToken stop)
 {
     private const int ReplyLimit = 16 * 1024;
 
-    /// <summary>Returns null if the relay has taken the message, otherwise the reason why not. Both addresses must be valid.</summary>
+    /// <summary>Returns null if the relay has accepted the message, otherwise an error text. Both addresses must be valid.</summary>
     /// <param name="head">Octets that are sent before the rest of <paramref name="content"/>.</param>
     public static async Task<string?> SendAsync(SieveOptions options, string from, string to, byte[] head, Stream content, CancellationToken stop)
     {
@@ -53,7 +53,7 @@ internal sealed class RelayClient(PipeReader input, PipeWriter output, Cancellat
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)
         {
-            // The relay has the message already.
+            // A failed QUIT does not matter, because the relay has already accepted the message.
             return;
         }
     }

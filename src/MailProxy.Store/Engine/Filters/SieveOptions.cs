@@ -7,8 +7,8 @@ namespace MailProxy.Store.Engine.Filters;
 public sealed class SieveOptions
 {
     /// <summary>
-    /// Name or address of the SMTP server that takes redirected mail and vacation replies, without TLS and login. If empty, scripts with redirect or vacation
-    /// are refused.
+    /// Name or address of the SMTP server that relays redirected mail and vacation replies. The store connects without TLS and without a login. If empty,
+    /// scripts with redirect or vacation are refused.
     /// </summary>
     public string RelayHost { get; set; } = "";
 
@@ -16,7 +16,9 @@ public sealed class SieveOptions
     [Range(1, 65_535)]
     public int RelayPort { get; set; } = 25;
 
-    /// <summary>Time limit for all redirects of one message, and again for its vacation replies. The delivery waits for them.</summary>
+    /// <summary>
+    /// Time limit for sending all redirects of one message. The same limit applies separately to its vacation replies. The delivery waits for both.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "00:05:00")]
     public TimeSpan RelayTimeout { get; set; } = TimeSpan.FromSeconds(10);
 

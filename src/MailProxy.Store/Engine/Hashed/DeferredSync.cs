@@ -17,7 +17,7 @@ internal sealed class DeferredSync : IDisposable
     // after three full buffers, so most rows are deleted before they get there.
     private const long SyncOctets = 8L << 20;
 
-    // A sync begins after this time at the latest, so that rows do not stay for long in a quiet store.
+    // A sync begins after this time at the latest, so that message content does not stay in the database for long when little mail arrives.
     private static readonly TimeSpan SyncAfter = TimeSpan.FromSeconds(1);
 
     private readonly object _gate = new();

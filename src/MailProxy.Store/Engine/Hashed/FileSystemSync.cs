@@ -23,7 +23,7 @@ internal sealed class FileSystemSync : IDisposable
         OperatingSystem.IsLinux() && Environment.OSVersion.Version >= FirstThatTells && IsTrusted(folder) ? new(NativeFiles.OpenFolder(folder)) : null;
 
     /// <summary>Makes all earlier writes durable.</summary>
-    /// <exception cref="IOException">The sync failed, so earlier writes are perhaps not on the disk.</exception>
+    /// <exception cref="IOException">The sync failed, so earlier writes may not be on the disk.</exception>
     public void Sync() => NativeFiles.SyncFileSystem(_folder);
 
     public void Dispose() => _folder.Dispose();

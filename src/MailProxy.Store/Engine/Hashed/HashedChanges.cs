@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Engine.Hashed;
 
-/// <summary>Makes the hard links of a commit group at once, and syncs their folders before the database records them.</summary>
+/// <summary>Creates each hard link of a commit group immediately, and syncs the links' folders before the database records the links.</summary>
 internal sealed class HashedChanges(StoreFolders folders, StoreDatabase database, DeferredSync deferredSync) : IContentChanges
 {
     private readonly HashSet<string> _folderSyncs = [];
@@ -72,7 +72,7 @@ internal sealed class HashedChanges(StoreFolders folders, StoreDatabase database
         }
     }
 
-    // The folders that this group has created are perhaps not synced, so the next group prepares them again.
+    // The folders that this group has created may not be synced, so the next group prepares them again.
     public void Rollback() => folders.PreparedFolder = null;
 
     private void Link(ulong link, string source)

@@ -26,15 +26,15 @@ internal sealed class HashedContents : IMessageContents
         _deferredSync = new DeferredSync(store.Database, _fileSystem is null ? null : _fileSystem.Sync, store.Folders.Files, store.Logger, store.Time);
     }
 
-    // Each sync of the removals syncs the whole file system.
+    // Removals are synced in large batches, because each such sync covers the whole file system.
     public int RemovalsToCollect => 1_024;
 
     private StoreFolders Folders => _store.Folders;
 
     public MessageDraft NewDraft() => new HashedDraft(Folders, _store.Sequences.Links, _store.Analyzer, _store.Options.MaxMessageOctets);
 
-    // A small message for a single mailbox needs no sync of its own, because the database batch contains its content. In a copy of another store, only
-    // the change knows the number of a small message's file.
+    // A small message for a single mailbox needs no sync of its own, because the database batch contains its content. If this store is a copy of another store,
+    // a small message's file cannot be written in advance, because its link number is known only at the commit.
     public bool NeedsPreparing(MessageDraft draft, int links) => !draft.IsInMemory || (!_store.IsCopy && (links != 1 || !_deferredSync.HasRoom));
 
     public void Prepare(MessageDraft draft) => ((HashedDraft)draft).MakeDurable();

@@ -1,6 +1,8 @@
 namespace MailProxy.Store.Engine.Hashed;
 
-/// <summary>A draft that becomes a file. The file of a small message is created at its final place, and is the message's first link.</summary>
+/// <summary>
+/// A message that is being received and will be stored as a file. The file of a small message is created at its final place, and is the message's first link.
+/// </summary>
 internal sealed class HashedDraft(StoreFolders folders, LinkNumbers numbers, IMessageAnalyzer analyzer, long maxOctets) :
     MessageDraft(folders, analyzer, maxOctets, SmallOctets)
 {
@@ -50,7 +52,9 @@ internal sealed class HashedDraft(StoreFolders folders, LinkNumbers numbers, IMe
         IsDurable = true;
     });
 
-    /// <summary>If the message's file has this link's name, hands the file over to the caller, so that the draft does not delete it.</summary>
+    /// <summary>
+    /// If the message's file is the given link, returns true and transfers ownership of the file to the caller. The draft then does not delete the file.
+    /// </summary>
     public bool TryTakeLink(ulong link)
     {
         var isTaken = ReservedLink == link;

@@ -4,15 +4,16 @@ using MailProxy.Store.Engine.Blobs;
 namespace MailProxy.Store.Engine.Heap;
 
 /// <summary>
-/// Appends each commit group to the last segment: first its blobs, then its batch, with one sync. The database gets the batch afterwards, without a sync. It is
-/// only an index, which <see cref="HeapReplay"/> brings up to date or builds again.
+/// Stores blobs in the heap, a series of append-only files called segments. Each commit group is appended to the last segment with one sync: first its blobs,
+/// then its batch of database rows. The batch is written to the database afterwards, without a sync. The database is only an index, which
+/// <see cref="HeapReplay"/> can update or rebuild from the heap.
 /// </summary>
 internal sealed class HeapBlobs : IBlobStore, IDisposable
 {
     private readonly HeapIndex _database;
     private readonly HeapOptions _options;
 
-    // The octets of deleted blobs in each segment: what is durable, and the segments that the current group changes.
+    // The total size of the deleted blobs in each segment. _deleted has the durable values, and _pendingDeleted has the current commit group's changes.
     private readonly ConcurrentDictionary<uint, long> _deleted;
     private readonly Dictionary<uint, long> _pendingDeleted = [];
     private RecordWriter _writer;
@@ -33,7 +34,7 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
     /// <summary>The segment to which records are appended.</summary>
     public uint LastSegment => _last;
 
-    /// <summary>The number of octets that belong to deleted blobs, for each segment that has any.</summary>
+    /// <summary>The total size of the deleted blobs in octets, for each segment that has deleted blobs.</summary>
     public IReadOnlyDictionary<uint, long> Deleted => _deleted;
 
     /// <exception cref="StoreUnusableException">The heap is damaged.</exception>
@@ -43,10 +44,12 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
         return new(files, database, options, new HeapReplay(files, database, logger).Run());
     }
 
-    /// <summary>Lets the next group begin a new segment. Only the committer's thread may call this method.</summary>
+    /// <summary>Makes the next commit group begin a new segment. Only the committer's thread may call this method.</summary>
     public void EndSegment() => _mustEndSegment = true;
 
-    /// <summary>The current group forgets a segment that is gone. Only the committer's thread may call this method.</summary>
+    /// <summary>
+    /// Drops the count of deleted octets for a removed segment, as part of the current commit group. Only the committer's thread may call this method.
+    /// </summary>
     public void Forget(uint segment) => _pendingDeleted[segment] = 0;
 
     public void Begin()
@@ -66,7 +69,7 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
         }
         catch (IOException)
         {
-            // The last segment grows until a new one can be made. If the disk is full, the group's write says so.
+            // The last segment stays in use until a new one can be created. If the disk is full, writing the commit group reports the error.
             return;
         }
     }
@@ -149,7 +152,7 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
         Files.Dispose();
     }
 
-    // The shorter length is synced, because a replay must not find records that were taken back.
+    // Truncates the segment. The new length is synced, so that crash recovery does not replay records that were rolled back.
     private void CutAt(long offset)
     {
         try

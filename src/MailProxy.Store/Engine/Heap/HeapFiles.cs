@@ -1,18 +1,20 @@
 namespace MailProxy.Store.Engine.Heap;
 
-/// <summary>The files in the folder <c>heap</c>. Each has a number in eight hexadecimal digits, and an ending that tells its kind.</summary>
+/// <summary>The files in the folder <c>heap</c>. A file's name is a number of eight hexadecimal digits, and its extension shows the kind of file.</summary>
 internal sealed class HeapFiles(StoreFolders folders) : IDisposable
 {
-    /// <summary>A file with blobs and batches.</summary>
+    /// <summary>A segment: an append-only file with blobs and batches of database rows.</summary>
     public const string Segment = ".segment";
 
-    /// <summary>The batches of a reclaimed segment.</summary>
+    /// <summary>A file with the database batches that are kept from a compacted segment.</summary>
     public const string Rows = ".rows";
 
-    /// <summary>All rows of the database. Together with the batches from the segment of the same number on, it gives the current database.</summary>
+    /// <summary>
+    /// A snapshot of all database rows. To rebuild the database, load checkpoint N, then replay the batches of segment N and all later segments.
+    /// </summary>
     public const string Checkpoint = ".checkpoint";
 
-    // So many segments stay open for reading.
+    // The maximum number of segments that stay open for reading.
     private const int OpenLimit = 128;
 
     private readonly Dictionary<uint, SafeFileHandle> _open = [];
@@ -58,7 +60,7 @@ internal sealed class HeapFiles(StoreFolders folders) : IDisposable
         return new(Disk, Disk.Open(path, FileAccess.ReadWrite), end.Offset, DirectFile.TryOpen(Disk, path));
     }
 
-    /// <summary>Writes a file of records. It gets its name when it is complete and durable.</summary>
+    /// <summary>Writes a file of records atomically: the file gets its final name only when it is complete and durable.</summary>
     public void WriteWhole(uint number, string kind, Action<RecordWriter> write)
     {
         var draft = Path.Combine(Folder, "incomplete");

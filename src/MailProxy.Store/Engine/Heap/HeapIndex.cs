@@ -1,15 +1,16 @@
 namespace MailProxy.Store.Engine.Heap;
 
 /// <summary>
-/// The heap's database. A batch that is durable in the heap can be written here later, on another thread, so the committer need not wait for it. Every read
-/// first writes the waiting batches, and therefore sees all rows.
+/// The database of the engine <c>heap</c>. A batch that is durable in the heap's files can be written to the database later by a background thread, so the
+/// committer need not wait for it. Every read first writes the queued batches, and therefore sees all rows.
 /// </summary>
 internal sealed class HeapIndex : StoreDatabase
 {
-    // The thread writes when this many octets wait: the rows of about 8 deliveries. Longer writes would delay the sessions on its processor.
+    // The background thread writes when this many octets are queued: the rows of about 8 deliveries. Larger writes would delay the sessions that run on the
+    // same processor.
     private const int EnoughOctets = 4 * 1024;
 
-    // If the thread falls this far behind, the committer writes the batches itself.
+    // If this many octets are queued, the background thread is too far behind, and the committer writes the batches itself.
     private const int MaxOctets = 128 * 1024;
 
     private static readonly TimeSpan MaxDelay = TimeSpan.FromMilliseconds(100);
@@ -27,7 +28,7 @@ internal sealed class HeapIndex : StoreDatabase
     private bool _isDisposed;
     private volatile DatabaseException? _fault;
 
-    /// <param name="database">The index closes it.</param>
+    /// <param name="database">The underlying database. Disposing this object closes it.</param>
     public HeapIndex(StoreDatabase database)
     {
         _database = database;
@@ -35,10 +36,10 @@ internal sealed class HeapIndex : StoreDatabase
         _thread.Start();
     }
 
-    /// <summary>Completes when a waiting batch could not be written. Reads fail from then on. The next start finds the batch in the heap.</summary>
+    /// <summary>Completes when a queued batch could not be written. Reads fail from then on. The next start finds the batch in the heap.</summary>
     public override Task<string> Lost => _lost.Task;
 
-    /// <summary>Call this before a batch goes to the heap.</summary>
+    /// <summary>Throws if the database has failed. Call this before a batch is written to the heap.</summary>
     /// <exception cref="DatabaseException">An earlier batch could not be written.</exception>
     public void MustWork()
     {

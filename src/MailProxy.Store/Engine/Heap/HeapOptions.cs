@@ -5,7 +5,7 @@ namespace MailProxy.Store.Engine.Heap;
 /// <summary>Settings of the engine <c>heap</c>.</summary>
 public sealed class HeapOptions
 {
-    /// <summary>Time of day (local time) at which the quiet hours begin. During them, the store wins back the space of deleted mail.</summary>
+    /// <summary>Time of day (local time) at which the quiet hours begin. During the quiet hours, the store reclaims the disk space of deleted mail.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "23:59:59")]
     public TimeSpan QuietFrom { get; set; } = TimeSpan.FromHours(1);
 
@@ -14,13 +14,14 @@ public sealed class HeapOptions
     public TimeSpan QuietUntil { get; set; } = TimeSpan.FromHours(5);
 
     /// <summary>
-    /// During the quiet hours, a segment is rewritten if more than this percentage of it is deleted mail. 0: no deleted message stays on the disk.
+    /// During the quiet hours, a segment (a file of the heap) is rewritten if more than this percentage of it is deleted mail. 0: no deleted message stays on
+    /// the disk.
     /// </summary>
     /// <remarks>At 20, the heap takes at most 1.25 times the size of its mail, and at most 4 octets are copied for each octet that becomes free.</remarks>
     [Range(0, 90)]
     public int DeletedPercent { get; set; } = 20;
 
-    /// <summary>A new segment begins when the last one has this many octets.</summary>
+    /// <summary>The size in octets at which a segment is full, and a new one is started.</summary>
     internal long SegmentOctets { get; set; } = 64L << 20;
 
     internal bool IsQuiet(TimeSpan timeOfDay) =>

@@ -3,15 +3,16 @@ using MailProxy.Store.Engine.Blobs;
 namespace MailProxy.Store.Engine.Heap;
 
 /// <summary>
-/// Wins back the space of deleted mail. The blobs that a segment still has are written again at the heap's end. Then only the segment's batches are kept, in a
-/// small file. When these files have grown, a checkpoint replaces them.
+/// Compacts the heap's segments to reclaim the space of deleted mail. The live blobs of a segment are copied to the end of the heap. The segment is then
+/// replaced by a small ".rows" file that keeps only its database batches. When the ".rows" files grow too large, a checkpoint (a snapshot of the database)
+/// replaces them.
 /// </summary>
 internal sealed class HeapReclaimer : IDisposable
 {
-    // Outside the quiet hours, a segment is reclaimed if nearly all of its mail is deleted, because there is little to copy.
+    // Outside the configured quiet hours, a segment is compacted only if more than this percentage of it is deleted mail, so that there is little to copy.
     private const int BusyPercent = 90;
 
-    // One change moves about this many octets, so that the other changes of its group do not wait long.
+    // One change moves about this many octets, so that the other changes in the same commit group do not wait long.
     private const int OctetsPerChange = 512 * 1024;
 
     private const int RowsPerScan = 10_000;
@@ -29,7 +30,7 @@ internal sealed class HeapReclaimer : IDisposable
         _worker = new("store reclaimer", "Winning back the space of deleted mail", Run, Interval, parts.Base.Logger, parts.Base.Time);
     }
 
-    /// <summary>Reclaims what is due now. The task completes when that is done.</summary>
+    /// <summary>Compacts the segments that have enough deleted mail. The task completes when the work is done.</summary>
     public Task RunAsync() => _worker.RunAsync();
 
     public void Dispose() => _worker.Dispose();
@@ -60,7 +61,7 @@ internal sealed class HeapReclaimer : IDisposable
             _parts.Base.Logger.LogInformation("Won back the space of deleted mail in {Count} segments", due.Count);
         }
 
-        // The octets written for checkpoints stay below the octets that they free.
+        // A checkpoint is written only when the ".rows" files are larger than the last checkpoint. Checkpoints then free more octets than they write.
         if (isEager && _files.Numbers(HeapFiles.Rows).Sum(number => LengthOf(number, HeapFiles.Rows))
             > Math.Max(options.SegmentOctets, _files.Numbers(HeapFiles.Checkpoint).Sum(number => LengthOf(number, HeapFiles.Checkpoint))))
         {
@@ -132,7 +133,8 @@ internal sealed class HeapReclaimer : IDisposable
 
     private void WriteCheckpoint(CancellationToken stop)
     {
-        // The database has all batches of the earlier segments. Later batches change rows during the scan, but a replay applies them again.
+        // A new segment is started, so that the checkpoint covers all earlier segments completely. Later batches may change rows during the scan. This is
+        // harmless, because a replay applies these batches again.
         TryEndSegment();
         var first = _heap.LastSegment;
         SyncIndex();
@@ -163,7 +165,7 @@ internal sealed class HeapReclaimer : IDisposable
         return _heap.LastSegment > last;
     }
 
-    // After this, a start never needs the earlier segments to bring the index up to date.
+    // Syncs the database. Afterwards, crash recovery does not need the earlier segments to bring the database up to date.
     private void SyncIndex()
     {
         using var batch = new StoreBatch();

@@ -3,7 +3,7 @@ using System.Numerics;
 namespace MailProxy.Store.Engine.Heap;
 
 /// <summary>
-/// The head of a record in a segment or a checkpoint: kind (4 octets), length (4), blob (8), checksum of the payload (4), and checksum of these fields (4).
+/// The header of a record in a segment or a checkpoint: kind (4 octets), length (4), blob (8), checksum of the payload (4), and checksum of these fields (4).
 /// The payload follows. Numbers are little-endian, and checksums are CRC-32C.
 /// </summary>
 /// <param name="Blob">The blob's number, or 0 in other records.</param>
@@ -13,7 +13,7 @@ internal readonly record struct HeapRecord(HeapRecordKind Kind, int Length, ulon
 
     public static HeapRecord Of(HeapRecordKind kind, ulong blob, ReadOnlySpan<byte> payload) => new(kind, payload.Length, blob, Crc(payload));
 
-    /// <summary>Reads a head. Returns null if it is incomplete or damaged.</summary>
+    /// <summary>Reads a record's header. Returns null if it is incomplete or damaged.</summary>
     public static HeapRecord? Read(ReadOnlySpan<byte> head) =>
         head.Length >= HeadOctets && BinaryPrimitives.ReadUInt32LittleEndian(head[20..]) == Crc(head[..20])
         && BinaryPrimitives.ReadInt32LittleEndian(head[4..]) is >= 0 and var length
@@ -49,11 +49,11 @@ internal readonly record struct HeapRecord(HeapRecordKind Kind, int Length, ulon
     }
 }
 
-/// <summary>The values read as "BLOB" and "ROWS" in a file.</summary>
+/// <summary>The kinds of records. In a file, the values appear as the ASCII strings "BLOB" and "ROWS".</summary>
 internal enum HeapRecordKind : uint
 {
     Blob = 0x424F4C42,
 
-    /// <summary>A <see cref="StoreBatch"/>. It commits the blobs before it.</summary>
+    /// <summary>A <see cref="StoreBatch"/>. This record commits the blobs that precede it in the file.</summary>
     Rows = 0x53574F52,
 }

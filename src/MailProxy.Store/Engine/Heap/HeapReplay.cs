@@ -1,17 +1,17 @@
 namespace MailProxy.Store.Engine.Heap;
 
 /// <summary>
-/// At the start, gives the database the batches of the heap that it lacks. An empty database gets the last checkpoint first. Applying a batch again is
-/// harmless, because all later batches follow it.
+/// At startup, replays the batches in the heap that the database lacks. An empty database is first loaded from the last checkpoint. Replaying a batch twice is
+/// harmless, because all later batches are replayed after it.
 /// </summary>
 internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogger logger)
 {
-    // While the index is built again, a log line is written after this many files.
+    // While the database is rebuilt, progress is logged each time this many files have been read.
     private const int FilesPerLine = 100;
 
     private int _batches;
 
-    /// <summary>Returns the place for the next record.</summary>
+    /// <summary>Runs the replay, and returns the position at which the next record must be written.</summary>
     /// <exception cref="StoreUnusableException">The heap is damaged, or does not belong to the database.</exception>
     public HeapPlace Run()
     {
@@ -88,7 +88,8 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
                 continue;
             }
 
-            // If something follows a batch, the batch was synced and acknowledged. Its damaged blob is reported when somebody reads the message.
+            // If more data follow a batch, the batch was synced and acknowledged, so it is applied even if one of its blobs is damaged. The damage is reported
+            // when the message is read.
             if (!reader.TryReadPayload(out var rows) || (!hasAllBlobs && reader.IsAtEnd))
             {
                 break;
@@ -103,7 +104,7 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
             CutTail(isLast ? path : throw Damaged(path, end), end, isRebuilding);
         }
 
-        // The last run may have ended between a write and its sync.
+        // The last segment is synced, because the previous process may have ended between a write and its sync.
         if (isLast)
         {
             files.Disk.Sync(path);
@@ -114,7 +115,7 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
 
     private void CutTail(string path, long end, bool isRebuilding)
     {
-        // Without the index, nothing shows whether the rest is an unfinished write or damage.
+        // While the database is rebuilt, an unfinished write cannot be told from damage. So a copy of the file is saved before its end is cut off.
         if (isRebuilding)
         {
             File.Copy(path, path + ".whole", overwrite: true);

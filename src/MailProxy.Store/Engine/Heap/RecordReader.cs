@@ -17,7 +17,7 @@ internal sealed class RecordReader(DiskFiles files, string path, long offset = 0
     /// <summary>True if nothing follows the current record.</summary>
     public bool IsAtEnd => End == RandomAccess.GetLength(_file);
 
-    /// <summary>Goes to the next record. Returns false at the file's end, and if the record is incomplete or its head is damaged.</summary>
+    /// <summary>Goes to the next record. Returns false at the file's end, and if the record is incomplete or its header is damaged.</summary>
     public bool MoveNext()
     {
         Span<byte> head = stackalloc byte[HeapRecord.HeadOctets];

@@ -3,13 +3,14 @@ namespace MailProxy.Store.Engine.Heap;
 /// <summary>Appends records to a file. Records are collected in memory, so that a commit group usually needs a single write.</summary>
 /// <param name="file">The writer closes this file.</param>
 /// <param name="length">The position of the first new record.</param>
-/// <param name="direct">The same file, for direct writes. The writer closes it too.</param>
+/// <param name="direct">The same file, opened for direct writes (O_DIRECT). The writer closes it too.</param>
 internal sealed class RecordWriter(DiskFiles files, SafeFileHandle file, long length, DirectFile? direct = null) : IDisposable
 {
     private const int FlushOctets = 1 << 20;
     private const int Block = DirectFile.BlockOctets;
 
-    // From this size on, a write is direct. Smaller writes stay in the page cache for their first reader, and a filler would waste too much of their space.
+    // Writes of at least this many octets use O_DIRECT. Smaller writes go through the page cache, where their first reader finds them. Padding them to whole
+    // blocks would also waste too much space.
     private const int DirectOctets = 32 * 1024;
 
     private static readonly byte[] Zeros = new byte[Block];
@@ -18,7 +19,7 @@ internal sealed class RecordWriter(DiskFiles files, SafeFileHandle file, long le
     private int _buffered;
     private long _written = length;
 
-    // After a failed write, the file may have a part of the buffer behind _written.
+    // True after a failed write. The file may then contain a part of the buffer after the position _written.
     private bool _isTorn;
 
     /// <summary>The position after the last record.</summary>

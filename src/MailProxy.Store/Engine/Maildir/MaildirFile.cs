@@ -2,12 +2,12 @@ using System.IO.Compression;
 
 namespace MailProxy.Store.Engine.Maildir;
 
-/// <summary>Opens a message's file in a Maildir. Dovecot's plugins may have compressed or encrypted it, which only its first octets show.</summary>
+/// <summary>Opens a message's file in a Maildir. Dovecot's plugins may have compressed or encrypted it, and only the file's first octets reveal that.</summary>
 internal static class MaildirFile
 {
     private const int MaxUnpackedOctets = 1 << 30;
 
-    /// <exception cref="IOException">The file has a form that cannot be read.</exception>
+    /// <exception cref="IOException">The file's format is not supported.</exception>
     public static Stream Open(FileInfo file)
     {
         Span<byte> head = stackalloc byte[12];

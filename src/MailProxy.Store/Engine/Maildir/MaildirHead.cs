@@ -1,19 +1,21 @@
 namespace MailProxy.Store.Engine.Maildir;
 
-/// <summary>The file <c>mailproxy-mailbox</c> in a mailbox's folder. It says which state of which mailbox the folder has.</summary>
-/// <param name="Keywords">The mailbox's keywords, in the order of their letters.</param>
+/// <summary>
+/// The file <c>mailproxy-mailbox</c> in a mailbox's folder. It identifies the mailbox, and records the mailbox's state when the folder was last updated.
+/// </summary>
+/// <param name="Keywords">The mailbox's keywords. In Maildir file names, the first keyword is the letter a, the second is b, and so on.</param>
 internal sealed record MaildirHead(
     string User, string Name, SpecialUse SpecialUse, uint UidValidity, uint UidNext, ulong HighestModSeq, IReadOnlyList<string> Keywords)
 {
     public const string FileName = "mailproxy-mailbox";
 
-    /// <param name="known">Keywords that have a letter already. They keep it.</param>
+    /// <param name="known">Keywords that already have a letter in Maildir file names. These keywords keep their letters.</param>
     public static MaildirHead Of(string user, string name, SpecialUse specialUse, MailboxSnapshot mailbox, IReadOnlyList<string> known) => new(
         user, name, specialUse, mailbox.UidValidity, mailbox.UidNext, mailbox.HighestModSeq,
         [.. known.Concat(mailbox.Messages.SelectMany(message => message.Keywords)).Distinct(StringComparer.OrdinalIgnoreCase)
             .Take(MaildirNames.KeywordLetters)]);
 
-    /// <summary>Returns null if the content is not a head, for example because a crash has left the file empty.</summary>
+    /// <summary>Parses the file. Returns null if its content is invalid, for example because a crash has left the file empty.</summary>
     public static MaildirHead? Read(byte[]? content)
     {
         try
@@ -28,10 +30,10 @@ internal sealed record MaildirHead(
 
     public byte[] Write() => JsonSerializer.SerializeToUtf8Bytes(this, MaildirJson.Default.MaildirHead);
 
-    /// <summary>The files from which Dovecot and Courier learn UIDs and keywords, so that mail programs need not fetch everything again.</summary>
+    /// <summary>Returns the files from which Dovecot and Courier learn UIDs and keywords, so that mail programs need not fetch everything again.</summary>
     public IEnumerable<(string Name, byte[] Content)> FilesFor(IEnumerable<MessageEntry> messages)
     {
-        // Both read this format, which is version 1 of their lists.
+        // Dovecot and Courier both read this format, which is version 1 of their UID lists.
         var uids = Lines(messages.Select(message => string.Create(CultureInfo.InvariantCulture, $"{message.Uid} {MaildirNames.BaseOf(message, UidValidity)}"))
             .Prepend(string.Create(CultureInfo.InvariantCulture, $"1 {UidValidity} {UidNext}")));
         yield return ("dovecot-uidlist", uids);
@@ -42,7 +44,7 @@ internal sealed record MaildirHead(
         }
     }
 
-    /// <summary>The files in a user's folder that list the subscriptions.</summary>
+    /// <summary>Returns the files in a user's folder that list the subscriptions.</summary>
     public static IEnumerable<(string Name, byte[] Content)> FilesFor(IReadOnlyCollection<string> subscriptions) =>
     [
         ("subscriptions", Lines(subscriptions.Select(MaildirNames.Dotted))),

@@ -3,7 +3,7 @@ namespace MailProxy.Store.Engine.Maildir;
 /// <summary>Makes and reads the names of folders and files in Maildir++, as Dovecot and Courier use them.</summary>
 internal static class MaildirNames
 {
-    /// <summary>A file name has a letter for each of the first 26 keywords of its mailbox.</summary>
+    /// <summary>Only the first 26 keywords of a mailbox can appear in file names, as the letters a to z.</summary>
     public const int KeywordLetters = 26;
 
     private const string Host = ".mailproxy,S=";
@@ -15,7 +15,7 @@ internal static class MaildirNames
     private static readonly (char Letter, MessageFlags Flag)[] Letters =
         [('D', MessageFlags.Draft), ('F', MessageFlags.Flagged), ('R', MessageFlags.Answered), ('S', MessageFlags.Seen), ('T', MessageFlags.Deleted)];
 
-    /// <summary>Returns the name of a user's folder. It never leads out of the folder above.</summary>
+    /// <summary>Returns the name of a user's folder. Special characters are escaped to prevent path traversal.</summary>
     public static string OfUser(string user)
     {
         var name = user.Replace("%", "%25", StringComparison.Ordinal).Replace("/", "%2F", StringComparison.Ordinal)
@@ -26,7 +26,7 @@ internal static class MaildirNames
     /// <summary>Returns the name of a mailbox's folder below the user's folder. INBOX is the user's folder itself, so its name is empty.</summary>
     public static string OfMailbox(string mailbox) => mailbox == MailboxName.Inbox ? "" : Shorten("." + Dotted(mailbox));
 
-    /// <summary>Returns a mailbox's name with dots between its levels. A dot within a level is written as Dovecot's plugin listescape does.</summary>
+    /// <summary>Returns a mailbox's name with dots between its levels. A dot within a level is escaped as in Dovecot's plugin listescape.</summary>
     public static string Dotted(string mailbox) =>
         ImapModifiedUtf7.Encode(mailbox).Replace("\\", "\\5c", StringComparison.Ordinal).Replace(".", "\\2e", StringComparison.Ordinal).Replace('/', '.');
 
@@ -34,12 +34,15 @@ internal static class MaildirNames
     public static string Undotted(string name) => ImapModifiedUtf7.DecodeLoosely(Encoding.UTF8.GetBytes(
         name.Replace('.', '/').Replace("\\2e", ".", StringComparison.Ordinal).Replace("\\5c", "\\", StringComparison.Ordinal)));
 
-    /// <summary>Returns the part of a file's name that never changes. S is the file's size, and W is its size with CRLF, which is the same here.</summary>
+    /// <summary>
+    /// Returns the part of a file's name that never changes. In the name, S= is the file's size, and W= is its size with CRLF line ends. They are equal,
+    /// because the store keeps CRLF.
+    /// </summary>
     public static string BaseOf(MessageEntry message, uint uidValidity) => string.Create(
         CultureInfo.InvariantCulture,
             $"{Math.Max(0, message.InternalDate.ToUnixTimeSeconds())}.V{uidValidity}U{message.Uid}{Host}{message.Size},W={message.Size}");
 
-    /// <param name="keywords">The mailbox's keywords, in the order of their letters.</param>
+    /// <param name="keywords">The mailbox's keywords. The first keyword is the letter a, the second is b, and so on.</param>
     public static string OfMessage(MessageEntry message, uint uidValidity, IReadOnlyList<string> keywords) => string.Concat(
         BaseOf(message, uidValidity),
         ":2,",
@@ -50,7 +53,7 @@ internal static class MaildirNames
     /// <summary>Returns a file's name without its flags.</summary>
     public static string BaseOf(string file) => file.Split(':')[0];
 
-    /// <summary>True if this store has given a file its name. The store removes no other files.</summary>
+    /// <summary>True if the file's name was made by this store. The store never removes other files.</summary>
     public static bool IsOurs(string file) => file.Contains(Host, StringComparison.Ordinal);
 
     /// <summary>Reads the flags in a file's name. Letters without a meaning are ignored.</summary>
@@ -62,7 +65,10 @@ internal static class MaildirNames
             [.. letters.Where(char.IsAsciiLetterLower).Select(letter => keywords.ElementAtOrDefault(letter - 'a')).OfType<string>()]);
     }
 
-    /// <summary>Makes a name short enough for a file system. Backslashes in names are escaped, so no other name has the separator of a shortened one.</summary>
+    /// <summary>
+    /// If a name is too long for a file system, truncates it and appends <c>\-</c> and a hash. The result cannot collide with an unshortened name, because
+    /// backslashes in names are escaped.
+    /// </summary>
     public static string Shorten(string name) => Encoding.UTF8.GetByteCount(name) <= MaxOctets
         ? name
         : string.Concat(name.EnumerateRunes().Take(48)) + "\\-" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, 16);

@@ -2,11 +2,11 @@ using MailProxy.Store.Engine.Transfer;
 
 namespace MailProxy.Store.Engine.Maildir;
 
-/// <summary>Reads a user's Maildir that Dovecot, Courier or this store has written. Nothing in it is changed.</summary>
+/// <summary>Reads a user's Maildir that Dovecot, Courier or this store has written. The Maildir is not changed.</summary>
 public static class MaildirReader
 {
     /// <exception cref="IOException">The folder is not a Maildir, or cannot be read.</exception>
-    /// <exception cref="UnauthorizedAccessException">A folder or file may not be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission to read a folder or file is denied.</exception>
     public static IEnumerable<MailItem> Read(string root, string user)
     {
         if (!Directory.Exists(root) || !IsMailbox(root))
@@ -26,7 +26,7 @@ public static class MaildirReader
                 .OrderBy(one => one.Uid ?? uint.MaxValue).ThenBy(one => one.File.LastWriteTimeUtc).ThenBy(one => one.File.Name, StringComparer.Ordinal)
                 .ToList();
 
-            // Files that the list lacks get the next UIDs, as Dovecot would give them.
+            // Files that are not in the UID list get the next free UIDs, as they would in Dovecot.
             var next = uids.UidNext;
             yield return new MailboxItem(user, name, head?.SpecialUse ?? SpecialUse.None, uids.UidValidity, next + (uint)files.Count(one => one.Uid is null));
             foreach ((var file, var uid) in files)
@@ -43,10 +43,11 @@ public static class MaildirReader
         }
     }
 
-    // Directory.Exists would take a folder that may not be read for a missing one.
+    // Directory.Exists is not used, because it reports an unreadable folder as missing.
     private static bool IsMailbox(string folder) => Directory.EnumerateDirectories(folder).Any(below => Path.GetFileName(below) is "cur" or "new");
 
-    // Maildir++ has a folder ".A.B" for the mailbox A/B. Dovecot's LAYOUT=fs has a folder B in a folder A. Links are not searched, because they can form loops.
+    // Maildir++ has a folder ".A.B" for the mailbox A/B. Dovecot's LAYOUT=fs has a folder B in a folder A. Symbolic links are not searched for subfolders,
+    // because they can form loops.
     private static IEnumerable<string> FoldersBelow(string folder) => new DirectoryInfo(folder).EnumerateDirectories()
         .Where(below => below.Name is not ("cur" or "new" or "tmp" or "lost+found"))
         .SelectMany(below => (below.Name.StartsWith('.') || below.LinkTarget is not null ? [] : FoldersBelow(below.FullName)).Append(below.FullName));
@@ -54,7 +55,7 @@ public static class MaildirReader
     private static string NameOf(string path) => path.StartsWith('.')
         ? MaildirNames.Undotted(path[1..]) : ImapModifiedUtf7.DecodeLoosely(Encoding.UTF8.GetBytes(path.Replace(Path.DirectorySeparatorChar, '/')));
 
-    // Dovecot's version 2 has a head of two lines, and tabs between the levels of a name.
+    // Version 2 of Dovecot's subscriptions file has a header of two lines, and tabs between the levels of a name.
     private static List<string>? ReadSubscriptions(string root) => Lines(root, "subscriptions") switch
     {
         ["V\t2", .. var names] => [.. names.Select(name => ImapModifiedUtf7.DecodeLoosely(Encoding.UTF8.GetBytes(name.Replace('\t', '/'))))],

@@ -2,7 +2,7 @@ namespace MailProxy.Store.Engine.Maildir;
 
 /// <summary>
 /// Keeps the users' Maildirs up to date, about a second behind the store. The batch that changes a user's mail also lists the user in the table
-/// <c>unwritten</c>. The row is deleted when the Maildir is durable, so that the next start repairs what a crash has left.
+/// <c>unwritten</c>. That row is deleted only when the Maildir is durable. After a crash, the next start therefore knows which Maildirs to repair.
 /// </summary>
 internal sealed class MaildirWriter : ICommitWatcher, IDisposable
 {
@@ -11,7 +11,7 @@ internal sealed class MaildirWriter : ICommitWatcher, IDisposable
     private readonly StoreParts _parts;
     private readonly Worker _worker;
 
-    // The users to write. The value is true if the Maildir may be damaged.
+    // The users whose Maildirs must be updated. The value is true if the Maildir may be damaged.
     private readonly Dictionary<string, bool> _due = new(StringComparer.Ordinal);
     private bool _isComplete;
 
@@ -74,7 +74,7 @@ internal sealed class MaildirWriter : ICommitWatcher, IDisposable
         Exception? failure;
         try
         {
-            // This change follows the groups that listed the users, so their changes are visible afterwards.
+            // This empty commit waits for the commit groups that queued these users, so that their changes are visible below.
             _parts.Committer.Commit(_ => { });
             failure = Write(users);
         }
@@ -94,7 +94,7 @@ internal sealed class MaildirWriter : ICommitWatcher, IDisposable
         }
     }
 
-    // A Maildir that cannot be written stays due, and holds up no other. Returns the first such error.
+    // Updates the users' Maildirs. A Maildir that cannot be written is retried later, and does not block the others. Returns the first error, or null.
     private Exception? Write(List<KeyValuePair<string, bool>> users)
     {
         List<(string User, Exception Error)> failed = [];
@@ -120,7 +120,7 @@ internal sealed class MaildirWriter : ICommitWatcher, IDisposable
         {
             lock (_due)
             {
-                // If this group changes a user again, it writes the user's row again after this deletion.
+                // The users' rows in the table "unwritten" are deleted. If the same commit group changes a user's mail again, it adds the row back afterwards.
                 users.FindAll(user => !_due.ContainsKey(user.Key))
                     .ForEach(user => group.SetLocalRow(StoreTable.Unwritten, Encoding.UTF8.GetBytes(user.Key), null));
             }

@@ -5,10 +5,10 @@ internal sealed class UidList
 {
     private readonly Dictionary<string, uint> _uids = new(StringComparer.Ordinal);
 
-    /// <summary>0 if the list has none.</summary>
+    /// <summary>The mailbox's UIDVALIDITY, or 0 if the file has none.</summary>
     public uint UidValidity { get; private set; }
 
-    /// <summary>A UID above all that the mailbox has ever had.</summary>
+    /// <summary>A UID that is greater than every UID that the mailbox has ever used.</summary>
     public uint UidNext { get; private set; } = 1;
 
     public static UidList Read(IReadOnlyList<string> lines)
@@ -22,7 +22,7 @@ internal sealed class UidList
         };
         list.UidNext = Math.Max(1, list.UidNext);
 
-        // Version 3 has "UID [fields] :name", and version 1 has "UID name". Dovecot appends lines without raising the number in the first line.
+        // Version 3 has "UID [fields] :name", and version 1 has "UID name". Dovecot appends lines without updating the next UID in the first line.
         foreach (var line in list.UidValidity == 0 ? [] : lines.Skip(1))
         {
             if (line.Split(' ', 2) is [var number, var rest] && Number(number) is > 0 and < int.MaxValue and var uid)

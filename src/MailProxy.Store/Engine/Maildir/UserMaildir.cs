@@ -1,6 +1,8 @@
 namespace MailProxy.Store.Engine.Maildir;
 
-/// <summary>Makes a user's Maildir equal to the user's mail. Each file in it is a further hard link to the message's file.</summary>
+/// <summary>
+/// Updates a user's Maildir to match the user's mail in the store. Each message in the Maildir is an additional hard link to the message's file.
+/// </summary>
 /// <param name="isSuspect">True if a crash may have lost parts of the Maildir, so that unchanged mailboxes must be checked too.</param>
 internal sealed class UserMaildir(StoreParts parts, UserState user, bool isSuspect)
 {
@@ -122,7 +124,7 @@ internal sealed class UserMaildir(StoreParts parts, UserState user, bool isSuspe
                 _files.Replace(path, _files.ReadAll(source), durable: true);
             }
 
-            // Dovecot and Courier take the internal date from the file's time.
+            // Dovecot and Courier take the internal date from the file's modification time.
             File.SetLastWriteTimeUtc(path, message.InternalDate.UtcDateTime);
         }
         catch (IOException) when (mailbox.Find(message.Uid, parts.Database) is null)
@@ -132,7 +134,7 @@ internal sealed class UserMaildir(StoreParts parts, UserState user, bool isSuspe
         }
     }
 
-    // A folder stays if another program has put something into it.
+    // Removes a mailbox's folder. The folder is kept if another program has put something into it.
     private void Remove(string folder)
     {
         var current = Path.Combine(folder, "cur");

@@ -4,8 +4,8 @@ using MailProxy.Store.Moves.Api;
 namespace MailProxy.Store.Engine.Moves;
 
 /// <summary>
-/// The steps of a user's move to or from this store. The committer's thread runs each step, so nothing else can change the user's mail during a step. A step
-/// can safely be repeated.
+/// The steps of a user's move to or from this store. The committer's thread runs each step, so nothing else can change the user's mail during a step. Each step
+/// is idempotent.
 /// </summary>
 internal static class ChangeMoves
 {
@@ -14,7 +14,7 @@ internal static class ChangeMoves
         var record = group.MoveOf(user);
         if (record.Fence is { } fence)
         {
-            // The user has already moved away, so no hold is needed. If another move has moved the user, the request is refused.
+            // The user has already moved away, so there is no need to pause service. The request is refused if the user was moved by a different move.
             MustBeSameMove(user, "fenced", fence.Move, move);
             return false;
         }
@@ -30,7 +30,8 @@ internal static class ChangeMoves
             MustBeSameMove(user, "held", hold.Move, move);
         }
 
-        // A renewed hold keeps its id. After a hold has expired, the store has perhaps served the user, so the next hold gets a new id.
+        // A hold (a pause in serving the user) keeps its id when it is renewed. After a hold has expired, the store may have served the user, so the next hold
+        // gets a new id.
         group.Gate.SetHold(user, move, hold?.Id ?? Guid.NewGuid().ToString("N"), lease);
         return true;
     }

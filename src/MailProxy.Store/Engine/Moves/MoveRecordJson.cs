@@ -42,6 +42,6 @@ internal sealed record StageRecord(string Move, string From, string? Hold, strin
 /// <summary>The user's mailbox names and subscriptions at the source store. The user gets them together with the copied mail.</summary>
 /// <param name="LastUidValidity">The source store's greatest UIDVALIDITY. New mailboxes here must get a greater UIDVALIDITY.</param>
 /// <param name="Scripts">The user's Sieve scripts, or null if there are none.</param>
-/// <param name="Answered">The senders who got a vacation reply (docs/store-layout.md), or null if there are none.</param>
+/// <param name="Answered">The senders who got a vacation reply (format: docs/store-layout.md), or null if there are none.</param>
 internal sealed record StagedNames(
     IReadOnlyList<StagedName> Names, IReadOnlyList<string> Subscriptions, uint LastUidValidity, UserScripts? Scripts = null, byte[]? Answered = null);

@@ -18,7 +18,7 @@ internal sealed class NewcomerGate(TimeProvider time)
         return true;
     }
 
-    /// <summary>Accepts new users again, unless another move still refuses them.</summary>
+    /// <summary>Accepts new users again, unless another move is still blocking them.</summary>
     public bool Open(string move) => _closers.TryRemove(move, out _);
 
     /// <summary>Throws if new users are refused. Call this only for a user without mail here.</summary>

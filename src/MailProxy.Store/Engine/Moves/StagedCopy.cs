@@ -119,7 +119,7 @@ internal sealed class StagedCopy : IDisposable
         CancellationToken cancellationToken) => SubmitAsync(
         group =>
         {
-            // Records which messages were delivered to the user lately, so that this store recognises repeated messages. The records stay even if the copy is
+            // Records which messages were delivered to the user recently, so that this store recognises repeated messages. The records stay even if the copy is
             // deleted later. If this store has a newer record of a delivery, it keeps that record.
             foreach (var copy in deliveries.Where(copy => !(group.Deliveries.Find(_user, copy.Digest)?.Seconds > copy.Seconds)))
             {

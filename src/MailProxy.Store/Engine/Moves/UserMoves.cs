@@ -57,7 +57,7 @@ internal sealed class UserMoves(StoreParts parts)
         (group, staged) => group.MoveOf(user).Stage == stage && ChangeMoves.DropStage(group, user, staged, stage.Move),
         cancellationToken);
 
-    /// <summary>Returns the copies of users' mail that no move has used for the given time. Perhaps no move needs them any more.</summary>
+    /// <summary>Returns the copies of users' mail that no move has used for the given time. These copies may have been abandoned.</summary>
     public IReadOnlyList<(string User, StageRecord Stage)> StaleStages(TimeSpan age) =>
         [.. parts.Gate.Stages.Where(one => parts.Deliveries.Now - one.Stage.Touched >= age.TotalSeconds)];
 
@@ -89,7 +89,7 @@ internal sealed class UserMoves(StoreParts parts)
     public Task CloseToNewcomersAsync(string move, TimeSpan lease, CancellationToken cancellationToken)
         => parts.Committer.SubmitAsync(group => group.Gate.Newcomers.Close(move, lease), cancellationToken);
 
-    /// <summary>Accepts new users again, unless another move still refuses them.</summary>
+    /// <summary>Accepts new users again, unless another move is still blocking them.</summary>
     public Task OpenToNewcomersAsync(string move, CancellationToken cancellationToken)
         => parts.Committer.SubmitAsync(group => group.Gate.Newcomers.Open(move), cancellationToken);
 

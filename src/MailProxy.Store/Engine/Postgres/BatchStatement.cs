@@ -2,7 +2,7 @@ using Npgsql;
 
 namespace MailProxy.Store.Engine.Postgres;
 
-/// <summary>Turns a batch into a single SQL statement. Npgsql would send several statements from other threads, which takes longer.</summary>
+/// <summary>Turns a batch into a single SQL statement. Several statements would be slower, because Npgsql sends them from other threads.</summary>
 internal static class BatchStatement
 {
     /// <summary>The statement refers to the batch's memory, so the batch must not change until the statement is sent.</summary>
@@ -22,7 +22,8 @@ internal static class BatchStatement
             byte[][] written = [.. rows!.Where(row => row.Value is not null).Select(row => row.Key)];
             if (written.Length > 0)
             {
-                // A blob is written only once. Looking for a row to replace doubles the server's work.
+                // ON CONFLICT doubles the server's work, so it is left out if the rows are known to be new. A blob is always new, because it is written only
+                // once.
                 var replace = table == StoreTable.Octets || greatest.Add(table, written) ? "" : " ON CONFLICT (k) DO UPDATE SET v = excluded.v";
                 var (keys, values) = (Add(written), Add(rows!.Values.Where(value => value is not null).Select(value => value!.Value).ToArray()));
                 changes.Add($"INSERT INTO {names[index]} SELECT unnest(${keys}), unnest(${values}){replace}");
@@ -50,7 +51,7 @@ internal static class BatchStatement
         var tables = new Dictionary<byte[], ReadOnlyMemory<byte>?>?[tableCount];
         foreach (var write in batch)
         {
-            // An empty value has no position in the batch.
+            // Finds the value's offset in the batch's memory. Overlaps returns false for an empty value, so the offset 0 is used then.
             var start = batch.Octets.Span.Overlaps(write.Value, out var offset) ? offset : 0;
             (tables[(int)write.Table] ??= new(KeyComparer.Instance))[write.Key.ToArray()] =
                 write.IsDeletion ? default(ReadOnlyMemory<byte>?) : batch.Octets.Slice(start, write.Value.Length);

@@ -1,15 +1,19 @@
 namespace MailProxy.Store.Engine.Postgres;
 
-/// <summary>Finds the needless writes to the table <c>default</c>. Each group writes its numbers, and each write of a row slows the server down.</summary>
+/// <summary>
+/// Filters out unnecessary writes to the table <c>default</c>. Every commit group writes the store's sequence numbers there, even if they are unchanged, and
+/// each written row slows the server down.
+/// </summary>
 internal sealed class DefaultRows
 {
-    // Only RocksDB on a full disk needs last-group. Only engines with a file for each message need open-link.
+    // These keys are never written to PostgreSQL. "last-group" is needed only by RocksDB after a full disk, and "open-link" only by engines with a file for
+    // each message.
     private static readonly byte[][] Unused = [StoreKeys.LastGroup, StoreKeys.OpenLink];
 
-    // What this connection has written. A failed write ends the connection, so these values are always the server's.
+    // The values that this connection has written. They always match the server's values, because the connection is not used after a failed write.
     private readonly Dictionary<byte[], byte[]> _written = new(KeyComparer.Instance);
 
-    /// <summary>Removes the needless writes, and notes the others. A null value deletes its row.</summary>
+    /// <summary>Removes the unnecessary writes, and remembers the values of the others. A null value deletes its row.</summary>
     public void Trim(Dictionary<byte[], ReadOnlyMemory<byte>?> writes)
     {
         foreach ((var key, var value) in writes)

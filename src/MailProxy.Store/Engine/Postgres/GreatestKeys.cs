@@ -1,7 +1,7 @@
 namespace MailProxy.Store.Engine.Postgres;
 
 /// <summary>
-/// Knows the greatest key of the tables whose rows have growing numbers. A row with a greater key must be new, because only this store writes.
+/// Tracks the greatest key of each table whose keys are increasing numbers. A row with a greater key must be new, because only this store writes to the tables.
 /// </summary>
 internal sealed class GreatestKeys
 {
@@ -16,7 +16,7 @@ internal sealed class GreatestKeys
         }
     }
 
-    /// <summary>Notes keys that are about to be written. Returns true if all of them are known to be new.</summary>
+    /// <summary>Records keys that are about to be written. Returns true if all of them are known to be new.</summary>
     public bool Add(StoreTable table, byte[][] keys)
     {
         if (!_keys.TryGetValue(table, out var before))

@@ -6,7 +6,7 @@ namespace MailProxy.Store.Engine.Postgres;
 /// <summary>Keeps each blob as a row of the table <c>octets</c>. The rows are written in the transaction of their commit group.</summary>
 internal sealed class PostgresBlobs(PostgresDatabase database) : IBlobStore, IDisposable
 {
-    // With more octets than this, rows are sent before the group is complete, so that large messages need not fit into memory.
+    // When this many octets are buffered, the rows are sent before the commit group is complete, so that large messages need not fit into memory.
     private const int SendOctets = 4 << 20;
 
     private readonly StoreBatch _rows = new();
@@ -45,7 +45,7 @@ internal sealed class PostgresBlobs(PostgresDatabase database) : IBlobStore, IDi
         database.Write(_rows, durable);
     }
 
-    // After a failed write, the connection is not used again.
+    // There is nothing to undo, because the connection is not used again after a failed write.
     public void Rollback()
     {
     }

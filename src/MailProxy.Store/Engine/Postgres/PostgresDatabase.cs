@@ -2,14 +2,14 @@ using Npgsql;
 
 namespace MailProxy.Store.Engine.Postgres;
 
-/// <summary>The tables of a store in PostgreSQL. Each has two columns of octets: the key <c>k</c> and the value <c>v</c>.</summary>
+/// <summary>The tables of a store in PostgreSQL. Each table has two bytea columns: the key <c>k</c> and the value <c>v</c>.</summary>
 internal sealed class PostgresDatabase : StoreDatabase
 {
-    // A scan reads pages that grow from the first size to the last. Most scans want a few rows.
+    // A scan's page size grows from FirstPage to LastPage rows, because most scans need only a few rows.
     private const int FirstPage = 64;
     private const int LastPage = 16_384;
 
-    // The rows of taken whose repeat is expected (RecentDeliveryKeys).
+    // An SQL condition that selects the deliveries in the table "taken" that a sender is expected to repeat. RecentDeliveryKeys describes the rows.
     private const string IsAwaited = "substr(v, 9, 1) = decode('01', 'hex')";
 
     private readonly NpgsqlDataSource _source;
@@ -58,7 +58,9 @@ internal sealed class PostgresDatabase : StoreDatabase
         }
     }
 
-    /// <summary>From now on, the calling thread reads through the writer's connection. A failed read in the middle of a change must stop the store.</summary>
+    /// <summary>
+    /// Makes the calling thread read through the writer's connection. A failed read in the middle of a change then stops the store, as it must.
+    /// </summary>
     public void BeginGroup() => _committer = Thread.CurrentThread;
 
     /// <summary>Writes rows that become visible together with the next batch.</summary>
@@ -102,7 +104,7 @@ internal sealed class PostgresDatabase : StoreDatabase
 
     public override List<byte[]> ListAwaited() => Query($"SELECT k, v FROM {_tables[(int)StoreTable.Taken]} WHERE {IsAwaited}").ConvertAll(row => row.Key);
 
-    // A full disk of the server ends the connection's use like any other failure.
+    // A full disk on the server is handled like any other failure: the connection is not used again.
     public override bool TryReopen() => false;
 
     public override void Dispose()
@@ -116,18 +118,20 @@ internal sealed class PostgresDatabase : StoreDatabase
 
     private void CreateTables(string schema)
     {
-        // Creating needs rights that a role may have had only at the first start.
+        // Nothing is created if the tables already exist. Creating needs privileges that the role may have had only at the first start.
         if (Query("SELECT ''::bytea, ''::bytea WHERE to_regclass($1) IS NOT NULL", $"\"{schema}\".awaited").Count > 0)
         {
             return;
         }
 
-        // Each group changes rows of default and counters. Room in their pages lets the server do that without new index entries.
+        // Every commit group updates rows of the tables "default" and "counters". Free space in their pages (fillfactor) lets the server update the rows
+        // without new index entries.
         var tables = _tables.Select((table, index) => $"CREATE TABLE IF NOT EXISTS {table} (k bytea PRIMARY KEY, v bytea NOT NULL)"
             + ((StoreTable)index is StoreTable.Default or StoreTable.Counters ? " WITH (fillfactor = 50)" : ""));
         var hasSchema = Query("SELECT ''::bytea, ''::bytea FROM pg_namespace WHERE nspname = $1", schema).Count > 0;
 
-        // A compressed blob stays in its row if it fits into a page. A server without lz4 stores blobs as they are, because its other method is slow.
+        // A compressed blob stays in its row if it fits into a page. A server without lz4 stores blobs as they are, because its other compression method (pglz)
+        // is slow.
         var octets = _tables[(int)StoreTable.Octets];
         _writer.Execute($"""
             {(hasSchema ? "" : $"CREATE SCHEMA \"{schema}\";")} {string.Join(';', tables)};

@@ -5,25 +5,27 @@ namespace MailProxy.Store.Engine.Postgres;
 /// <summary>Settings of the engine <c>database</c>.</summary>
 public sealed class PostgresOptions
 {
-    // Each full buffer costs a system call, and wakes the server.
+    // The write buffer is large, because each full buffer costs a system call and wakes the server.
     private const int WriteBufferOctets = 64 * 1024;
 
     /// <summary>
-    /// Connection string as Npgsql reads it, e.g. Host=db1,db2;Database=mail;Username=store;SSL Mode=VerifyFull. Of several hosts, the store uses the primary.
-    /// Keep the password in PasswordFile, or in an environment variable as ${NAME}. Do not connect through a pooler.
+    /// Connection string as Npgsql reads it, e.g. Host=db1,db2;Database=mail;Username=store;SSL Mode=VerifyFull. If several hosts are listed, the store uses
+    /// the primary. Keep the password in PasswordFile, or in an environment variable as ${NAME}. Do not connect through a connection pooler.
     /// </summary>
     public string ConnectionString { get; set; } = "";
 
     /// <summary>File with the password on its first line. It is read at the start.</summary>
     public string PasswordFile { get; set; } = "";
 
-    /// <summary>Schema of the store's tables. The store creates it and them. Each store needs a schema of its own.</summary>
+    /// <summary>Schema of the store's tables. The store creates the schema and the tables. Each store needs its own schema.</summary>
     public string Schema { get; set; } = "mailproxy_store";
 
-    /// <summary>Returns the wrong setting and what to do, or null. The text never repeats the connection string, which may have a password.</summary>
+    /// <summary>
+    /// Returns a text that names an invalid setting and how to fix it, or null. The text never includes the connection string, which may contain a password.
+    /// </summary>
     internal string? FindProblem()
     {
-        // PostgreSQL cuts names at 63 octets.
+        // PostgreSQL truncates names to 63 octets.
         if (Schema.Length is 0 or > 63 || !Schema.All(letter => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter == '_'))
         {
             return $"{nameof(Schema)}: use 1 to 63 lower-case letters, digits and underscores.";
@@ -41,14 +43,15 @@ public sealed class PostgresOptions
         }
     }
 
-    /// <exception cref="IOException">The password's file cannot be read.</exception>
+    /// <exception cref="IOException">The password file cannot be read.</exception>
     internal NpgsqlDataSource CreateSource()
     {
         var settings = new NpgsqlConnectionStringBuilder(ConnectionString) { MaxAutoPrepare = 200, AutoPrepareMinUsages = 1, NoResetOnClose = true };
         settings.ApplicationName ??= "mailproxy store";
         settings.WriteBufferSize = Math.Max(settings.WriteBufferSize, WriteBufferOctets);
 
-        // Each statement finds its rows by the primary key. A plan that was made while a table was small would read the whole table.
+        // Each statement finds its rows by the primary key. Other scans are disabled, because a plan that was cached while a table was small would keep reading
+        // the whole table.
         settings.Options += " -c enable_seqscan=off -c enable_bitmapscan=off -c plan_cache_mode=force_generic_plan -c jit=off";
         if (!settings.ShouldSerialize("GSS Encryption Mode"))
         {

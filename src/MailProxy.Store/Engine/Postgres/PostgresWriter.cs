@@ -4,11 +4,11 @@ namespace MailProxy.Store.Engine.Postgres;
 
 /// <summary>
 /// The only connection that writes a store's tables. It holds an advisory lock, so a second node cannot open the store while this connection lives. If the
-/// connection fails, the store must start again, because another node may have changed the tables.
+/// connection fails, the store must restart, because another node may have changed the tables.
 /// </summary>
 internal sealed class PostgresWriter : IDisposable
 {
-    // The server ends the session of a node that is silent for 5 s, so that another node can take over. The writer speaks every second.
+    // The server ends the session of a node that is silent for 5 s, so that another node can take over. This class sends a heartbeat every second.
     private const string Session = """
         SELECT set_config(name, '5000', false) FROM pg_settings
             WHERE name IN ('idle_session_timeout', 'idle_in_transaction_session_timeout', 'tcp_user_timeout');
@@ -72,7 +72,7 @@ internal sealed class PostgresWriter : IDisposable
         }
     }
 
-    /// <param name="sql">Statements without values from users.</param>
+    /// <param name="sql">SQL statements. They must not contain user input.</param>
     public void Execute(string sql) => Run(connection =>
     {
         using var command = new NpgsqlCommand(sql, connection);
@@ -85,12 +85,13 @@ internal sealed class PostgresWriter : IDisposable
         _heartbeat.Join();
         try
         {
-            // The server would release the lock a moment after the connection's end, which may be too late for a start that follows at once.
+            // The lock is released explicitly. Otherwise, the server would release it a moment after the disconnect, which may be too late for an immediate
+            // restart.
             Execute("SELECT pg_advisory_unlock_all()");
         }
         catch (DatabaseException)
         {
-            // The lock has gone with the connection.
+            // The connection is lost, which releases the lock too.
         }
 
         _connection.Dispose();
@@ -108,7 +109,7 @@ internal sealed class PostgresWriter : IDisposable
         }
         catch (DatabaseException)
         {
-            // Lost has completed.
+            // The task Lost has already reported the failure.
         }
     }
 }

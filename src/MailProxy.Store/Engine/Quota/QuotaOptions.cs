@@ -14,11 +14,11 @@ public sealed class QuotaOptions
     [Range(0, double.PositiveInfinity)]
     public long Messages { get; set; }
 
-    /// <summary>A user gets a message from the store when new mail brings the user to this percentage of a limit. 0: no warning.</summary>
+    /// <summary>The store sends a warning to a user when new mail raises the user's usage to this percentage of a limit. 0: no warning.</summary>
     [Range(0, 100)]
     public int WarnPercent { get; set; } = 90;
 
-    /// <summary>Other limits for some users and domains. A user's own entry wins over the domain's.</summary>
+    /// <summary>Different limits for some users and domains. A user's own entry takes precedence over the domain's entry.</summary>
     public List<QuotaRule> Rules { get; set; } = [];
 
     internal IEnumerable<string> Validate(string path) => SettingRanges.Validate(this, path).Concat(Rules.Index().SelectMany(rule =>

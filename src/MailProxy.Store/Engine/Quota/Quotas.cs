@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Engine.Quota;
 
-/// <summary>Checks users' limits, and warns users who come near them. Each copy of a message counts, even if the disk has it only once.</summary>
+/// <summary>Checks users' quotas, and warns users who are close to them. Each copy of a message counts, even if the disk has it only once.</summary>
 internal sealed class Quotas(StoreParts parts)
 {
     private readonly QuotaOptions _options = parts.Options.Quota;
@@ -9,14 +9,14 @@ internal sealed class Quotas(StoreParts parts)
 
     public bool HasLimit(string user) => LimitOf(user) != default;
 
-    /// <summary>Returns null if the user has no limit. This method may read the database.</summary>
+    /// <summary>Returns a user's usage and quota, or null if the user has no quota. This method may read the database.</summary>
     public async ValueTask<QuotaState?> ReadAsync(string user, CancellationToken cancellationToken) => !HasLimit(user) ? null : new(
         parts.Users.Read(user, state => Sum(state.Mailboxes.Values, mailbox => mailbox.Counters.Usage))
             ?? await parts.ChangeUserAsync(user, PendingUsage, cancellationToken),
         LimitOf(user));
 
-    /// <summary>Call this before a change adds mail that the user has asked for.</summary>
-    /// <exception cref="StoreFaultException">The user would have too much.</exception>
+    /// <summary>Checks the user's quota. Call this before a change adds mail at the user's own request.</summary>
+    /// <exception cref="StoreFaultException">The added mail would exceed the quota.</exception>
     public void MustHaveRoom(CommitGroup group, UserState user, Usage added)
     {
         if (HasLimit(user.Name) && PendingUsage(group, user).Plus(added.Messages, added.Octets).Exceeds(LimitOf(user.Name)))
@@ -25,12 +25,12 @@ internal sealed class Quotas(StoreParts parts)
         }
     }
 
-    /// <summary>Call this after a change has added mail. Returns true if that mail has brought the user to the percentage of the warning.</summary>
+    /// <summary>Call this after a change has added mail. Returns true if that mail has raised the user's usage to the warning threshold.</summary>
     public bool NeedsWarning(CommitGroup group, UserState user, long octets, int copies = 1) =>
         _options.WarnPercent > 0 && LimitOf(user.Name) is var limit && limit != default && PendingUsage(group, user) is var used
         && used.Reaches(limit, _options.WarnPercent) && !used.Plus(-copies, -copies * octets).Reaches(limit, _options.WarnPercent);
 
-    /// <summary>Puts a warning into the user's INBOX. If that fails, the user gets none.</summary>
+    /// <summary>Puts a warning into the user's INBOX. A failure is not retried.</summary>
     public async Task WarnAsync(string user)
     {
         var now = parts.Base.Time.GetUtcNow();

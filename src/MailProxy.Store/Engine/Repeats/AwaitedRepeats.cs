@@ -6,7 +6,7 @@ namespace MailProxy.Store.Engine.Repeats;
 /// </summary>
 internal sealed class AwaitedRepeats
 {
-    // Reading all entries could delay the start by seconds. So each delivery reads this many, until all are read.
+    // The number of rows of the table "taken" that each delivery loads, until all are loaded. Loading all rows at once could delay startup by seconds.
     private const int PageRows = 64;
 
     private static readonly byte[] End = StoreKeys.Behind(RecentDeliveryKeys.DeliveryPrefix)!;
@@ -33,7 +33,7 @@ internal sealed class AwaitedRepeats
         }
         catch (RocksDbException)
         {
-            // A damaged entry of another user must not stop this delivery. From now on, each delivery reads its own entry.
+            // A damaged entry of another user must not stop this delivery. From now on, each delivery looks up its own entry in the database.
             _isUnreadable = true;
         }
 

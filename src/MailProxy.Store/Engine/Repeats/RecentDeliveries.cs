@@ -5,14 +5,14 @@ namespace MailProxy.Store.Engine.Repeats;
 /// its delivery, so a crash keeps both or neither. Each batch also removes some old entries, so that no single delivery has to remove many. Only the
 /// committer's thread may use this class, except for IsOn, Now, DigestOf and Read. DigestOf and Read see only durable entries.
 /// </summary>
-/// <param name="mayList">True if deliveries may share a row by time. Store layout 3 has no such rows.</param>
+/// <param name="mayList">True if one row of the index by time may list several deliveries. Store layout 3 has no such rows.</param>
 internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, TimeProvider time, bool mayList)
 {
     // A batch removes up to 16 old entries, and two more for each new entry, so that the table can shrink even when few messages arrive.
     private const int RemovedForEachAdded = 2;
     private const int RemovedAtLeast = 16;
 
-    // A row with this many entries stays below 2 kB. PostgreSQL would compress a longer one.
+    // The maximum number of deliveries in one row of the index by time. The row then stays below 2 kB. PostgreSQL would compress a longer row.
     private const int ListedInRow = 20;
 
     private readonly Dictionary<byte[], RecentDelivery> _pending = new(KeyComparer.Instance);
@@ -21,7 +21,7 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
     // entries.
     private byte[] _oldest = RecentDeliveryKeys.Oldest;
 
-    // No entry with this time or an earlier one is left. Until the next second begins, there is nothing to search for.
+    // All entries up to this time have been removed. This lets the cleanup skip its search until the next second begins.
     private long? _removedUntil;
 
     private readonly AwaitedRepeats _awaited = new(database);
@@ -194,5 +194,5 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
 /// <param name="Seconds">The time of the delivery, in seconds since 1970. If the proxy has reported that the sender got no reply, the time of that
 /// report.</param>
 /// <param name="IsAwaited">True if the sender did not get the reply, so that the next equal message is a repeat.</param>
-/// <param name="Attempt">The name that the proxy gave to the delivery (<see cref="DeliveryId.Attempt"/>).</param>
+/// <param name="Attempt">The id that the proxy gave to the delivery (<see cref="DeliveryId.Attempt"/>).</param>
 public sealed record RecentDelivery(byte[] Digest, long Seconds, bool IsAwaited = false, string Attempt = "");

@@ -1,14 +1,14 @@
 namespace MailProxy.Store.Engine.Repeats;
 
 /// <summary>
-/// Makes and reads the rows of recent deliveries in the database table <c>taken</c>. Each delivery has a row with a U key, and is in a row with a T key:
+/// Makes and reads the rows of recent deliveries in the database table <c>taken</c>. Each delivery has its own U row, and is also listed in a T row:
 /// <code>
 /// "U" user NUL digest      = time [awaited name]
 /// "T" time user NUL digest = (no value)
 /// "T" time NUL random      = several U keys, each after its length
 /// </code>
 /// A U key finds a message, and T keys find the oldest deliveries. The time has 8 octets: big-endian in keys, and little-endian in values. The octet
-/// <c>awaited</c> is 1 if a repeat is expected. The proxy's name for the delivery comes last.
+/// <c>awaited</c> is 1 if a repeat is expected. The last field, <c>name</c>, is the proxy's id for the delivery.
 /// </summary>
 internal static class RecentDeliveryKeys
 {

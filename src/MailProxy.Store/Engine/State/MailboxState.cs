@@ -45,7 +45,7 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
         }
     }
 
-    /// <summary>Raised on a pool thread after a change was published.</summary>
+    /// <summary>Raised on a thread-pool thread after a change was published.</summary>
     public event Action? Changed;
 
     public ListedKeywords ListedKeywords => LazyInitializer.EnsureInitialized(ref field, static () => new());
@@ -183,7 +183,7 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
     /// <summary>Adds or replaces the message with this UID. Null removes the message. The change is not durable yet.</summary>
     public void SetPending(uint uid, StoredMessage? message) => _pending[uid] = message;
 
-    /// <summary>Notes that the pending changes add messages, or remove them if the numbers are negative.</summary>
+    /// <summary>Adds to the mailbox's pending number of messages and their size. The arguments are negative for removed messages.</summary>
     public void AddPendingUsage(long messages, long octets) => PendingCounters = PendingCounters with { Usage = PendingCounters.Usage?.Plus(messages, octets) };
 
     /// <summary>Returns the usage with the pending changes. A mailbox that was never counted is counted now.</summary>
@@ -225,7 +225,7 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
     {
         WriteCounters(batch);
 
-        // The rows are written even for a deleted mailbox, because they tell the sweeper which hard links to remove.
+        // The rows are written even for a deleted mailbox, because they tell the background cleanup (Sweeper) which hard links to remove.
         foreach ((var uid, var message) in _pending)
         {
             batch.Set(StoreTable.Messages, StoreKeys.Message(Id, uid), message is { } present ? StoreRecords.Write(present) : null);

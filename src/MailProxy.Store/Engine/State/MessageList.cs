@@ -4,12 +4,12 @@ using System.Runtime.CompilerServices;
 namespace MailProxy.Store.Engine.State;
 
 /// <summary>
-/// An immutable list of messages, sorted by UID. A changed list shares all untouched chunks with the list that it was made from. So sessions need no copy of
-/// their own, and find changes without looking at every message.
+/// An immutable list of messages, sorted by UID. A changed list shares all untouched chunks with the list that it was made from. So sessions need no private
+/// copy, and can find changes without looking at every message.
 /// </summary>
 public sealed class MessageList : IReadOnlyList<MessageEntry>
 {
-    // A change copies one chunk of 16 KiB and the list of the chunks.
+    // The maximum number of messages in a chunk. A change copies only one chunk (16 KiB) and the array of chunks.
     private const int ChunkLength = 256;
 
     private readonly StoredMessage[][] _chunks;
@@ -71,7 +71,7 @@ public sealed class MessageList : IReadOnlyList<MessageEntry>
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    /// <summary>The messages in pieces, for loops that must be fast.</summary>
+    /// <summary>The list's chunks, for loops that must be fast.</summary>
     internal ReadOnlySpan<StoredMessage[]> Chunks => _chunks;
 
     internal static MessageList Join(IEnumerable<Builder> parts) => new([.. parts.SelectMany(part => part.Finish())]);
@@ -125,8 +125,8 @@ public sealed class MessageList : IReadOnlyList<MessageEntry>
     }
 
     /// <summary>
-    /// Adds a message whose UID is higher than all others. The message begins a new chunk, which takes in the chunks before it that are no longer than itself.
-    /// On average, a delivery then copies 4 messages instead of 128.
+    /// Adds a message whose UID is higher than all others. The message begins a new chunk. Preceding chunks are merged into the new chunk as long as each is no
+    /// longer than the new chunk so far. On average, a delivery then copies 4 messages instead of 128.
     /// </summary>
     private MessageList Append(in StoredMessage message)
     {
@@ -224,5 +224,5 @@ public sealed class MessageList : IReadOnlyList<MessageEntry>
 /// <summary>A difference between two lists of messages.</summary>
 /// <param name="Before">The message's index in the earlier list, or -1 if the message is new.</param>
 /// <param name="After">The message's index in the later list, or -1 if the message is gone.</param>
-/// <param name="Message">The message as it was seen last.</param>
+/// <param name="Message">The message from the later list, or from the earlier list if the message is gone.</param>
 internal readonly record struct MessageChange(int Before, int After, StoredMessage Message);

@@ -21,7 +21,7 @@ internal sealed class UserCache(StoreDatabase database, LoadedMailboxes loaded, 
 
         try
         {
-            // The database has the latest data. If a change were still waiting to be written, the user would already be in memory.
+            // The database is up to date for this user, because a user with unwritten changes would still be in memory.
             user.Load(database);
         }
         catch

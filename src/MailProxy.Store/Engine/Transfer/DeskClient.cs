@@ -3,14 +3,16 @@ using System.Runtime.CompilerServices;
 
 namespace MailProxy.Store.Engine.Transfer;
 
-/// <summary>The desk of a store that runs in another process (<see cref="DeskServer"/>). It takes one request.</summary>
+/// <summary>
+/// Exports and imports mail through the control socket of a store in another process (<see cref="DeskServer"/>). Each object can make one request.
+/// </summary>
 public sealed class DeskClient : IMailDesk
 {
     private readonly NetworkStream _stream;
 
     private DeskClient(Socket socket) => _stream = new(socket, ownsSocket: true);
 
-    /// <summary>Returns null if no store runs in this data folder, or if this user may not ask it.</summary>
+    /// <summary>Connects to the store. Returns null if no store runs in this data folder, or if the process has no permission to connect.</summary>
     public static async Task<DeskClient?> TryConnectAsync(string data, CancellationToken stop)
     {
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -46,7 +48,7 @@ public sealed class DeskClient : IMailDesk
         }
         catch (IOException error) when (error.InnerException is SocketException)
         {
-            // The store has stopped reading. Its answer says why.
+            // The store has stopped reading. Its response, which is read below, gives the reason.
         }
 
         await MailTar.ReadAsync(_stream, TakeCounts, maxOctets: 0, stop).CountAsync(stop);

@@ -3,8 +3,8 @@ using System.Net.Sockets;
 namespace MailProxy.Store.Engine.Transfer;
 
 /// <summary>
-/// Offers a running store's desk at the Unix socket <c>control</c> in its data folder. Only the store's own user and root can connect. A request is a line of
-/// JSON. Mail goes in both directions as <see cref="MailTar"/>.
+/// Serves export and import requests for a running store, on the Unix socket <c>control</c> in its data folder. Only the store's system account and root can
+/// connect. A request is a line of JSON. Mail is sent in both directions in the format of <see cref="MailTar"/>.
 /// </summary>
 public sealed class DeskServer : IAsyncDisposable
 {
@@ -20,7 +20,10 @@ public sealed class DeskServer : IAsyncDisposable
         _accepting = AcceptAsync();
     }
 
-    /// <summary>Returns null if the system has no such sockets, or if the folder's path is too long for one. Commands then need a stopped store.</summary>
+    /// <summary>
+    /// Starts the server. Returns null on Windows, or if the socket cannot be created, for example because its path is too long. Operators' commands then work
+    /// only while the store is stopped.
+    /// </summary>
     public static DeskServer? TryStart(StoreEngine engine)
     {
         if (OperatingSystem.IsWindows())
@@ -32,7 +35,7 @@ public sealed class DeskServer : IAsyncDisposable
         var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            // Nobody can connect before the socket listens, so there is no moment with wider rights.
+            // The socket's permissions are set before Listen. Nobody can connect earlier, so there is no race.
             File.Delete(path);
             listener.Bind(new UnixDomainSocketEndPoint(path));
             File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
@@ -100,7 +103,7 @@ public sealed class DeskServer : IAsyncDisposable
         }
     }
 
-    // A failure becomes the answer's last item.
+    // An error is reported as the last item of the response.
     private async IAsyncEnumerable<MailItem> AnswerAsync(MailRequest request, Stream input)
     {
         await using var items = ItemsAsync(request, input).GetAsyncEnumerator(_stop.Token);

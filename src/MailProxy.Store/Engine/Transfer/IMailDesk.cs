@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace MailProxy.Store.Engine.Transfer;
 
-/// <summary>Takes mail out of a store and puts mail in, for operators' commands. The store may be in this process or in another.</summary>
+/// <summary>Exports mail from a store and imports mail into it, for operators' commands. The store may be in this process or in another.</summary>
 public interface IMailDesk : IAsyncDisposable
 {
     /// <exception cref="IOException">The mail cannot be read.</exception>
@@ -11,6 +11,6 @@ public interface IMailDesk : IAsyncDisposable
 
     /// <summary>Adds mail, and deletes nothing. If the call fails, everything before the failure is imported.</summary>
     /// <exception cref="IOException">The mail cannot be read.</exception>
-    /// <exception cref="StoreFaultException">The store has refused something.</exception>
+    /// <exception cref="StoreFaultException">The store has refused an item.</exception>
     Task ImportAsync(IAsyncEnumerable<MailItem> items, TransferCounts counts, CancellationToken stop);
 }

@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 
 namespace MailProxy.Store.Engine.Transfer;
 
-/// <summary>The desk of a store in this process.</summary>
-/// <param name="ownsEngine">True if disposing the desk closes the store.</param>
+/// <summary>Exports and imports mail for a store that is open in this process.</summary>
+/// <param name="ownsEngine">True if disposing this object closes the store.</param>
 public sealed class MailDesk(StoreEngine engine, bool ownsEngine) : IMailDesk
 {
     public long MaxMessageOctets => engine.Parts.Options.MaxMessageOctets;
@@ -39,9 +39,9 @@ public sealed class MailDesk(StoreEngine engine, bool ownsEngine) : IMailDesk
     }
 }
 
-/// <param name="User">Null for the mail of all users.</param>
-/// <param name="Since">The first moment of a search of the archive.</param>
-/// <param name="Until">The first moment after that search.</param>
+/// <param name="User">The user whose mail is wanted, or null for all users.</param>
+/// <param name="Since">The start of the time range for a search of the archive (inclusive).</param>
+/// <param name="Until">The end of the time range (exclusive).</param>
 public sealed record MailRequest(MailRequestKind Kind, string? User = null, DateTimeOffset Since = default, DateTimeOffset Until = default);
 
 public enum MailRequestKind

@@ -1,9 +1,10 @@
 namespace MailProxy.Store.Engine.Transfer;
 
-/// <summary>Reads users' mail while they work with it.</summary>
+/// <summary>Exports users' mail while the store continues to serve the users.</summary>
 internal sealed class MailExport(StoreParts parts)
 {
-    // A user's mailboxes are read again for new messages, up to this many times. Otherwise a message could be missed that is moved to a mailbox that was read.
+    // The maximum number of passes over a user's mailboxes. Later passes read only new messages. With one pass, the export would miss a message that is moved
+    // into a mailbox that was already read.
     private const int Passes = 4;
 
     private const int UsersPerPage = 1_000;

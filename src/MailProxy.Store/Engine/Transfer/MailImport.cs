@@ -5,12 +5,12 @@ using MailProxy.Store.Imap.Commands;
 namespace MailProxy.Store.Engine.Transfer;
 
 /// <summary>
-/// Adds mail to a store, and deletes nothing. A mailbox that has never had a message takes over UIDVALIDITY and UIDs. A message is left out if its mailbox
-/// already has one with the same date and content, so an import can be repeated.
+/// Imports mail into a store, and deletes nothing. A mailbox that has never had a message adopts the imported UIDVALIDITY and UIDs. A message is skipped if its
+/// mailbox already has one with the same date and content, so an import is idempotent.
 /// </summary>
 internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
 {
-    // So many messages are written with one sync.
+    // The maximum number of messages that are written with one sync.
     private const int Together = 64;
 
     private const uint MaxNumber = int.MaxValue;
@@ -23,7 +23,7 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
     private uint _wantedUidValidity;
     private long _messagesBefore;
 
-    /// <exception cref="StoreFaultException">The store has refused something. Everything before it is imported.</exception>
+    /// <exception cref="StoreFaultException">The store has refused an item. All earlier items are imported.</exception>
     public async Task RunAsync(IAsyncEnumerable<MailItem> items, CancellationToken stop)
     {
         try
@@ -60,7 +60,7 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
 
         (_wantedUidValidity, _messagesBefore) = (source.UidValidity, counts.Messages);
 
-        // Numbers near the end of their range would leave none for new messages and mailboxes. Such a mailbox gets new numbers.
+        // A UIDNEXT or UIDVALIDITY near its maximum would leave no values for new messages and mailboxes. Such a mailbox gets a new UIDVALIDITY and new UIDs.
         if (source.UidNext > MaxNumber || source.UidValidity > Math.Max(MaxNumber, _parts.Base.Time.GetUtcNow().ToUnixTimeSeconds()))
         {
             source = source with { UidValidity = 0 };
@@ -79,7 +79,8 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
     {
         group.MustServe(user.Name);
 
-        // No two mailboxes of a user may have the same UIDVALIDITY, because MAILBOXID is made from it. One that has never had a message gives way.
+        // No two mailboxes of a user may have the same UIDVALIDITY, because MAILBOXID is made from it. If another mailbox has the wanted value but has never
+        // had a message, that mailbox gets a new UIDVALIDITY.
         var twins = user.PendingMailboxes.Where(pair => pair.Value.Mailbox?.UidValidity == uidValidity).ToList();
         if (uidValidity == 0 || !IsUnused(user.PendingMailboxes.GetValueOrDefault(name)) || twins.Exists(twin => twin.Key == name || !IsUnused(twin.Value)))
         {
@@ -131,7 +132,8 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
         }
     }
 
-    // A restored message mostly still has its UID, so that one is tried first.
+    // Returns the UID of a message with the same content as the draft, or null. The UID "likely" is tried first, because a restored message usually keeps its
+    // UID.
     private uint? FindEqual(List<uint> uids, MessageDraft draft, uint likely)
     {
         using var content = draft.OpenContent();
@@ -204,7 +206,8 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
         }
     }
 
-    // A user who has scripts keeps them and the choice of the active one, and gets the missing ones as far as there is room.
+    // Imports Sieve scripts. If the user already has scripts, these scripts and the choice of the active one are kept. Missing scripts are added up to the
+    // limit.
     private async Task AddScriptsAsync(string user, UserScripts saved, CancellationToken stop)
     {
         await engine.OpenUserAsync(user, stop);

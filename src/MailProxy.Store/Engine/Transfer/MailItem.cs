@@ -2,7 +2,7 @@ using MailProxy.Store.Engine.Filters;
 
 namespace MailProxy.Store.Engine.Transfer;
 
-/// <summary>An item of mail on its way into a store or out of it. Each mailbox is followed by its messages, in the order of their UIDs.</summary>
+/// <summary>An item in an export or import of mail. Each mailbox is followed by its messages, in the order of their UIDs.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "item")]
 [JsonDerivedType(typeof(MailboxItem), "mailbox")]
 [JsonDerivedType(typeof(MessageItem), "message")]
@@ -12,15 +12,15 @@ namespace MailProxy.Store.Engine.Transfer;
 [JsonDerivedType(typeof(EndItem), "end")]
 public abstract record MailItem
 {
-    /// <summary>A message's content. It can be read until the next item is taken.</summary>
+    /// <summary>A message's content. It can be read only until the next item is requested.</summary>
     [JsonIgnore]
     public Stream? Content { get; set; }
 
-    /// <summary>The SHA-256 digest of the content, if the item has been in a file.</summary>
+    /// <summary>The SHA-256 digest of the content, if the item was written to or read from a tar file.</summary>
     public string? Sha256 { get; set; }
 }
 
-/// <param name="UidValidity">0 if the mailbox has none yet.</param>
+/// <param name="UidValidity">The mailbox's UIDVALIDITY, or 0 if it has none yet.</param>
 public sealed record MailboxItem(string User, string Name, SpecialUse SpecialUse, uint UidValidity, uint UidNext) : MailItem;
 
 /// <param name="HasCrlf">False if the content may have bare line feeds, as files on Unix have.</param>
@@ -31,8 +31,8 @@ public sealed record SubscriptionsItem(string User, IReadOnlyList<string> Names)
 public sealed record ScriptsItem(string User, UserScripts Scripts) : MailItem;
 
 /// <summary>A message of the archive.</summary>
-/// <param name="Id">A name for the message that no other in this store's archive has.</param>
-/// <param name="Place">The name of its object in the bucket, or an empty string if it is on the store.</param>
+/// <param name="Id">The message's id, which is unique in this store's archive.</param>
+/// <param name="Place">The name of the message's object in the bucket, or an empty string if the message is on the store's disk.</param>
 public sealed record ArchivedItem(string Id, DateTimeOffset Time, long Size, string Place) : MailItem;
 
 /// <summary>The last item of a complete stream.</summary>

@@ -5,14 +5,14 @@ using MailProxy.Store.Engine.Maildir;
 namespace MailProxy.Store.Engine.Transfer;
 
 /// <summary>
-/// Mail as a tar file, which is the format of backups. Each item is an entry, whose comment has the item as JSON. A message is a file
-/// <c>USER/MAILBOX/UID.eml</c>, so <c>tar</c> can unpack it. The names of entries are only for people: a restore does not use them as paths.
+/// Reads and writes mail as a tar file, which is the format of backups. Each item is a tar entry, whose PAX comment contains the item as JSON. A message is a
+/// file <c>USER/MAILBOX/UID.eml</c>, so <c>tar</c> can unpack it. The names of entries are only for people: a restore does not use them as paths.
 /// </summary>
 public static class MailTar
 {
     private const string Comment = "comment";
 
-    /// <summary>Writes items, and an <see cref="EndItem"/> with what was counted, unless the items have one.</summary>
+    /// <summary>Writes the items. If they include no <see cref="EndItem"/>, appends one with the counts.</summary>
     public static async Task WriteAsync(IAsyncEnumerable<MailItem> items, Stream output, TransferCounts counts, CancellationToken stop)
     {
         await using var tar = new TarWriter(output, leaveOpen: true);
@@ -42,9 +42,9 @@ public static class MailTar
         await tar.WriteEntryAsync(EntryOf(new EndItem(counts), folder), stop);
     }
 
-    /// <summary>Reads the items before the end.</summary>
-    /// <param name="ended">Gets what the writer has counted.</param>
-    /// <param name="maxOctets">A larger message is refused before it is read into memory.</param>
+    /// <summary>Reads all items except the final <see cref="EndItem"/>.</summary>
+    /// <param name="ended">A callback that receives the writer's counts from the final item.</param>
+    /// <param name="maxOctets">The maximum size of a message. A larger message is refused before it is read into memory.</param>
     /// <exception cref="IOException">The stream is damaged or incomplete, or its writer has reported an error.</exception>
     public static async IAsyncEnumerable<MailItem> ReadAsync(
         Stream input, Action<TransferCounts>? ended, long maxOctets, [EnumeratorCancellation] CancellationToken stop)
@@ -64,7 +64,7 @@ public static class MailTar
         }
     }
 
-    // No such folder begins with a dot, so none has the name of the file .scripts.
+    // A mailbox's folder never begins with a dot, so it cannot collide with the file ".scripts".
     private static string FolderOf(MailboxItem mailbox) => $"{MaildirNames.OfUser(mailbox.User)}/{MaildirNames.Shorten(MaildirNames.Dotted(mailbox.Name))}";
 
     private static PaxTarEntry EntryOf(MailItem item, string folder)
@@ -85,7 +85,7 @@ public static class MailTar
         };
     }
 
-    // One message at a time is in memory, so that a damaged one is noticed before anybody uses it.
+    // Reads the next item. A message is read into memory completely, so that damage is detected before the message is used.
     private static async Task<MailItem> NextAsync(TarReader tar, long maxOctets, CancellationToken stop)
     {
         try

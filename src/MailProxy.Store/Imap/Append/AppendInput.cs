@@ -3,8 +3,8 @@ using MailProxy.Store.Imap.Commands;
 namespace MailProxy.Store.Imap.Append;
 
 /// <summary>
-/// The arguments of APPEND as they arrive. Short literals are part of the text. The text ends after the size of a long literal, which is then the session's
-/// <see cref="ImapSession.Literal"/>.
+/// Reads the arguments of APPEND as they arrive. Short literals are included in the buffered command text. The buffered text ends after the size of a long
+/// literal. That unread literal is in <see cref="ImapSession.Literal"/>.
 /// </summary>
 internal sealed class AppendInput(ImapSession session, ReadOnlyMemory<byte> arguments)
 {
@@ -85,7 +85,7 @@ internal sealed class AppendInput(ImapSession session, ReadOnlyMemory<byte> argu
         return reader.TryRead((byte)'{') && reader.TryReadNumber(out long size) && Advance(reader) && (TryRead("+}\r\n") || TryRead("}\r\n")) ? size : null;
     }
 
-    /// <summary>Passes a literal's octets on. Returns false if the command is malformed after them.</summary>
+    /// <summary>Passes a literal's octets to a callback. Returns false if the command text after the literal is malformed.</summary>
     public async ValueTask<bool> ReadLiteralAsync(long size, Func<ReadOnlyMemory<byte>, CancellationToken, ValueTask> take)
     {
         if (!AtEnd || session.Literal is not { } literal)

@@ -5,7 +5,7 @@ namespace MailProxy.Store.Imap.Append;
 /// </summary>
 internal sealed class BinaryMessage : IAsyncDisposable
 {
-    // So many octets make one line of 76 characters.
+    // The number of octets that base64 encodes as one line of 76 characters.
     private const int LineOctets = 57;
 
     private FileStream? _spool;
@@ -17,7 +17,7 @@ internal sealed class BinaryMessage : IAsyncDisposable
         {
             if (_spool is null)
             {
-                // Only this user can read the file. It loses its name at once, so that a crash leaves nothing behind.
+                // Only the store's system account can read the temporary file. The file is unlinked at once, so that a crash leaves nothing behind.
                 var path = Path.GetTempFileName();
                 _spool = new(path, FileMode.Open, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0);
                 File.Delete(path);

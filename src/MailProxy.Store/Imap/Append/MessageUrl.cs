@@ -4,14 +4,14 @@ using MailProxy.Store.Imap.Fetch;
 namespace MailProxy.Store.Imap.Append;
 
 /// <summary>
-/// The octets that a URL without a host names in the user's own mail (RFC 5092): <c>/Drafts;UIDVALIDITY=7/;UID=20/;SECTION=1.2/;PARTIAL=0.100</c>. A URL
-/// without a mailbox means the selected one.
+/// The part of a user's mail to which an IMAP URL without a host refers (RFC 5092): <c>/Drafts;UIDVALIDITY=7/;UID=20/;SECTION=1.2/;PARTIAL=0.100</c>. A URL
+/// without a mailbox refers to the selected mailbox.
 /// </summary>
 internal sealed partial class MessageUrl(Stream content, List<OctetRange> ranges) : IAsyncDisposable
 {
     public long Size => ranges.Sum(range => range.Length);
 
-    /// <summary>Returns null if the URL is malformed or leads nowhere.</summary>
+    /// <summary>Returns null if the URL is malformed or its target does not exist.</summary>
     public static async ValueTask<MessageUrl?> OpenAsync(ImapSession session, string text)
     {
         var url = Pattern().Match(text);
@@ -42,7 +42,7 @@ internal sealed partial class MessageUrl(Stream content, List<OctetRange> ranges
         long? Number(string group) => url.Groups[group].Success ? long.Parse(url.Groups[group].Value, CultureInfo.InvariantCulture) : null;
     }
 
-    /// <summary>Returns a URL in a form that cannot end the response code which repeats it.</summary>
+    /// <summary>Makes a URL safe for use in a response code. Characters that could end the code, such as <c>]</c>, are replaced with <c>?</c>.</summary>
     public static string Printable(string text) =>
         text.Length == 0 ? "/" : string.Concat(text.Select(letter => letter is > ' ' and <= '~' and not ']' ? letter : '?'));
 

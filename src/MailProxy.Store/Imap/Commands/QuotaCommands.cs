@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Imap.Commands;
 
-/// <summary>GETQUOTA and GETQUOTAROOT (RFC 9208). A user with a limit has one quota root for all mailboxes. Its name is empty.</summary>
+/// <summary>GETQUOTA and GETQUOTAROOT (RFC 9208). A user with a limit has one quota root for all mailboxes. The root's name is the empty string.</summary>
 internal static class QuotaCommands
 {
     public static async ValueTask<ImapReply> GetAsync(ImapSession session, ImapCommand command)

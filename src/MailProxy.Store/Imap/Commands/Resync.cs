@@ -2,11 +2,13 @@ using MailProxy.Store.Imap.Fetch;
 
 namespace MailProxy.Store.Imap.Commands;
 
-/// <summary>What a client remembers of a mailbox, so that SELECT can send only the changes (RFC 7162 3.2.5).</summary>
+/// <summary>The client's cached state of a mailbox (QRESYNC), which lets SELECT send only the changes (RFC 7162 3.2.5).</summary>
 /// <param name="Uids">The UIDs that the client knows, or null for all.</param>
 internal sealed record Resync(uint UidValidity, ulong ModSeq, ImapSequenceSet? Uids)
 {
-    /// <summary>Reads <c>"(" uidvalidity SP mod-sequence [SP known-uids] [SP "(" numbers SP uids ")"] ")"</c>. The last part is only a hint.</summary>
+    /// <summary>
+    /// Reads <c>"(" uidvalidity SP mod-sequence [SP known-uids] [SP "(" numbers SP uids ")"] ")"</c>. The last list is only a hint from the client.
+    /// </summary>
     public static Resync? TryRead(ref ImapArgumentReader arguments)
     {
         if (!arguments.TryRead((byte)'(') || !arguments.TryReadNumber(out uint validity) || !arguments.TryReadSpace()
@@ -28,8 +30,8 @@ internal sealed record Resync(uint UidValidity, ulong ModSeq, ImapSequenceSet? U
     }
 
     /// <summary>
-    /// Writes VANISHED (EARLIER). The store does not remember when it expunged a message. So if anything has changed since the mod-sequence, every missing UID
-    /// is named (RFC 7162 5.1).
+    /// Writes VANISHED (EARLIER). The store does not remember when it expunged a message. So if anything has changed since the mod-sequence, the response lists
+    /// every missing UID (RFC 7162 5.1).
     /// </summary>
     public static void WriteVanished(ImapSession session, ImapSequenceSet? uids, ulong since)
     {

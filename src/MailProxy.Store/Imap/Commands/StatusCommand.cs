@@ -20,7 +20,7 @@ internal static class StatusCommand
     }
 
     /// <summary>Writes the untagged STATUS response. Returns false if there is no such mailbox.</summary>
-    /// <param name="isAsked">False if the server chose the items, so that they do not turn CONDSTORE on.</param>
+    /// <param name="isAsked">True if the client asked for the items. Items that the server chose do not enable CONDSTORE.</param>
     public static async ValueTask<bool> WriteAsync(ImapSession session, string name, IReadOnlyList<string> items, bool isAsked = true)
     {
         await using var mailbox = await session.Mail!.OpenAsync(name, session.Client.Disconnected);

@@ -102,7 +102,7 @@ internal static class FetchParser
             return item is not null;
         }
 
-        // LAZY allows the server to leave out a preview that takes long (RFC 8970 4.1). Here, none does.
+        // LAZY allows the server to leave out a preview that takes long (RFC 8970 4.1). This server ignores LAZY, because all its previews are fast.
         var lazy = arguments;
         if (name == "PREVIEW" && lazy.TryReadSpace() && lazy.TryRead((byte)'(') && lazy.TryReadWord("LAZY") && lazy.TryRead((byte)')'))
         {

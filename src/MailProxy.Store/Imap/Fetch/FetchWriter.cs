@@ -34,7 +34,7 @@ internal sealed class FetchWriter(ImapSession session, IReadOnlyList<FetchItem> 
             || sections.FindPart(item.Section, client.Disconnected) is not { } part || DecodedPart.EncodingOf(part) is not null);
         HasUnknownEncoding |= !isDecodable;
 
-        // A change of flags comes with UID and MODSEQ once the client uses CONDSTORE (RFC 7162 3.1).
+        // If the client uses CONDSTORE, a response with changed flags must include UID and MODSEQ (RFC 7162 3.1).
         FetchItem[] implied = !changed ? [] : session.IsCondstore ? [FetchParser.Flags, FetchParser.Uid, FetchParser.ModSeq] : [FetchParser.Flags];
         var written = !isDecodable ? implied : changed ? [.. items, .. implied.Except(items)] : items;
         if (written.Count == 0)
@@ -106,7 +106,7 @@ internal sealed class FetchWriter(ImapSession session, IReadOnlyList<FetchItem> 
         }
     }
 
-    // The part is decoded twice, because its size comes before its octets.
+    // The part is decoded twice: once to find its size, which must be sent first, and once to send its octets.
     private async ValueTask WriteBinaryAsync(FetchItem item, Stream content, MimeNode? part)
     {
         await using var counted = part is null ? Stream.Null : DecodedPart.Open(content, part);

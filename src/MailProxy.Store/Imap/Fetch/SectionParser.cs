@@ -39,7 +39,7 @@ internal static class SectionParser
             : new(kind, label + Label(section, first)) { Section = section, First = first ?? 0, Count = count, SetsSeen = name is "BODY" or "BINARY" };
     }
 
-    /// <summary>Reads the text between the brackets, as an IMAP URL has it.</summary>
+    /// <summary>Reads a section without its brackets, which is the form in an IMAP URL.</summary>
     public static SectionSpec? TryRead(string section)
     {
         var arguments = new ImapArgumentReader(Encoding.UTF8.GetBytes($"[{section}]"));

@@ -2,15 +2,15 @@ using MailProxy.Store.Imap.Fetch;
 
 namespace MailProxy.Store.Imap.Notify;
 
-/// <summary>Mailboxes, and the events that a client wants to hear of in them (RFC 5465 5 and 6).</summary>
+/// <summary>An event group of NOTIFY: a set of mailboxes, and the events in them that the client wants to be notified of (RFC 5465 5 and 6).</summary>
 /// <param name="Filter">SELECTED, SELECTED-DELAYED, INBOXES, PERSONAL, SUBSCRIBED, SUBTREE or MAILBOXES.</param>
 /// <param name="Names">The names after SUBTREE or MAILBOXES.</param>
-/// <param name="Items">What is fetched of each new message in the selected mailbox.</param>
+/// <param name="Items">The FETCH items to send for each new message in the selected mailbox.</param>
 internal sealed record EventGroup(string Filter, List<string> Names, NotifyEvents Events, List<FetchItem> Items)
 {
     public bool IsSelected => Filter is "SELECTED" or "SELECTED-DELAYED";
 
-    // A filter can deliver mail to any mailbox, so INBOXES means all of them (RFC 5465 6.3).
+    // A Sieve script can deliver mail to any mailbox, so INBOXES covers all mailboxes (RFC 5465 6.3).
     public bool Covers(string name, bool isSubscribed) => Filter switch
     {
         "INBOXES" or "PERSONAL" => true,

@@ -3,7 +3,10 @@ using MailProxy.Store.Imap.Fetch;
 
 namespace MailProxy.Store.Imap.Notify;
 
-/// <summary>Sends the events of NOTIFY. It compares the user's mailboxes with those that it saw last, so a slow client makes no queue grow.</summary>
+/// <summary>
+/// Sends the events of NOTIFY. Events are found by comparing the mailboxes with their last known state. They are not queued, so a slow client cannot fill the
+/// memory.
+/// </summary>
 internal sealed class Notifier : IDisposable
 {
     private const NotifyEvents Arrivals = NotifyEvents.MessageNew | NotifyEvents.MessageExpunge;
@@ -76,7 +79,7 @@ internal sealed class Notifier : IDisposable
         _subscribed = (await _session.Mail.ListSubscriptionsAsync(_session.Client.Disconnected)).ToHashSet(StringComparer.Ordinal);
     }
 
-    // NONE for a name takes it out of wider groups.
+    // Returns the events that the client wants for a mailbox. A group that names the mailbox with NONE overrides all other groups that cover it.
     private NotifyEvents EventsOf(string name, bool wasSubscribed = false)
     {
         var groups = _groups.FindAll(group => group.Covers(name, wasSubscribed || _subscribed.Contains(name)));
@@ -86,7 +89,7 @@ internal sealed class Notifier : IDisposable
 
     private void WriteNames(IReadOnlyDictionary<string, MailboxMarks> before, HashSet<string> subscribed)
     {
-        // A renamed mailbox keeps its UIDVALIDITY.
+        // Renames are detected by UIDVALIDITY, which a renamed mailbox keeps.
         var gone = before.Keys.Where(name => !_marks.ContainsKey(name)).ToList();
         foreach (var (name, now) in _marks.Where(pair => !before.TryGetValue(pair.Key, out var old) || old.UidValidity != pair.Value.UidValidity))
         {

@@ -2,13 +2,14 @@ using System.Runtime.CompilerServices;
 
 namespace MailProxy.Store.Imap.Search;
 
-/// <summary>Searches one field of the stored ENVELOPE for a text, so that no message must be opened.</summary>
+/// <summary>Searches one field of the stored ENVELOPE for a text, without opening the message.</summary>
 internal sealed class EnvelopeKey
 {
     private readonly EnvelopeField _field;
     private readonly string _wanted;
 
-    // The longest runs of ASCII letters and digits in the wanted text. A field without encoded text cannot match unless it has them all.
+    // A quick pre-filter: the three longest runs of ASCII letters and digits in the search text. A field without encoded text can match only if it contains all
+    // of them.
     private readonly SearchValues<string>[] _words;
 
     public EnvelopeKey(EnvelopeField field, string wanted)
@@ -18,7 +19,9 @@ internal sealed class EnvelopeKey
         _words = [.. words.OrderByDescending(word => word.Length).Take(3).Select(word => SearchValues.Create([word], StringComparison.OrdinalIgnoreCase))];
     }
 
-    /// <summary>Returns null if ENVELOPE does not show the field as the header has it.</summary>
+    /// <summary>
+    /// Returns the ENVELOPE field for a header field's name. Returns null if ENVELOPE lacks the field, or may show it differently from the header.
+    /// </summary>
     public static EnvelopeField? FieldOf(string name) => name.ToUpperInvariant() switch
     {
         "SUBJECT" => EnvelopeField.Subject,
@@ -34,7 +37,7 @@ internal sealed class EnvelopeKey
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool Matches(ReadOnlySpan<byte> envelope)
     {
-        // Searching the whole envelope is faster than finding a late field in it.
+        // For fields after From, the pre-filter first checks the whole envelope, because that is faster than locating the field.
         if ((_field > EnvelopeField.From && Lacks(envelope)) || Lacks(Envelope.Raw(envelope, _field)))
         {
             return false;

@@ -1,10 +1,10 @@
 namespace MailProxy.Store.Imap.Search;
 
 /// <summary>A search whose result the server keeps up to date with ADDTO and REMOVEFROM (RFC 5267 4.3).</summary>
-/// <param name="matching">The UIDs that the client has in its result.</param>
+/// <param name="matching">The UIDs in the result as the client knows it.</param>
 internal sealed class SearchContext(string tag, SearchKey key, HashSet<uint> matching, bool byUid)
 {
-    // Every change of the mailbox is tested against each search of a session.
+    // The maximum number of these searches in a session. Every change of the mailbox must be tested against each of them.
     private const int Limit = 10;
 
     public string Tag => tag;
@@ -53,7 +53,7 @@ internal sealed class SearchContext(string tag, SearchKey key, HashSet<uint> mat
 
     private uint Number(MessageChange change, int index) => byUid ? change.Message.Entry.Uid : (uint)index + 1;
 
-    // The position 0 says that the result is in the mailbox's order.
+    // In ADDTO and REMOVEFROM, the position 0 means that the result is in mailbox order.
     private string Describe(string name, List<uint> numbers) =>
         numbers.Count == 0 ? "" : $"{SearchReturn.Head(tag, byUid)} {name} (0 {ImapSequenceSet.Format(numbers)})\r\n";
 }

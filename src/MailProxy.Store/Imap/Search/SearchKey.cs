@@ -1,10 +1,10 @@
 namespace MailProxy.Store.Imap.Search;
 
 /// <summary>A search condition. Cheap conditions are tested first.</summary>
-/// <param name="Cost">The cost of the test: 0 if it needs only the index, 1 for the envelope, 2 for the header, 3 for the text.</param>
+/// <param name="Cost">The cost of the test: 0 if it needs only the message's entry in memory, 1 for the envelope, 2 for the header, 3 for the text.</param>
 internal sealed record SearchKey(int Cost, Func<SearchTarget, ValueTask<bool>> TestAsync)
 {
-    /// <summary>A condition that needs only the message's entry in the index.</summary>
+    /// <summary>A condition that needs only the message's entry in memory, such as its flags or size.</summary>
     public static SearchKey OnEntry(Func<SearchTarget, bool> test) => new(0, target => ValueTask.FromResult(test(target)));
 
     /// <summary>A condition that needs only the message's ENVELOPE. It is false for a message that is gone.</summary>

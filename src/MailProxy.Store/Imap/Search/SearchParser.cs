@@ -36,7 +36,7 @@ internal sealed class SearchParser(SelectedMailbox selected)
     public SearchRequest? TryReadRest(ref ImapArgumentReader arguments, SearchReturn? wanted, bool hasCharset) =>
         (!hasCharset || TryReadCharset(ref arguments)) && ReadKeys(ref arguments, 0) is { } key && arguments.AtEnd ? new(key, wanted, _usesModSeq) : null;
 
-    /// <summary>The answer to a command that could not be read.</summary>
+    /// <summary>Returns the reply to a command that could not be parsed.</summary>
     public ImapReply Refusal(string verb) =>
         _isUnknownCharset ? ImapReply.No("[BADCHARSET (US-ASCII UTF-8)] Unknown charset.") : ImapReply.Bad($"{verb}: invalid or unknown search key.");
 
@@ -58,7 +58,7 @@ internal sealed class SearchParser(SelectedMailbox selected)
         return !_isUnknownCharset;
     }
 
-    // Sequence numbers are turned into UIDs at once (RFC 5267 4.3). Only a set of UIDs can match messages that arrive later.
+    // Sequence numbers are converted to UIDs when the command is parsed (RFC 5267 4.3). So only a UID set can match messages that arrive later.
     private SearchKey InSet(ImapSequenceSet set, bool byUid)
     {
         List<(uint, uint)> present = [.. selected.IndexRanges(set, byUid).Select(range => (selected[range.First].Uid, selected[range.End - 1].Uid))];

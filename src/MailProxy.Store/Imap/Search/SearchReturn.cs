@@ -34,7 +34,7 @@ internal sealed class SearchReturn
             return text.Append("\r\n").ToString();
         }
 
-        // The mod-sequence is the highest of the messages that the response names or counts (RFC 4731 3.2).
+        // MODSEQ is the highest mod-sequence among the messages that the response lists or counts (RFC 4731 3.2).
         ulong highest = 0;
         text.Append(Head(session.Tag, byUid));
         foreach (var option in wanted._options)

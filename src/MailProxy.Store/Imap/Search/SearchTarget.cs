@@ -14,7 +14,7 @@ internal sealed class SearchTarget(SearchWindow window, CancellationToken cancel
 
     public SearchWindow Window => window;
 
-    /// <summary>The message's position in its window.</summary>
+    /// <summary>The message's position in its <see cref="SearchWindow"/>.</summary>
     public int Position { get; private set; }
 
     public MessageEntry Entry { get; private set; }
@@ -22,7 +22,9 @@ internal sealed class SearchTarget(SearchWindow window, CancellationToken cancel
     /// <summary>True if the message is \Recent in this session.</summary>
     public bool IsRecent => window.Selected.IsRecent(Entry);
 
-    /// <summary>Turns to another message of the window. One object serves them all, because a search may look at a million messages.</summary>
+    /// <summary>
+    /// Moves to another message of the <see cref="SearchWindow"/>. This object is reused for all messages, because a search may cover a million of them.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public ValueTask MoveToAsync(int position)
     {

@@ -34,7 +34,7 @@ internal static class SearchTextKeys
 
     public static string Text(IEnumerable<HeaderAddress> addresses) => string.Join(", ", addresses.Select(Text));
 
-    /// <summary>Decodes header text of which each char stands for one octet.</summary>
+    /// <summary>Decodes raw header text. Each char of the input stands for one octet.</summary>
     public static string Decode(string? octets) =>
         string.IsNullOrEmpty(octets) ? ""
         : Ascii.IsValid(octets) && !octets.Contains("=?", StringComparison.Ordinal) ? octets

@@ -2,12 +2,14 @@ using System.Collections;
 
 namespace MailProxy.Store.Imap.Search;
 
-/// <summary>Messages that are searched together. When the first of them needs its envelope, all their envelopes are read in one go.</summary>
+/// <summary>
+/// A batch of messages that are searched together. When the search first needs an envelope, the envelopes of the whole batch are read at once.
+/// </summary>
 internal sealed class SearchWindow(SelectedMailbox selected, int[] indexes)
 {
     private const int Length = 2_048;
 
-    // From this number of messages on, several threads search. At most four do, so that a search leaves a large machine to the other users.
+    // A search of at least this many messages uses several threads. It uses at most four, so that a large machine has processors left for other users.
     private const int LargeSearch = 50_000;
     private const int MostThreads = 4;
 

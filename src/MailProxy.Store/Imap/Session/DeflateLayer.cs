@@ -18,7 +18,7 @@ internal sealed class DeflateLayer : IDuplexPipe, IDisposable
 
     public PipeReader Input { get; }
 
-    /// <summary>Takes the text. Only <see cref="FlushAsync"/> sends it.</summary>
+    /// <summary>The writer for uncompressed output. Nothing is sent until <see cref="FlushAsync"/> is called.</summary>
     public PipeWriter Output { get; }
 
     public async ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken)

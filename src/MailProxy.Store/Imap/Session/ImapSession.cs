@@ -94,8 +94,9 @@ internal sealed class ImapSession(
     }
 
     /// <summary>
-    /// Writes all changes as untagged responses. Returns a mod-sequence that the client must be told with HIGHESTMODSEQ, or null. A client with QRESYNC needs
-    /// it after VANISHED. It also needs it while a VANISHED waits, or it would remember a higher number and miss the expunge (RFC 7162 3.2.7 and 6).
+    /// Writes all changes as untagged responses. Returns the mod-sequence that must be sent as HIGHESTMODSEQ, or null. A client with QRESYNC needs
+    /// HIGHESTMODSEQ after VANISHED, and also while a VANISHED is delayed. Otherwise, the client would remember a higher value and miss the delayed expunge
+    /// (RFC 7162 3.2.7 and 6).
     /// </summary>
     public async ValueTask<ulong?> WriteChangesAsync(bool mayExpunge)
     {

@@ -66,7 +66,8 @@ internal sealed class ImapSessionLoop(ImapSession session)
             await SkipAsync(unread, skipped);
         }
 
-        // SELECT describes one moment. A client with QRESYNC could not tell later changes from those that it has missed.
+        // No changes are sent with the response to SELECT or EXAMINE, which must describe a single moment. A client with QRESYNC could not tell new changes
+        // from those that it missed while it was offline.
         await AnswerAsync(reply, entry is not { DelaysExpunge: true }, withChanges: command.Verb is not ("SELECT" or "EXAMINE"));
     }
 

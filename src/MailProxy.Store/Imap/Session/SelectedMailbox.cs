@@ -9,7 +9,7 @@ internal sealed class SelectedMailbox : IAsyncDisposable
     private readonly RecentMessages _recent = new();
     private readonly KnownKeywords _keywords;
 
-    // The messages whose flags the current command has sent, by index. They are newer than those in Messages.
+    // The messages whose flags the current command has sent, by index. These entries are newer than the entries in Messages.
     private Dictionary<int, StoredMessage>? _refreshed;
     private MailboxSnapshot _seen;
 
@@ -39,7 +39,9 @@ internal sealed class SelectedMailbox : IAsyncDisposable
     /// <summary>True if the mailbox was opened with EXAMINE.</summary>
     public bool IsReadOnly { get; }
 
-    /// <summary>A search sets this if it cannot read a message. That can happen a moment before the mailbox shows the expunge.</summary>
+    /// <summary>
+    /// True if a search could not read a message. This can happen when a message was just expunged, but the mailbox's snapshot still lists it.
+    /// </summary>
     public bool HasMissedMessage { get; set; }
 
     /// <summary>The latest snapshot whose changes were sent to the client.</summary>
@@ -157,7 +159,8 @@ internal sealed class SelectedMailbox : IAsyncDisposable
         }
         else if (!HasPendingExpunges && gone.Exists(change => IsRecent(change.Message.Entry)))
         {
-            // A client need not know which messages were \Recent, so it cannot lower its count by itself (RFC 3501 7.3.2).
+            // RECENT is sent again after a \Recent message was expunged. The client may not know which messages were \Recent, so it cannot adjust the count
+            // itself (RFC 3501 7.3.2).
             text.Append(CultureInfo.InvariantCulture, $"* {RecentCount} RECENT\r\n");
         }
 

@@ -1,7 +1,7 @@
 namespace MailProxy.Store.Imap.Sort;
 
-/// <summary>A subject without the marks of replies, forwards and mailing lists (RFC 5256 2.1).</summary>
-/// <param name="IsReply">True if the subject had the mark of a reply or a forward.</param>
+/// <summary>A subject without the prefixes and suffixes of replies, forwards and mailing lists (RFC 5256 2.1).</summary>
+/// <param name="IsReply">True if the subject marked the message as a reply or a forward, for example with "Re:".</param>
 internal readonly record struct BaseSubject(string Text, bool IsReply)
 {
     /// <param name="subject">The decoded subject, in upper case.</param>

@@ -1,15 +1,16 @@
 namespace MailProxy.Store.Imap.Sort;
 
-/// <summary>The algorithm REFERENCES. The comments name its steps in RFC 5256 3.</summary>
+/// <summary>The threading algorithm REFERENCES. The step numbers in the comments are those of RFC 5256 3.</summary>
 internal sealed class ReferenceThreads
 {
-    // The search for a loop gives up after so many parents, and the link is not made. Otherwise, odd references could make it take hours.
+    // The maximum number of ancestors that are checked for a loop. Beyond this limit, the child is not linked to its parent. Without the limit, unusual
+    // references could make threading take hours.
     private const int DepthLimit = 1_000;
 
     private readonly Dictionary<string, Place> _places = new(StringComparer.Ordinal);
     private readonly List<Place> _messages = [];
 
-    // Step 1.
+    // Step 1: links the message and its references into a tree.
     public void Add(ThreadNode message, string? id, IEnumerable<string> references)
     {
         var place = id is not null && PlaceOf(id) is { Message: null } free ? free : new();
@@ -33,7 +34,7 @@ internal sealed class ReferenceThreads
     /// <summary>Returns the threads. They are not sorted.</summary>
     public List<ThreadNode> Finish()
     {
-        // Steps 2 and 3: a missing message stays only at the top, and only with several children.
+        // Steps 2 and 3: the placeholder of a missing message is kept only if it is the root of a thread and has several children.
         List<ThreadNode> threads = [];
         foreach (var place in _messages)
         {
@@ -54,7 +55,8 @@ internal sealed class ReferenceThreads
         return JoinSubjects([.. threads.Select(top => top is { IsMissing: true, Children: [var only] } ? only : top).OrderBy(top => top.Order)]);
     }
 
-    // Returns the nearest ancestor that is a message, or else the top one. The places on the way are linked to it, so that no way is walked twice.
+    // Returns the nearest ancestor that has a message, or else the root. The nodes on the way are linked directly to the result (path compression), so that no
+    // path is walked twice.
     private static Place? Anchor(Place place)
     {
         var anchor = place.Parent;
@@ -88,7 +90,7 @@ internal sealed class ReferenceThreads
         parent?.HasChildren = true;
     }
 
-    // Step 5.
+    // Step 5: merges threads that have the same base subject.
     private static List<ThreadNode> JoinSubjects(List<ThreadNode> threads)
     {
         List<ThreadNode> joined = [];

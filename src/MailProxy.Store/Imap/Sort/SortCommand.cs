@@ -33,7 +33,7 @@ internal static class SortCommand
                 }
             }
 
-            // REVERSE does not change the order of equal messages.
+            // Messages with equal keys stay in mailbox order, even with REVERSE.
             return one - other;
         });
         session.Client.Write(SearchReturn.Describe(session, "SORT", request, order.ConvertAll(position => found[position]), MessageSet.IsByUid(command)));
@@ -57,7 +57,7 @@ internal static class SortCommand
                 return null;
             }
 
-            // A key that is repeated cannot change the order.
+            // A repeated sort key is ignored, because it cannot change the order.
             keys.AddRange(keys.Exists(key => key.Name == name) ? [] : [(name, sign)]);
         }
         while (arguments.TryReadSpace());

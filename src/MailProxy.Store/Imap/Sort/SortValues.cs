@@ -7,7 +7,7 @@ internal static class SortValues
 {
     public static bool IsKey(string name) => name is "ARRIVAL" or "SIZE" or "DATE" or "SUBJECT" or "FROM" or "TO" or "CC" or "DISPLAYFROM" or "DISPLAYTO";
 
-    /// <summary>Returns a function that compares two of the given messages, which it takes by their positions in the list.</summary>
+    /// <summary>Returns a function that compares two of the given messages, identified by their positions in <paramref name="indexes"/>.</summary>
     public static Comparison<int> Read(ImapSession session, List<int> indexes, string key)
     {
         var selected = session.Selected!;

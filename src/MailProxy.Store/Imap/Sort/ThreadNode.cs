@@ -1,12 +1,12 @@
 namespace MailProxy.Store.Imap.Sort;
 
-/// <summary>A message in a thread, or the place of a message that is missing. Threads may be very deep, so nothing here calls itself.</summary>
+/// <summary>A message in a thread, or a placeholder for a missing message. Threads may be very deep, so this class uses no recursion.</summary>
 internal sealed class ThreadNode
 {
     /// <summary>The message's number in the response, or 0 if the message is missing.</summary>
     public uint Number { get; init; }
 
-    /// <summary>Seconds since 1970.</summary>
+    /// <summary>The time at which the message was sent, in seconds since 1970.</summary>
     public long Sent { get; init; }
 
     public BaseSubject Subject { get; init; }
@@ -15,7 +15,7 @@ internal sealed class ThreadNode
 
     public bool IsMissing => Number == 0;
 
-    /// <summary>The place among siblings. A missing message has the place of its oldest child.</summary>
+    /// <summary>The sort key among siblings. A missing message uses the key of its oldest child.</summary>
     public (long Sent, uint Number) Order => IsMissing ? Children.Min(child => child.Order) : (Sent, Number);
 
     /// <summary>Writes threads such as <c>(2)(3 6 (4 23)(44 7 96))</c>, with siblings in their order.</summary>

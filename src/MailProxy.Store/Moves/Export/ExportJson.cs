@@ -16,7 +16,7 @@ internal sealed partial class ExportJson : JsonSerializerContext;
 /// the user has moved away. Null while the store still serves the user.</param>
 /// <param name="LastUidValidity">The greatest UIDVALIDITY that the source store has used for any user.</param>
 /// <param name="Scripts">The user's Sieve scripts, or null if there are none.</param>
-/// <param name="Answered">The senders who got a vacation reply (docs/store-layout.md), or null if there are none.</param>
+/// <param name="Answered">The senders who got a vacation reply (format: docs/store-layout.md), or null if there are none.</param>
 public sealed record ExportHead(
     string User, string Store, string? Hold, uint LastUidValidity, IReadOnlyList<ExportedName> Names, IReadOnlyList<string> Subscriptions,
     UserScripts? Scripts = null, byte[]? Answered = null);
@@ -43,7 +43,9 @@ public sealed record ExportPage(IReadOnlyList<ExportedMessage> Messages, bool Is
 /// <param name="Keywords">The flags that are not system flags.</param>
 /// <param name="InternalDate">The message's internal date with its zone.</param>
 /// <param name="Digest">SHA-256 of the content, 32 octets.</param>
-/// <param name="Saved">When the message came into its mailbox, in seconds since 1970, or 0 if the internal date stands for it.</param>
+/// <param name="Saved">
+/// The time at which the message was added to its mailbox, in seconds since 1970. If the value is 0, the internal date is used instead.
+/// </param>
 public sealed record ExportedMessage(
     uint Uid, ulong ModSeq, ushort Flags, IReadOnlyList<string> Keywords, DateTimeOffset InternalDate, long Size, byte[] Digest, uint Saved = 0);
 
