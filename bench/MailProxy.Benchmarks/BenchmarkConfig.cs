@@ -9,15 +9,17 @@ using Perfolizer.Horology;
 
 namespace MailProxy.Benchmarks;
 
-/// <summary>How every benchmark here is run: in a minute or two, to tell a factor of two and every allocation, not the last per cent.</summary>
+/// <summary>
+/// Settings for all benchmarks. A run takes a minute or two. It shows a factor of two in time and every allocation, but not small differences.
+/// </summary>
 internal sealed class BenchmarkConfig : ManualConfig
 {
     private static readonly TimeInterval OneIteration = TimeInterval.FromMilliseconds(200);
 
     public BenchmarkConfig()
     {
-        // In this process: the usual way writes and builds a project for each job below bin/, where it meets our lock files, our
-        // warnings as errors, and minutes of restore.
+        // Run in this process. The default toolchain generates and builds a project for each job below bin/. Our lock files and TreatWarningsAsErrors would
+        // apply to that project, and its restore would take minutes.
         AddJob(Job.Default
             .WithToolchain(InProcessEmitToolchain.Instance)
             .WithWarmupCount(3)

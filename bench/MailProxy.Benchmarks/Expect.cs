@@ -2,7 +2,7 @@ using MailProxy.Protocols;
 
 namespace MailProxy.Benchmarks;
 
-/// <summary>A benchmark of a parser that refuses its input measures nothing.</summary>
+/// <summary>Checks that a parser accepted its input. Otherwise the benchmark would measure nothing.</summary>
 internal static class Expect
 {
     public static void Done(ReadStatus status) => That(status == ReadStatus.Done);

@@ -3,12 +3,12 @@ using System.Text;
 
 namespace MailProxy.Benchmarks;
 
-/// <summary>Texts as they lie in a receive buffer.</summary>
+/// <summary>Converts texts to byte sequences like those in a receive buffer.</summary>
 internal static class Octets
 {
     public static ReadOnlySequence<byte> Of(string text) => new(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>The same in two segments, as when the text came in two pieces.</summary>
+    /// <summary>Returns the text in two segments, as if it had arrived in two reads.</summary>
     public static ReadOnlySequence<byte> CutOf(string text, int at)
     {
         ReadOnlyMemory<byte> octets = Encoding.UTF8.GetBytes(text);

@@ -13,5 +13,5 @@ switch (args)
 
 var summaries = BenchmarkSwitcher.FromAssembly(typeof(BenchmarkConfig).Assembly).Run(args, new BenchmarkConfig()).ToList();
 
-// A benchmark that threw is a failure, which the library only prints.
+// BenchmarkDotNet only prints the exception of a failed benchmark, so set the exit code here.
 return summaries.All(summary => !summary.HasCriticalValidationErrors && summary.Reports.All(report => report.Success)) ? 0 : 1;

@@ -4,7 +4,7 @@ using MailProxy.Transport.Portable;
 
 namespace MailProxy.Benchmarks;
 
-/// <summary>The transports that a node can run on here.</summary>
+/// <summary>The transports that are available on this machine.</summary>
 internal static class Transports
 {
     public const string Linux = "linux";
@@ -12,6 +12,8 @@ internal static class Transports
 
     public static IEnumerable<string> Names => LinuxSupport.Problem is null ? [Linux, Portable] : [Portable];
 
-    /// <summary>A new one. The Linux transport has one reactor: on a node a session's two sockets are always on the same.</summary>
+    /// <summary>
+    /// Creates a transport. The Linux transport gets one reactor, because in a real node both sockets of a session are always on the same reactor.
+    /// </summary>
     public static IMailTransport Create(string name) => name == Linux ? new LinuxTransport(reactors: 1) : new PortableTransport();
 }

@@ -7,13 +7,13 @@ using MailProxy.Store.Engine.Disk;
 namespace MailProxy.Laboratory;
 
 /// <summary>
-/// Lets each format do the same operations, and counts what they cost. A format is opened anew for each kind of operation, and its background work is
-/// counted with the operations that caused it.
+/// Runs the same operations on each format, and counts their cost. A format is reopened for each kind of operation. Its background work is counted with the
+/// operations that caused it.
 /// </summary>
 /// <param name="postgres">A connection string, or null to leave the engine <c>database</c> out.</param>
 internal sealed class FormatsRun(string folder, int userCount, string? postgres)
 {
-    // Each mailbox has 28 messages and 686 KB.
+    // The sizes of a mailbox's messages in KB: 28 messages and 686 KB in total.
     private static readonly int[] Mailbox = [2, 3, 100, 1, 2, 4, 100, 2, 3, 10, 100, 2, 5, 3, 100, 1, 2, 6, 100, 2, 3, 4, 100, 2, 10, 3, 6, 10];
 
     private readonly string[] _users = [.. Enumerable.Range(0, userCount).Select(number => $"user{number}@example.org")];
@@ -29,7 +29,7 @@ internal sealed class FormatsRun(string folder, int userCount, string? postgres)
             var name = EngineChoice.NameOf(engine);
             if (engine != EngineKind.Database || postgres is not null)
             {
-                // All hours are quiet, so that the heap pays for its deletions here.
+                // The heap engine cleans up after deletions in its quiet hours. Make all hours quiet, so that this cost is measured.
                 await RunAsync(name, name, data => new EngineFormat(
                     new()
                     {
@@ -77,7 +77,7 @@ internal sealed class FormatsRun(string folder, int userCount, string? postgres)
             var format = open(data);
             var before = Enum.GetValues<DiskCount>().ToDictionary(count => count, count => format.Files[count]);
 
-            // A trace of system calls shows these two names.
+            // Deleting "counting-begins" and "counting-ends" marks the measured part in a trace of system calls.
             File.Delete(Path.Combine(folder, "counting-begins"));
             var began = Stopwatch.GetTimestamp();
             foreach (var user in _users)

@@ -4,7 +4,7 @@ using MailProxy.Store.Engine;
 
 namespace MailProxy.Laboratory;
 
-/// <summary>Delivers the same mail to a heap with each setting of <c>Store:SingleInstance</c>, and reads it back.</summary>
+/// <summary>Delivers the same mail to the heap engine with each setting of <c>Store:SingleInstance</c>, and reads it back.</summary>
 internal static class SingleInstanceRun
 {
     private const int Users = 100;
@@ -18,7 +18,7 @@ internal static class SingleInstanceRun
             (Content: mix.NextMessage(), To: Enumerable.Range(number, mix.NextRecipients()).Select(user => $"user{user % Users}@example.org").ToList()))
             .ToList();
 
-        // The first round lets the runtime compile the code.
+        // The first round is a warm-up for the JIT compiler.
         foreach ((var round, var setting) in ((SingleInstance[])[SingleInstance.Parts, .. Enum.GetValues<SingleInstance>()]).Index())
         {
             var data = Path.Combine(folder, $"{round}");

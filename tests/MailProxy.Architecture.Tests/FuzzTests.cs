@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MailProxy.Architecture.Tests;
 
-/// <summary>Parsers of mail, filters and scripts are fuzzed and compared with an oracle.</summary>
+/// <summary>Checks that the parsers of mail, filters and scripts have fuzz tests that compare them with an oracle.</summary>
 public sealed partial class FuzzTests
 {
     private static readonly string Targets = string.Concat(Repository.Sources("tests/MailProxy.Protocols.Tests/Fuzz").Select(file => file.Text));
@@ -32,7 +32,7 @@ public sealed partial class FuzzTests
     [GeneratedRegex(@"^public ", RegexOptions.Multiline)]
     private static partial Regex PublicType();
 
-    // TryCreate only checks attributes that another parser has read, and TryParse uses it too.
+    // TryCreate is excluded. It only checks attributes that another parser has read, and it is covered through TryParse, which calls it.
     [GeneratedRegex(@"^    public (?!override)[\w<>?\[\], ]+ (?<method>(?:Try(?!Create)|Read|Find|Scan|Parse|Decode)\w*)\(", RegexOptions.Multiline)]
     private static partial Regex Parser();
 }

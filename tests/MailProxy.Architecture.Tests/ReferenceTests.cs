@@ -12,7 +12,7 @@ public sealed class ReferenceTests
         ["MailProxy.Directory"] = [],
         ["MailProxy.Routing"] = [],
 
-        // A move looks the user up, changes the route, and asks the stores by their move API.
+        // The code that moves a user to another store looks the user up, changes the route, and calls the stores' move API.
         ["MailProxy.Moves"] = ["MailProxy.Directory", "MailProxy.Routing", "MailProxy.Store"],
         ["MailProxy.Dev"] = ["MailProxy.Routing"],
         ["MailProxy.Proxy"] = ["MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
@@ -26,7 +26,7 @@ public sealed class ReferenceTests
         ],
     };
 
-    // Its project file says why.
+    // These projects have no NuGet lock file. The reason is in their project files.
     private static readonly string[] WithoutLockFile = ["MailProxy.WebConsole"];
 
     // A new package needs a paragraph in docs/develop/decisions.md.

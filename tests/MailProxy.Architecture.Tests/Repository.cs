@@ -8,11 +8,11 @@ internal static class Repository
     /// <summary>The folder of MailProxy.sln.</summary>
     public static string Root { get; } = FindRoot();
 
-    /// <summary>All project files below a folder of the root, by name.</summary>
+    /// <summary>All project files below a top-level folder, sorted by name.</summary>
     public static IReadOnlyList<ProjectFile> Projects(string folder) =>
         [.. Files(folder, "*.csproj").Select(file => new ProjectFile(file)).OrderBy(project => project.Name, StringComparer.Ordinal)];
 
-    /// <summary>All C# files below a folder of the root, without generated ones.</summary>
+    /// <summary>All C# files below a top-level folder, except generated files.</summary>
     public static IReadOnlyList<SourceFile> Sources(string folder) =>
         [.. Files(folder, "*.cs").Select(file => new SourceFile(file)).OrderBy(file => file.RelativePath, StringComparer.Ordinal)];
 

@@ -4,14 +4,14 @@ namespace MailProxy.Architecture.Tests;
 
 internal sealed partial class SourceFile(string file)
 {
-    /// <summary>From the root, with slashes.</summary>
+    /// <summary>The path from the repository's root, with forward slashes.</summary>
     public string RelativePath { get; } = Repository.Relative(file);
 
     public string Text { get; } = File.ReadAllText(file);
 
     public IEnumerable<string> Lines => Text.Split('\n');
 
-    /// <summary>Numbered lines without strings, which cannot be broken.</summary>
+    /// <summary>The lines that contain no string literal, with their numbers. Lines with strings are left out because they cannot be wrapped.</summary>
     public IEnumerable<(int Number, string Text)> TextlessLines
     {
         get
@@ -28,13 +28,13 @@ internal sealed partial class SourceFile(string file)
         }
     }
 
-    /// <summary>Without extensions: <c>Foo</c> for Foo.cs and for Foo.Part.cs.</summary>
+    /// <summary>The file name without extensions: <c>Foo</c> for Foo.cs and for Foo.Part.cs.</summary>
     public string Stem => Path.GetFileName(RelativePath).Split('.')[0];
 
     /// <summary>Names of the top-level types. <c>file</c> types do not count.</summary>
     public IReadOnlyList<string> TopLevelTypes => [.. TopLevelType().Matches(Text).Select(match => match.Groups["name"].Value).Distinct()];
 
-    /// <summary>A record, enum or exception of up to 20 lines, comment included.</summary>
+    /// <summary>True if the type is a record, enum or exception of up to 20 lines, including its comment.</summary>
     public bool IsSmall(string type)
     {
         var declaration = TopLevelType().Matches(Text).First(match => match.Groups["name"].Value == type);
@@ -47,13 +47,13 @@ internal sealed partial class SourceFile(string file)
                 || type.EndsWith("Exception", StringComparison.Ordinal));
     }
 
-    /// <summary>A top-level type has a body.</summary>
+    /// <summary>True if a top-level type of the file has a body.</summary>
     public bool HasBodies => Text.Contains("\n{", StringComparison.Ordinal);
 
-    /// <summary>Null without a namespace (Program.cs).</summary>
+    /// <summary>The file's namespace, or null if it has none (Program.cs).</summary>
     public string? Namespace => FileNamespace().Match(Text) is { Success: true } match ? match.Groups["name"].Value : null;
 
-    /// <summary>Matches as <c>path:line</c>.</summary>
+    /// <summary>Returns the location of each match as <c>path:line</c>.</summary>
     public IEnumerable<string> Find(Regex pattern) =>
         pattern.Matches(Text).Select(match => $"{RelativePath}:{Text.AsSpan(0, match.Index).Count('\n') + 1}");
 

@@ -34,7 +34,7 @@ public sealed partial class SourceTests
             from project in Repository.Projects("src")
             from file in Code
             where file.RelativePath.StartsWith($"src/{project.Name}/", StringComparison.Ordinal)
-                // Several projects compile this file.
+                // SettingRanges.cs is exempt, because it is compiled into several projects.
                 && file.Stem != "SettingRanges"
             from name in project.Usings
             where file.Lines.Contains($"using {name};")
@@ -104,7 +104,7 @@ public sealed partial class SourceTests
     [GeneratedRegex(@"^\s*#pragma\s+warning\s+disable", RegexOptions.Multiline)]
     private static partial Regex Silenced();
 
-    // A catch block with a comment, which gives the reason, is not empty.
+    // A catch block that contains a comment with the reason does not count as empty.
     [GeneratedRegex(@"\bcatch\b\s*(?:\([^)]*\)\s*)?(?:when\s*\((?>[^()]+|\((?<open>)|\)(?<-open>))*(?(open)(?!))\)\s*)?\{\s*\}")]
     private static partial Regex EmptyCatch();
 

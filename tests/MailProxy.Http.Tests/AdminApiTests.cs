@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MailProxy.Http.Tests;
 
-/// <summary>Access to the admin API, its answers, and where its client sends the token.</summary>
+/// <summary>Tests access to the admin API, its answers, and where its client sends the token.</summary>
 public sealed class AdminApiTests : IAsyncDisposable
 {
     private const string Token = "a-token-of-some-length";
@@ -129,7 +129,7 @@ public sealed class AdminApiTests : IAsyncDisposable
             Assert.NotNull((await foreign.NodeAsync(at, default)).Problem);
         }
 
-        // A server's certificate of the same CA is no operator's.
+        // A server certificate from the same CA does not count as an operator's certificate.
         using (var server = Client(null, _authority.Authorities, _authority.Server()))
         {
             Assert.NotNull((await server.NodeAsync(at, default)).Problem);
@@ -235,7 +235,7 @@ public sealed class AdminApiTests : IAsyncDisposable
 
         public void Dispose()
         {
-            // The log is the test's.
+            // The test owns the logger.
         }
     }
 }

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.Http.Tests;
 
-/// <summary>Any web application behind the proxy: requests and answers pass as they came.</summary>
+/// <summary>Any web application can run behind the proxy. Requests and responses pass through unchanged.</summary>
 public sealed class ApplicationTests : HttpTierFixture
 {
     private const string Alice = "alice@example.org";
@@ -97,7 +97,7 @@ public sealed class ApplicationTests : HttpTierFixture
         Assert.NotEmpty(refused.Headers.WwwAuthenticate);
     }
 
-    // IIS sends a length with 204.
+    // IIS sends a Content-Length with status 204.
     [Theory]
     [InlineData("HTTP/1.1 204 No Content\r\nContent-Length: 11\r\n\r\n", 204)]
     [InlineData("HTTP/1.1 304 Not Modified\r\nContent-Length: 11\r\n\r\n", 304)]
@@ -185,7 +185,7 @@ public sealed class ApplicationTests : HttpTierFixture
 
     private Task<string> RawAsync(params string[] lines) => RawAsync(new UriBuilder(User).Port, lines);
 
-    // HttpClient would change the path.
+    // Writes the request directly to a socket, because HttpClient would normalize the path.
     private static async Task<string> RawAsync(int port, params string[] lines)
     {
         using var client = new TcpClient();

@@ -11,7 +11,7 @@ using Xunit;
 
 namespace MailProxy.Http.Tests;
 
-/// <summary>Stores without TLS, to which the proxy connects by its own transport.</summary>
+/// <summary>Stores without TLS, to which the proxy connects through its own transport layer.</summary>
 public abstract class ClearStoreSuite : HttpTierFixture
 {
     private const string Alice = "alice@example.org";
@@ -59,7 +59,7 @@ public abstract class ClearStoreSuite : HttpTierFixture
                     text += Encoding.Latin1.GetString(buffer, 0, await connection.ReceiveAsync(buffer).WaitAsync(Patience));
                 }
 
-                // The store says nothing of closing, as after its keep-alive time.
+                // The store closes the connection without announcing it, as it would after its keep-alive timeout.
                 await connection.SendAsync("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
                 using var answer = await sending;
                 Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
@@ -84,7 +84,7 @@ public abstract class ClearStoreSuite : HttpTierFixture
             }
             catch (WebSocketException)
             {
-                // The client left without a goodbye.
+                // The client disconnected without a WebSocket close frame.
             }
 
             ended.SetResult();

@@ -7,7 +7,7 @@ using MailProxy.Routing.Rules;
 
 namespace MailProxy.Http.Tests;
 
-/// <summary>Pins only, changed by the test.</summary>
+/// <summary>A router that knows only per-user routes (pins), which the test sets.</summary>
 internal sealed class FixedRouter : IRouter
 {
     private readonly Dictionary<string, StoreNode> _stores = [];
@@ -15,7 +15,7 @@ internal sealed class FixedRouter : IRouter
 
     public event Action<RouteChange>? Changed;
 
-    /// <summary>A request waits for a change. The tier itself always watches.</summary>
+    /// <summary>True if a request is waiting for a routing change. One subscriber, the HTTP tier itself, is always there.</summary>
     public bool IsWatched => Changed?.GetInvocationList().Length > 1;
 
     public RouteOutcome Outcome { get; set; } = RouteOutcome.Routed;
@@ -34,7 +34,7 @@ internal sealed class FixedRouter : IRouter
         Changed?.Invoke(RouteChange.Anybody);
     }
 
-    /// <summary>A store with two addresses, the second only for when the first cannot be reached.</summary>
+    /// <summary>Sets a store with two addresses. The second is used only if the first cannot be reached.</summary>
     public void SetStore(string id, IPEndPoint first, IPEndPoint second)
     {
         var health = new StoreHealth();

@@ -34,7 +34,7 @@ public sealed class HealthTests : HttpTierFixture
         Assert.Equal((HttpStatusCode.OK, "[+] directory ok\n[+] routing ok\nready\n"), await GetAsync("/readyz?verbose"));
     }
 
-    // HAProxy's "option httpchk" sends OPTIONS, and the path / unless told otherwise.
+    // HAProxy's "option httpchk" sends OPTIONS. Its default path is /.
     [Theory]
     [InlineData("/")]
     [InlineData("/readyz")]

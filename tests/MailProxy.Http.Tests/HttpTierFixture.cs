@@ -14,12 +14,12 @@ using Xunit;
 
 namespace MailProxy.Http.Tests;
 
-/// <summary>A tier on loopback with two stores.</summary>
+/// <summary>The proxy's HTTP tier on loopback, with two stores.</summary>
 public abstract class HttpTierFixture : IAsyncLifetime
 {
     protected static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-    // As in a proxy: where Linux allows it, connections do not use .NET's sockets.
+    // As in a real proxy, connections use the Linux transport instead of .NET's sockets where it is available.
     private LinuxTransport? _transport;
     private HttpTier? _tier;
 
@@ -48,18 +48,18 @@ public abstract class HttpTierFixture : IAsyncLifetime
 
     protected virtual IReadOnlyList<IReadinessCheck> Checks => [];
 
-    // The listeners that mail programs are told of.
+    // The listeners that autoconfiguration announces to mail programs.
     protected virtual IReadOnlyList<OfferedService> Mail => [];
 
-    // By which token stores let requests in, where one is needed.
+    // Returns the token that a store requires for a user's requests, if it requires one.
     protected virtual StoreTokenAnswer TokenFor(StoreNode store, string user) => StoreTokenAnswer.NotNeeded;
 
-    // How long requests wait while their user is on hold.
+    // How long requests wait while their user is being moved.
     protected TimeSpan Hold { get; set; }
 
     protected AgentReport Report { get; set; } = new(AgentState.Ready);
 
-    // False: epoll, as in containers that forbid io_uring.
+    // If false, the transport uses epoll, as in containers that forbid io_uring.
     protected virtual bool MayRing => true;
 
     public async ValueTask InitializeAsync()
@@ -115,7 +115,7 @@ public abstract class HttpTierFixture : IAsyncLifetime
     {
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
         var answer = JsonSerializer.Deserialize<TestStore.Answer>(await response.Content.ReadAsStringAsync())!;
-        // HTTP/2 writes names in lower case.
+        // HTTP/2 sends header names in lower case.
         return answer with { Headers = new Dictionary<string, string>(answer.Headers, StringComparer.OrdinalIgnoreCase) };
     }
 

@@ -89,7 +89,7 @@ public sealed partial class SignInTests : HttpTierFixture
         Assert.Equal((HttpStatusCode.SeeOther, "/v1/"), (answer.StatusCode, answer.Headers.Location?.ToString()));
     }
 
-    // Only Basic makes a browser ask the user itself.
+    // Only a Basic challenge makes a browser show its own password dialog.
     [Theory]
     [InlineData("PROPFIND", "", "", "Basic")]
     [InlineData("GET", "", "*/*", "Basic")]

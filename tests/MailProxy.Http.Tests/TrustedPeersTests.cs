@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Http.Tests;
 
-/// <summary>Behind balancers, of which the last one is this machine.</summary>
+/// <summary>The proxy is behind a chain of load balancers. The last one is on this machine.</summary>
 public sealed class TrustedPeersTests : HttpTierFixture
 {
     protected override HttpOptions Options { get; } = new() { Listen = "127.0.0.1:0", TrustedPeers = ["127.0.0.1", "192.0.2.0/24"] };
@@ -20,7 +20,7 @@ public sealed class TrustedPeersTests : HttpTierFixture
         Assert.Equal("203.0.113.7", seen.Headers["X-Forwarded-For"]);
     }
 
-    // Applications that do not know of TLS redirect to http.
+    // Applications that do not know about the proxy's TLS redirect to http:// URLs.
     [Theory]
     [InlineData("http://mail.example.org/inbox", "https://mail.example.org/inbox")]
     [InlineData("http://mail.example.org", "https://mail.example.org")]

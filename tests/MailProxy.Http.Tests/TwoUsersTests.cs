@@ -41,7 +41,7 @@ public sealed class TwoUsersTests : HttpTierFixture
         var answers = new AnswerReader(stream);
         for (var sent = 0; sent < Requests;)
         {
-            // Several requests are under way at once, in one or more packets.
+            // Several requests are pipelined, in one or more packets.
             var batch = Enumerable.Range(sent, random.Next(1, 6))
                 .Select(number => (Number: number, User: random.Next(2), Kind: (Kind)random.Next(Enum.GetValues<Kind>().Length))).ToList();
             sent += batch.Count;

@@ -14,7 +14,7 @@ public sealed class UserAuthenticationTests
 {
     private readonly FixedDirectory _directory = new();
 
-    // fail2ban shuts out clients whose logins the log reports.
+    // fail2ban bans clients whose failed logins are logged.
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 0)]
@@ -57,7 +57,7 @@ public sealed class UserAuthenticationTests
         Assert.Equal(isTaken, user is not null);
         Assert.Equal(isTaken ? StatusCodes.Status200OK : StatusCodes.Status403Forbidden, context.Response.StatusCode);
         Assert.Equal(isTaken, _directory.Last is not null);
-        // A challenge would ask the client to send the password again, in clear.
+        // A challenge would ask the client to send the password again without TLS.
         Assert.Empty(context.Response.Headers.WWWAuthenticate.ToString());
     }
 }

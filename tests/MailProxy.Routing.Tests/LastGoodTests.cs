@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.Routing.Tests;
 
-/// <summary>A node that starts while Consul is away.</summary>
+/// <summary>A node that starts while Consul is down.</summary>
 public sealed class LastGoodTests : IDisposable
 {
     private const int Pins = 6;
@@ -50,7 +50,7 @@ public sealed class LastGoodTests : IDisposable
         await using var service = Starting(cluster, new RecordingLogger());
         await service.ReadyAsync(CancellationToken.None).WaitAsync(TimeSpan.FromSeconds(20));
 
-        // A fresh agent at the old address knows neither pins nor stores.
+        // A fresh agent at the old address knows no per-user routes and no stores.
         await cluster.StartAgentAgainAsync();
         await cluster.PutAsync("mailproxy/domains/example.com", "store-2");
         await service.Router.WaitForAsync("x@example.com", d => d.StoreId == "store-2");
@@ -127,7 +127,7 @@ public sealed class LastGoodTests : IDisposable
         await cluster.PutAsync("mailproxy/slots", """{"count":16,"ranges":[{"from":0,"to":15,"store":"store-2"}]}""");
     }
 
-    // A node that saw all of it, and stopped: what it had is on disk.
+    // Starts a node, lets it load all routes, and stops it. The routes are then saved on disk.
     private async Task KeepAsync(RunningCluster cluster)
     {
         await FillAsync(cluster);

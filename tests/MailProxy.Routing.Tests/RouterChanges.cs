@@ -2,10 +2,10 @@ using MailProxy.Routing.Rules;
 
 namespace MailProxy.Routing.Tests;
 
-/// <summary>Waits for a router's decision, by its event for changes.</summary>
+/// <summary>Waits for a routing decision by listening to the router's change event.</summary>
 internal static class RouterChanges
 {
-    // A bound for a broken build, not a pace: the event ends the wait.
+    // This timeout only stops a broken build from hanging. Normally the event ends the wait.
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
 
     public static async Task<RouteDecision> WaitForAsync(this IRouter router, string user, Func<RouteDecision, bool> wanted, string? home = null)

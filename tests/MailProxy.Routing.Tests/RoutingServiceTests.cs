@@ -17,7 +17,7 @@ public sealed class RoutingServiceTests
         await using var cluster = await RunningCluster.StartAsync();
         Assert.Equal("store-1", cluster.Router.Route("bob@example.org", "store-1").StoreId);
 
-        // With curl's words, not with our client.
+        // Write the key with a plain HTTP request like curl's, and not with our Consul client.
         using var http = new HttpClient();
         var answer = await http.PutAsync(new Uri(cluster.Options.Address + "/v1/kv/mailproxy/users/bob@example.org"), new StringContent("store-2"));
         Assert.Equal("true", await answer.Content.ReadAsStringAsync());
@@ -84,7 +84,7 @@ public sealed class RoutingServiceTests
         Assert.Contains("127.0.0.1", cluster.Service.Problems[0], StringComparison.Ordinal);
         Assert.Contains("2 stores, 1 pins", cluster.Service.Detail, StringComparison.Ordinal);
 
-        // The agent comes back without its services, as a fresh one does: the stores are kept all the same.
+        // The agent comes back without its services, like a fresh agent. The router must keep the stores anyway.
         await cluster.StartAgentAgainAsync();
         await cluster.PutAsync("mailproxy/users/bob@example.org", "store-1");
         var decision = await cluster.Router.WaitForAsync("bob@example.org", d => d.StoreId == "store-1");
@@ -110,7 +110,7 @@ public sealed class RoutingServiceTests
         Assert.Contains("not loaded", service.Router.Unreadiness, StringComparison.Ordinal);
         Assert.Contains("No cluster leader", service.Router.Unreadiness, StringComparison.Ordinal);
 
-        // Nothing was ever confirmed.
+        // Consul has never answered successfully.
         Assert.StartsWith("no routes from http://consul.test:8500 yet", service.Detail, StringComparison.Ordinal);
     }
 
@@ -127,10 +127,10 @@ public sealed class RoutingServiceTests
         await cluster.PutAsync("mailproxy/users/other@example.org", "store-2");
         await cluster.Router.WaitForAsync("other@example.org", d => d.StoreId == "store-2");
 
-        // Routing looks names up in memory; none becomes a path.
+        // Routing looks names up in memory, so no name becomes part of a URL.
         Assert.Equal("store-1", cluster.Router.Route(user, "store-1").StoreId);
 
-        // Where one would become a path, it is the right key or none.
+        // Where a name does become part of a URL, it must address the right key or be refused.
         var key = "mailproxy/users/" + user;
         if (ConsulKey.Problem(key) is null)
         {

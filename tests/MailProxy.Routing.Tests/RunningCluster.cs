@@ -6,7 +6,7 @@ using MailProxy.Testing;
 
 namespace MailProxy.Routing.Tests;
 
-/// <summary>An embedded agent with two stores and a routing service that watches it.</summary>
+/// <summary>An embedded Consul agent with two stores, and a routing service that watches the agent.</summary>
 internal sealed class RunningCluster : IAsyncDisposable
 {
     private readonly EmbeddedAgentOptions _agentOptions;

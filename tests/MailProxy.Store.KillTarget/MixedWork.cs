@@ -7,15 +7,15 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace MailProxy.Store.KillTarget;
 
 /// <summary>
-/// Takes numbered messages through their lives, many at once, until the process is killed. After each acknowledged step, a line has the message's number and
-/// the number of its steps so far. Meanwhile a heap is reclaimed, and Maildirs are written, without a pause.
+/// Delivers and changes many numbered messages concurrently until the process is killed. After each acknowledged step, it prints a line with the message's
+/// number and its count of steps. Meanwhile it continuously reclaims space in the heap engine, or writes Maildirs.
 /// </summary>
 public static class MixedWork
 {
-    /// <summary>So many messages are on their way at once.</summary>
+    /// <summary>The number of messages that are processed concurrently.</summary>
     public const int Lanes = 8;
 
-    /// <summary>Where a message is after each step of its life. An exclamation mark stands for \Flagged.</summary>
+    /// <summary>The mailboxes that contain a message after each of its steps. An exclamation mark stands for \Flagged.</summary>
     public static IReadOnlyList<string> PlacesOf(int number) => (number % 6) switch
     {
         0 or 1 => ["", "INBOX"],
@@ -27,10 +27,10 @@ public static class MixedWork
 
     public static IReadOnlyList<string> UsersOf(int number) => [.. NumberedMessage.Recipients(number).Take(number % 6 < 2 ? 2 : 1)];
 
-    /// <summary>Some messages are too large for memory, and have several blobs, of which they share one.</summary>
+    /// <summary>Some messages are too large to be kept in memory. They consist of several blobs, and share one of the blobs with each other.</summary>
     public static byte[] ContentOf(int number) => [.. NumberedMessage.Content(number), .. new byte[number % 37 == 0 ? 600_000 : 0]];
 
-    /// <summary>The settings of the store. Its segments are small, so that the heap has many.</summary>
+    /// <summary>The settings of the store. The heap's segments are small, so that there are many of them.</summary>
     public static StoreOptions OptionsOf(string data, EngineKind engine, string connection, string schema, bool isArchived) => new()
     {
         Data = data,
@@ -41,7 +41,7 @@ public static class MixedWork
         Database = new() { ConnectionString = connection, Schema = schema },
     };
 
-    /// <summary>Opens a store. PostgreSQL notices the end of the last process a moment after the kill.</summary>
+    /// <summary>Opens a store. It retries, because PostgreSQL needs a moment to notice that the previous process was killed.</summary>
     public static async Task<StoreEngine> OpenAsync(StoreOptions options)
     {
         using var beat = new PeriodicTimer(TimeSpan.FromMilliseconds(20));

@@ -3,7 +3,7 @@ using MailProxy.Store.Mime;
 
 namespace MailProxy.Store.KillTarget;
 
-/// <summary>These tests do not need the structure.</summary>
+/// <summary>An analyzer that does nothing, because these tests do not need the MIME structure.</summary>
 public sealed class NoAnalyzer : IMessageAnalyzer
 {
     public ValueTask<MessageStructure> AnalyzeAsync(Stream content, CancellationToken cancellationToken)

@@ -4,13 +4,13 @@ using System.Text;
 
 namespace MailProxy.Store.KillTarget;
 
-/// <summary>Messages that both processes can create from a number, so that their content can be checked.</summary>
+/// <summary>Messages that the test and the killed process can both create from a number, so that their content can be checked.</summary>
 public static class NumberedMessage
 {
     /// <summary>Recipients of the numbered messages.</summary>
     public static IReadOnlyList<string> Users { get; } = [.. Enumerable.Range(0, 7).Select(i => $"user{i}@example.org")];
 
-    /// <summary>A user whose mailboxes change all the time. Its messages have no numbers.</summary>
+    /// <summary>A user whose mailboxes change all the time. This user's messages have no numbers.</summary>
     public static string Churner => "churner@example.org";
 
     /// <summary>One user, or two for every fifth message.</summary>
@@ -28,7 +28,7 @@ public static class NumberedMessage
         return content;
     }
 
-    /// <summary>The digest for noticing repeats.</summary>
+    /// <summary>The digest by which the store detects a repeated message.</summary>
     public static byte[] Digest(int number) => SHA256.HashData(Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{number}")));
 
     /// <summary>The number of a message, or -1.</summary>

@@ -4,18 +4,17 @@ using MailProxy.Store.Engine;
 using MailProxy.Store.KillTarget;
 using Microsoft.Extensions.Logging.Abstractions;
 
-// Arguments: data folder, first number, count, and optionally the free space that new mail must leave. Delivers that many numbered messages in parallel,
-// changes other mailboxes meanwhile, and writes the number of each acknowledged message as a line. The test kills it at some point. On a full disk, each change
-// is tried again until there is room. The program keeps changing mailboxes until its standard input is closed, so it cannot end before the kill.
-//
-// Or "node", data folder, id, port: a store with its HTTP listener, for moves. Ends when its standard input is closed.
+// The arguments are the data folder, the first number, the count, and optionally the free space that new mail must leave. The program delivers that many
+// numbered messages in parallel, and prints the number of each acknowledged message. On a full disk, it retries each change until there is room. It also keeps
+// changing other mailboxes until its standard input is closed, so it cannot end before the test kills it. With the arguments "node", data folder, id and port,
+// it instead runs a store with an HTTP listener for moves, until its standard input is closed.
 if (args[0] == "node")
 {
     await MoveNodeProgram.RunAsync(args[1], args[2], int.Parse(args[3], CultureInfo.InvariantCulture));
     return;
 }
 
-// Or "mixed", data folder, engine, connection string, schema, first number, archive or not: see MixedWork.
+// The arguments are "mixed", the data folder, engine, connection string, schema, first number, and whether there is an archive. See MixedWork.
 if (args[0] == "mixed")
 {
     await MixedWork.RunAsync(
@@ -41,7 +40,7 @@ await done.CancelAsync();
 await churning;
 Tell("done");
 
-// If there is no room to open the store, try again.
+// Retries while the disk is too full to open the store.
 async Task<StoreEngine> OpenAsync()
 {
     using var beat = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
@@ -119,7 +118,7 @@ async Task ChurnAsync(CancellationToken stop)
 
 void Tell(string line)
 {
-    // A single write(2) per line, which a pipe takes completely or not at all.
+    // Use a single write(2) per line, because a pipe accepts it completely or not at all.
     var octets = Encoding.ASCII.GetBytes(line + "\n");
     lock (gate)
     {

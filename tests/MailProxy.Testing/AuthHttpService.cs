@@ -16,8 +16,8 @@ public sealed class AuthHttpService : IAsyncDisposable
     private int _accepted;
 
     /// <summary>Listens on 127.0.0.1.</summary>
-    /// <param name="answer">Returns the response, a character for each octet; empty: close the connection.</param>
-    /// <param name="port">0: any free port.</param>
+    /// <param name="answer">Returns the response, with one character for each octet. An empty string closes the connection.</param>
+    /// <param name="port">The port, or 0 for any free port.</param>
     public AuthHttpService(Func<AuthHttpRequest, CancellationToken, Task<string>> answer, int port = 0)
     {
         _answer = answer;
@@ -39,7 +39,7 @@ public sealed class AuthHttpService : IAsyncDisposable
     /// <summary>All requests so far.</summary>
     public ConcurrentQueue<AuthHttpRequest> Requests { get; } = new();
 
-    /// <summary>Connections so far that sent a request.</summary>
+    /// <summary>The number of connections that have sent a request.</summary>
     public int Connections => Volatile.Read(ref _accepted);
 
     /// <summary>A response with status 200 and headers like <c>Name: value</c>.</summary>
@@ -74,7 +74,7 @@ public sealed class AuthHttpService : IAsyncDisposable
         }
         catch (Exception exception) when (exception is OperationCanceledException or SocketException or ObjectDisposedException)
         {
-            // Disposed.
+            // The service was disposed.
         }
     }
 

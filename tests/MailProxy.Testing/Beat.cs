@@ -1,6 +1,6 @@
 namespace MailProxy.Testing;
 
-/// <summary>For polling other processes and services: waits before the next check.</summary>
+/// <summary>The pause between two checks when a test polls another process or service.</summary>
 public static class Beat
 {
     public static async Task WaitAsync(int milliseconds, CancellationToken cancellationToken = default)

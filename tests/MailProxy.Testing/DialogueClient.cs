@@ -6,11 +6,11 @@ using Microsoft.AspNetCore.Connections;
 
 namespace MailProxy.Testing;
 
-/// <summary>A peer in a dialogue of lines, over any connection. Text is Latin-1, so every octet can be written and read.</summary>
-/// <param name="connection">Disposed with the client.</param>
+/// <summary>One side of a line-based dialogue, over any connection. Text is Latin-1, so every octet can be written and read.</summary>
+/// <param name="connection">The connection, which is disposed with the client.</param>
 public sealed class DialogueClient(ConnectionContext connection) : IAsyncDisposable
 {
-    // A dialogue that hangs fails its test only. Long, because build machines are slow at times.
+    // This timeout makes a hanging dialogue fail its test. It is long, because build machines are sometimes slow.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     public ConnectionContext Connection => connection;
@@ -18,7 +18,7 @@ public sealed class DialogueClient(ConnectionContext connection) : IAsyncDisposa
     /// <summary>Sends text without a CRLF.</summary>
     public Task SendAsync(string text) => SendAsync(text, Patience);
 
-    /// <summary>For peers that may read slowly.</summary>
+    /// <summary>Sends text with a custom timeout, for peers that may read slowly.</summary>
     public async Task SendAsync(string text, TimeSpan patience)
     {
         var result = await connection.Transport.Output.WriteAsync(Encoding.Latin1.GetBytes(text)).AsTask().WaitAsync(patience);
@@ -75,7 +75,7 @@ public sealed class DialogueClient(ConnectionContext connection) : IAsyncDisposa
     /// <summary>Reads a line that must match, and returns it. <c>*</c> and <c>?</c> are wildcards; a backslash escapes them.</summary>
     public Task<string> ExpectAsync(string pattern) => ExpectAsync(pattern, Patience);
 
-    /// <summary>For lines that may take long.</summary>
+    /// <summary>Expects a line with a custom timeout, for lines that may take long.</summary>
     public async Task<string> ExpectAsync(string pattern, TimeSpan patience)
     {
         var line = await ReadLineAsync(patience) ?? throw new DialogueException($"Expected '{pattern}', but the connection ended.");
@@ -97,7 +97,7 @@ public sealed class DialogueClient(ConnectionContext connection) : IAsyncDisposa
         return lines;
     }
 
-    /// <summary>The connection must end in order, without another line.</summary>
+    /// <summary>Expects a clean close of the connection, without another line.</summary>
     public async Task ExpectEndAsync()
     {
         if (await ReadLineAsync() is { } line)
@@ -106,7 +106,7 @@ public sealed class DialogueClient(ConnectionContext connection) : IAsyncDisposa
         }
     }
 
-    /// <summary>The connection must end, in order or by a reset, without another line.</summary>
+    /// <summary>Expects a clean close or a reset of the connection, without another line.</summary>
     public async Task ExpectGoneAsync()
     {
         try
@@ -115,11 +115,11 @@ public sealed class DialogueClient(ConnectionContext connection) : IAsyncDisposa
         }
         catch (ConnectionResetException)
         {
-            // A reset is an end as well.
+            // A reset also counts as the end.
         }
     }
 
-    /// <summary>Reads everything up to the end of the connection, in order or by a reset.</summary>
+    /// <summary>Reads everything until the connection is closed or reset.</summary>
     public async Task ReadToTheEndAsync()
     {
         try
@@ -130,7 +130,7 @@ public sealed class DialogueClient(ConnectionContext connection) : IAsyncDisposa
         }
         catch (ConnectionResetException)
         {
-            // A reset is an end as well.
+            // A reset also counts as the end.
         }
     }
 
@@ -144,7 +144,7 @@ public sealed class DialogueClient(ConnectionContext connection) : IAsyncDisposa
         }
     }
 
-    /// <summary>Ends the sending direction. The peer's remaining data can still be read.</summary>
+    /// <summary>Closes the sending side. The peer's remaining data can still be read.</summary>
     public ValueTask EndAsync() => connection.Transport.Output.CompleteAsync();
 
     public ValueTask DisposeAsync() => connection.DisposeAsync();

@@ -17,7 +17,7 @@ namespace MailProxy.Testing;
 /// </summary>
 public static class DialogueScript
 {
-    /// <summary>Runs every step. Errors: <see cref="DialogueException"/> with the step's number.</summary>
+    /// <summary>Runs every step. On failure it throws a <see cref="DialogueException"/> with the step's number.</summary>
     public static async Task PlayAsync(ConnectionContext connection, string script, TlsClientSettings? tls = null)
     {
         // Not disposed here: the test may still use the connection.

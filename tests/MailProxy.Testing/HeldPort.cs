@@ -5,9 +5,9 @@ using System.Net.Sockets;
 namespace MailProxy.Testing;
 
 /// <summary>
-/// Reserves a port for a server that cannot choose a free port itself, or that must return to the same port. A socket is bound to the port but never listens.
-/// So the system gives the port to no other listener and no outgoing connection in any process, while a server that sets SO_REUSEADDR (as they all do) can
-/// listen there, end and come back. Without such a server clients are refused.
+/// Reserves a port for a server that cannot choose a free port itself, or that must restart on the same port. A socket is bound to the port but never listens.
+/// The system therefore gives the port to no other listener or outgoing connection. A server that sets SO_REUSEADDR, as they all do, can still listen there,
+/// stop and restart. While no server listens, connections are refused.
 /// </summary>
 public sealed class HeldPort : IDisposable
 {
@@ -17,20 +17,21 @@ public sealed class HeldPort : IDisposable
 
     private static readonly ConcurrentBag<HeldPort> Taken = [];
 
-    // .NET sets SO_REUSEADDR before it binds a TCP socket, and with it two processes could hold the same port without noticing. An unspecified protocol avoids
-    // that.
+    // .NET sets SO_REUSEADDR before it binds a TCP socket, so two processes could reserve the same port without noticing. It does not do that if the protocol
+    // is unspecified.
     private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Unspecified);
 
     /// <summary>Reserves a port on every IPv4 address.</summary>
-    /// <param name="port">0: any free port.</param>
-    /// <exception cref="SocketException">The port is in use, or was until just now.</exception>
+    /// <param name="port">The port, or 0 for any free port.</param>
+    /// <exception cref="SocketException">The port is in use, or was in use very recently.</exception>
     public HeldPort(int port = 0)
     {
         try
         {
             _socket.Bind(new IPEndPoint(IPAddress.Any, port));
 
-            // From now on servers with the same option may listen. BSD and macOS only check the new socket, which has a different address.
+            // Set SO_REUSEADDR after the bind, so that servers with this option may listen. BSD and macOS do not need it: they check only the server's socket,
+            // which has a different address.
             if (OperatingSystem.IsLinux())
             {
                 _socket.SetRawSocketOption(SocketLevel, ReuseAddress, BitConverter.GetBytes(1));
@@ -53,7 +54,7 @@ public sealed class HeldPort : IDisposable
         return held.Port;
     }
 
-    /// <summary>Reserves all of these ports until this process ends; false, with none reserved, if one is not free.</summary>
+    /// <summary>Reserves all these ports until this process ends. If one is not free, it reserves none and returns false.</summary>
     public static bool TryTake(IEnumerable<int> ports)
     {
         var held = new List<HeldPort>();

@@ -5,7 +5,8 @@ using Npgsql;
 namespace MailProxy.Testing;
 
 /// <summary>
-/// A real PostgreSQL server with a fixed port for its lifetime and a temporary folder. It refuses to run as root, so root starts it as the package's user.
+/// A real PostgreSQL server in a temporary folder. Its port stays the same across restarts. PostgreSQL refuses to run as root, so root starts it as the user
+/// "postgres".
 /// </summary>
 public sealed class PostgresServer : IAsyncDisposable
 {
@@ -30,7 +31,7 @@ public sealed class PostgresServer : IAsyncDisposable
 
     private string Data => Path.Combine(_folder, "data");
 
-    /// <summary>A running server. Check <see cref="IsInstalled"/> first.</summary>
+    /// <summary>Creates and starts a server. Check <see cref="IsInstalled"/> first.</summary>
     public static async Task<PostgresServer> StartAsync(params string[] settings)
     {
         var server = new PostgresServer();
@@ -56,7 +57,7 @@ public sealed class PostgresServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts a second server that follows this one. From then on, this one commits only what both have.</summary>
+    /// <summary>Starts a synchronous standby of this server. From then on, a commit completes only when both servers have it.</summary>
     public async Task<PostgresServer> StartStandbyAsync()
     {
         var standby = new PostgresServer();
@@ -79,7 +80,7 @@ public sealed class PostgresServer : IAsyncDisposable
         return standby;
     }
 
-    /// <summary>Starts it and waits until it answers. Can be repeated.</summary>
+    /// <summary>Starts or restarts the server, and waits until it answers.</summary>
     public async Task LaunchAsync()
     {
         string[] settings =
@@ -106,7 +107,7 @@ public sealed class PostgresServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Kills it, like a power failure.</summary>
+    /// <summary>Kills all processes of the server, like a power failure.</summary>
     public async Task KillAsync()
     {
         int[] all = [.. Children(_process!.Id), _process.Id];
@@ -136,7 +137,7 @@ public sealed class PostgresServer : IAsyncDisposable
         return await command.ExecuteScalarAsync();
     }
 
-    /// <summary>Writes a file that the server can read into its folder.</summary>
+    /// <summary>Writes a file into the server's folder, and makes it readable for the server.</summary>
     public string WriteFile(string name, string text)
     {
         var path = Path.Combine(_folder, name);

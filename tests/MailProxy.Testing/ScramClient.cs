@@ -6,8 +6,8 @@ namespace MailProxy.Testing;
 
 /// <summary>A SCRAM client (RFC 5802), step by step, so that a test can change each message. Messages are base64.</summary>
 /// <param name="algorithm">SHA-1 or SHA-256.</param>
-/// <param name="user">Must need no escapes.</param>
-/// <param name="password">ASCII.</param>
+/// <param name="user">The user name. It must contain no characters that need escaping.</param>
+/// <param name="password">The password, in ASCII.</param>
 /// <param name="header">The gs2-header.</param>
 /// <param name="channel">The channel binding, if any.</param>
 public sealed class ScramClient(HashAlgorithmName algorithm, string user, string password, string header = "n,,", byte[]? channel = null)
@@ -20,7 +20,7 @@ public sealed class ScramClient(HashAlgorithmName algorithm, string user, string
 
     public int Rounds { get; private set; }
 
-    /// <summary>Changes the nonce of the last message.</summary>
+    /// <summary>Lets a test change the nonce in the client's final message.</summary>
     public Func<string, string> Nonce { get; init; } = nonce => nonce;
 
     /// <summary>client-first-message.</summary>
@@ -29,7 +29,7 @@ public sealed class ScramClient(HashAlgorithmName algorithm, string user, string
     private string Bare => $"n={user},r={_nonce}";
 
     /// <summary>client-final-message.</summary>
-    /// <param name="serverFirst">Base64.</param>
+    /// <param name="serverFirst">The server-first-message in base64.</param>
     public string Final(string serverFirst)
     {
         var first = Decode(serverFirst);
@@ -57,7 +57,7 @@ public sealed class ScramClient(HashAlgorithmName algorithm, string user, string
     }
 
     /// <summary>True if the server has proved that it knows the keys.</summary>
-    /// <param name="serverFinal">Base64.</param>
+    /// <param name="serverFinal">The server-final-message in base64.</param>
     public bool Trusts(string serverFinal) => Decode(serverFinal) == _signature;
 
     private static string Encode(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));

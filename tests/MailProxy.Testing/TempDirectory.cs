@@ -15,7 +15,7 @@ public sealed class TempDirectory : IDisposable
         }
         catch (DirectoryNotFoundException)
         {
-            // The test has removed it.
+            // The test has already removed the directory.
         }
     }
 }

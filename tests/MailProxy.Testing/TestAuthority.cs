@@ -4,7 +4,7 @@ using MailProxy.Transport.Tls;
 
 namespace MailProxy.Testing;
 
-/// <summary>A CA in memory whose certificates are valid at any time of a fake clock.</summary>
+/// <summary>An in-memory CA whose certificates are valid for decades, so that they work with any fake clock.</summary>
 public sealed class TestAuthority
 {
     public static readonly DateTimeOffset NotBefore = new(1990, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -16,7 +16,7 @@ public sealed class TestAuthority
     /// <summary>The CA as a trust list.</summary>
     public X509Certificate2Collection Authorities => [_issuer.Root];
 
-    /// <summary>For special certificates.</summary>
+    /// <summary>The issuer, for tests that need special certificates.</summary>
     public CertificateIssuer Issuer => _issuer;
 
     /// <summary>A server certificate for DNS names; the default is <c>localhost</c> and 127.0.0.1.</summary>

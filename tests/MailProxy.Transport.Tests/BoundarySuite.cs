@@ -89,7 +89,7 @@ public abstract class BoundarySuite(Func<TimeProvider, IMailTransport> create) :
         splice.StopAtBoundary();
     }
 
-    // A close that waited for a client would block a thread, and delay other goodbyes.
+    // A close that waited for the client would block a thread, and delay the closing of other sessions.
     [Fact]
     public async Task Clients_that_keep_sending_do_not_delay_the_close()
     {
@@ -124,7 +124,7 @@ public abstract class BoundarySuite(Func<TimeProvider, IMailTransport> create) :
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException or InvalidOperationException)
         {
-            // Closed, as expected.
+            // The connection was closed, as expected.
         }
     }
 
@@ -138,7 +138,7 @@ public abstract class BoundarySuite(Func<TimeProvider, IMailTransport> create) :
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
-            // Reset, because the proxy discarded unread data.
+            // The connection was reset, because the proxy discarded unread data.
         }
     }
 

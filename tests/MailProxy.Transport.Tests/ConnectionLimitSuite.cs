@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MailProxy.Transport.Tests;
 
-/// <summary>Limits for connections: refusals, their cost and their log.</summary>
+/// <summary>Tests the connection limits: the refusals, their cost, and how they are logged.</summary>
 public abstract class ConnectionLimitSuite(Func<TimeProvider, IMailTransport> create) : TransportSuite(create)
 {
     private readonly RecordingLogger _logger = new();
@@ -128,7 +128,7 @@ public abstract class ConnectionLimitSuite(Func<TimeProvider, IMailTransport> cr
         var gone = Task.WhenAll(waiting.Select(client => client.ExpectGoneAsync()));
         while (!gone.IsCompleted)
         {
-            // The time limit of a refusal may begin only after the clock was advanced, so advance it repeatedly.
+            // A refusal's timeout may start only after the clock was advanced, so advance it repeatedly.
             Time.Advance(TimeSpan.FromSeconds(6));
             await Beat.WaitAsync(5);
         }
@@ -184,7 +184,7 @@ public abstract class ConnectionLimitSuite(Func<TimeProvider, IMailTransport> cr
         }
         catch (SocketException exception) when (exception.SocketErrorCode == SocketError.ConnectionReset)
         {
-            // Refused so early that the connect itself fails.
+            // The connection was refused so early that the connect call itself failed.
         }
     }
 

@@ -144,7 +144,7 @@ public abstract class ConnectionServerSuite(Func<TimeProvider, IMailTransport> c
         await WaitForAsync(() => server.Count == 1);
         while (!ending.IsCompleted && server.Count == 1)
         {
-            // Repeatedly, because the handshake's time limit may begin after the first advance.
+            // Advance the clock repeatedly, because the handshake's timeout may start only after the first advance.
             Time.Advance(TimeSpan.FromSeconds(31));
             await Task.Yield();
         }
@@ -192,7 +192,7 @@ public abstract class ConnectionServerSuite(Func<TimeProvider, IMailTransport> c
 
         public void Stop()
         {
-            // There is no boundary for a goodbye here.
+            // This session never reaches a point between responses where it could send a closing message.
         }
 
         public void Cut()

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace MailProxy.Transport.Tests;
 
-/// <summary>A connection as a stream, for SslStream as the peer.</summary>
+/// <summary>Wraps a connection as a stream, so that SslStream can act as the peer.</summary>
 internal sealed class ConnectionStream(ConnectionContext connection) : AsyncStream
 {
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)

@@ -4,7 +4,9 @@ using Microsoft.AspNetCore.Connections;
 
 namespace MailProxy.Transport.Tests;
 
-/// <summary>A transport whose accepted connections get the addresses of a list, in turn, and after that keep their own.</summary>
+/// <summary>
+/// A transport that gives its accepted connections the remote addresses from a list, in order. When the list is used up, they keep their real addresses.
+/// </summary>
 internal sealed class ForeignAddresses(IMailTransport inner, params string[] addresses) : IMailTransport
 {
     private readonly ConcurrentQueue<string> _addresses = new(addresses);

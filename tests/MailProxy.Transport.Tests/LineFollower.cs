@@ -2,13 +2,13 @@ using MailProxy.Transport.Splice;
 
 namespace MailProxy.Transport.Tests;
 
-/// <summary>Finds a boundary after each line of the store. After the end nothing from the client passes.</summary>
+/// <summary>Reports a boundary, where the session may be ended, after each line from the store. After End is called, no more client data passes.</summary>
 internal sealed class LineFollower : ISpliceFollower
 {
     private bool _isEnding;
     private bool _isInLine;
 
-    /// <summary>Makes the conversation opaque.</summary>
+    /// <summary>If true, it reports that it cannot follow the conversation.</summary>
     public bool IsOpaque { get; set; }
 
     public SpliceStand Stand => IsOpaque ? SpliceStand.Opaque : _isInLine ? SpliceStand.Busy : SpliceStand.Boundary;

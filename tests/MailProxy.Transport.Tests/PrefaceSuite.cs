@@ -10,7 +10,9 @@ using Xunit;
 
 namespace MailProxy.Transport.Tests;
 
-/// <summary>The PROXY header before the protocol: it is received without reading further, and its client is counted.</summary>
+/// <summary>
+/// Tests the PROXY header (the preface) that precedes the protocol. Nothing after it may be consumed, and the client that it names counts towards the limits.
+/// </summary>
 public abstract class PrefaceSuite(Func<TimeProvider, IMailTransport> create) : TransportSuite(create)
 {
     private readonly RecordingLogger _logger = new();
@@ -62,7 +64,7 @@ public abstract class PrefaceSuite(Func<TimeProvider, IMailTransport> create) : 
 
         await WaitForAsync(() => limits.Count == 2);
 
-        // The same connection for another client, as with repeated XCLIENT commands.
+        // The same connection switches to another client, as with repeated XCLIENT commands.
         await first.SendLineAsync("192.0.2.3");
         await first.ExpectAsync("yes");
         await using var third = await DialAsync(server, "192.0.2.1", "yes");

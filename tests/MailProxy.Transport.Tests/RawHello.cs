@@ -12,7 +12,10 @@ internal static class RawHello
     /// <summary>TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256.</summary>
     public const ushort ForRsa = 0xC02F;
 
-    /// <summary>A record with version, random, no session, one cipher suite, no compression, names (RFC 6066 3), P-256 and its signatures.</summary>
+    /// <summary>
+    /// Builds a record with the version, a random, no session id, one cipher suite, no compression, the server names (RFC 6066 3), and P-256 with its
+    /// signatures.
+    /// </summary>
     public static byte[] Of(ushort version, ushort cipher, params string[] names)
     {
         byte[] entries = [.. names.SelectMany(name => (byte[])[0, .. Number(name.Length), .. Encoding.ASCII.GetBytes(name)])];

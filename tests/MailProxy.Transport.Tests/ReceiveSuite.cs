@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.Transport.Tests;
 
-/// <summary>Octets that are received into the caller's memory, as HTTP does it, in turn with reads of the Input.</summary>
+/// <summary>Tests receiving directly into the caller's memory, as the HTTP code does, alternating with reads from the Input pipe.</summary>
 public abstract class ReceiveSuite(Func<TimeProvider, IMailTransport> create) : TransportSuite(create)
 {
     [Fact]
@@ -101,7 +101,7 @@ public abstract class ReceiveSuite(Func<TimeProvider, IMailTransport> create) : 
         }
         while (writing.IsCompleted);
 
-        // The time for the last octets passes, because the peer never reads.
+        // The peer never reads, so advance the clock until the timeout for sending the remaining data expires.
         var disposing = client.Connection.DisposeAsync().AsTask();
         while (!disposing.IsCompleted)
         {

@@ -10,7 +10,7 @@ public abstract class SpliceSuite(Func<TimeProvider, IMailTransport> create) : T
 {
     private static readonly SpliceSettings Settings = new(TimeSpan.FromMinutes(30), TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(5));
 
-    // A write that takes this long waits for a reader, not for a busy machine.
+    // A write that takes this long is blocked for lack of a reader, and not just slowed down by a busy machine.
     private static readonly TimeSpan Stall = TimeSpan.FromSeconds(1);
 
     [Fact]

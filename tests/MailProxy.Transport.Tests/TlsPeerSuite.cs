@@ -111,7 +111,7 @@ public abstract class TlsPeerSuite(Func<TimeProvider, IMailTransport> create) : 
         var resumed = Transport.Name == "linux" ? " tls.resumed=False" : "";
         lock (seen)
         {
-            // Tests that run in parallel count as well.
+            // Use Contains, because tests that run in parallel add measurements too.
             Assert.Contains($"mailproxy.tls.role=server tls.protocol.version=1.3{resumed}", seen);
             Assert.Contains($"mailproxy.tls.role=client tls.protocol.version=1.3{resumed}", seen);
         }

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.Transport.Tests;
 
-/// <summary>Failed handshakes have a reason, the same on each transport.</summary>
+/// <summary>Each failed handshake reports a reason, which is the same on every transport.</summary>
 public abstract class TlsReasonSuite(Func<TimeProvider, IMailTransport> create) : TransportSuite(create)
 {
     private static readonly byte[] Old = RawHello.Of(0x0302, RawHello.ForEcdsa);

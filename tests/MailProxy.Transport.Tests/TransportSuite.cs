@@ -10,7 +10,7 @@ namespace MailProxy.Transport.Tests;
 /// <summary>Base of the suites that run on every transport.</summary>
 public abstract class TransportSuite : IAsyncLifetime
 {
-    // For waits that must succeed: only a failing test takes this long.
+    // The timeout for waits that must succeed. Only a failing test reaches it.
     protected static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     private readonly List<ConnectionContext> _connections = [];
@@ -25,7 +25,7 @@ public abstract class TransportSuite : IAsyncLifetime
 
     protected TestAuthority Authority { get; } = new();
 
-    /// <summary>A new endpoint each time.</summary>
+    /// <summary>Returns a new endpoint on each call.</summary>
     protected EndPoint NewEndPoint => Transport.Name == "memory" ? new Memory.MemoryEndPoint($"test-{_endPoints++}") : new IPEndPoint(IPAddress.Loopback, 0);
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
@@ -89,7 +89,7 @@ public abstract class TransportSuite : IAsyncLifetime
         }
     }
 
-    // Waits for a condition that another thread fulfils soon.
+    // Waits until another thread makes the condition true.
     protected static async Task WaitForAsync(Func<bool> isTrue)
     {
         var since = TimeProvider.System.GetTimestamp();

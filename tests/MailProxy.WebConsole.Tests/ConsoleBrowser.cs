@@ -16,13 +16,13 @@ public sealed class ConsoleBrowser : IAsyncLifetime
     private static readonly string? Chromium = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
         .SelectMany(folder => new[] { "chromium", "chromium-browser", "google-chrome" }.Select(name => Path.Combine(folder, name))).FirstOrDefault(File.Exists);
 
-    // Only a page that hangs, or a very busy machine, takes so long.
+    // This timeout is reached only if a page hangs, or on a very busy machine.
     private const int PatienceMilliseconds = 120_000;
 
     private IPlaywright? _playwright;
     private IBrowser? _browser;
 
-    /// <summary>The pictures of the pages are kept here, so that people can look at them after a change.</summary>
+    /// <summary>The folder for screenshots of the pages, so that people can review them after a change.</summary>
     private static readonly string Pictures = Path.Combine(FolderOfTests(), "..", "TestResults", "console");
 
     public async ValueTask InitializeAsync()
@@ -47,7 +47,7 @@ public sealed class ConsoleBrowser : IAsyncLifetime
         return opened;
     }
 
-    /// <summary>Opens an empty page. The server ends with the page.</summary>
+    /// <summary>Opens an empty page. The server is stopped when the page is disposed.</summary>
     internal async Task<ConsolePage> OpenAsync(IAsyncDisposable server, string url, bool isDark = false, int width = 1280)
     {
         Assert.SkipWhen(_browser is null, "chromium is not installed");

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.WebConsole.Tests;
 
-/// <summary>A page in the browser, with the server behind it. Fails at its end if something went wrong in the page, or was asked from another host.</summary>
+/// <summary>A page in the browser, with its server. Disposing it fails the test if the page had an error, or requested something from another host.</summary>
 internal sealed class ConsolePage : IAsyncDisposable
 {
     private readonly IAsyncDisposable _server;
@@ -31,8 +31,8 @@ internal sealed class ConsolePage : IAsyncDisposable
         await Page.Locator("main[aria-busy=false]").WaitForAsync();
     }
 
-    /// <summary>Asks axe whether people who see badly, or use only a keyboard, can use the page.</summary>
-    /// <param name="rule">Null for all rules.</param>
+    /// <summary>Runs the accessibility checker axe, which tests whether people with low vision or only a keyboard can use the page.</summary>
+    /// <param name="rule">The rule to check, or null for all rules.</param>
     public async Task CheckAccessAsync(string? rule = null)
     {
         var found = await Page.RunAxe(new AxeRunOptions

@@ -48,7 +48,7 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
             return;
         }
 
-        // What was known stays on the page.
+        // After an error, the page still shows the last known data.
         var known = await page.Page.GetByRole(AriaRole.Main).GetByRole(AriaRole.Paragraph).First.InnerTextAsync();
         api.Problem = "Consul gave no usable answer: no leader.";
         await Expect(page.Page.GetByRole(AriaRole.Alert).GetByText("no leader").First).ToBeVisibleAsync();
@@ -67,7 +67,7 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
         await page.CheckAccessAsync();
         var dialog = page.Page.GetByRole(AriaRole.Dialog);
 
-        // Whoever presses keys without reading changes nothing.
+        // Cancel has the focus, so a user who presses keys without reading changes nothing.
         await Expect(dialog.GetByRole(AriaRole.Button, new() { Name = "Cancel" })).ToBeFocusedAsync();
         await page.Page.Keyboard.PressAsync("Escape");
         await Expect(dialog).ToHaveCountAsync(0);

@@ -13,7 +13,7 @@ internal sealed class FixedOperatorApi : IOperatorApi
 
     public ConcurrentQueue<string> Changes { get; } = new();
 
-    /// <summary>What each request gets instead of an answer; null for answers.</summary>
+    /// <summary>The error with which every request fails, or null for normal answers.</summary>
     public string? Problem { get; set; }
 
     /// <summary>True for a cluster without stores, users and sessions.</summary>

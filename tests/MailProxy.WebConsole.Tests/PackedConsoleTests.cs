@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MailProxy.WebConsole.Tests;
 
-/// <summary>The console of a real cluster, in the program as it is in the package. Trimming can remove code that only a browser makes it run.</summary>
+/// <summary>Tests the console of a real cluster with the packaged program. Trimming could remove code that runs only when a browser uses the console.</summary>
 public sealed class PackedConsoleTests(ConsoleBrowser browser) : IClassFixture<ConsoleBrowser>
 {
     [Fact]

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.WebConsole.Tests;
 
-/// <summary>The sign-in page, on the admin API's port with the real check of tokens.</summary>
+/// <summary>Tests the sign-in page on the admin API's port, with the real token check.</summary>
 public sealed class SignInTests(ConsoleBrowser browser) : IClassFixture<ConsoleBrowser>
 {
     private const string Token = "operators-token-1234";

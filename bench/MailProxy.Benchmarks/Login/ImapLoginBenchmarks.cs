@@ -4,7 +4,7 @@ using BenchmarkDotNet.Attributes;
 
 namespace MailProxy.Benchmarks.Login;
 
-/// <summary>A whole session of one client after the other: connect, greeting, LOGIN at the store, LOGOUT through the splice, end.</summary>
+/// <summary>Measures whole sessions, one at a time: connect, greeting, LOGIN at the store, LOGOUT through the spliced connection, and close.</summary>
 public class ImapLoginBenchmarks
 {
     private readonly byte[] _received = new byte[4_096];
@@ -35,7 +35,7 @@ public class ImapLoginBenchmarks
         }
     }
 
-    // What is received ends in the line that is waited for: nobody says more before the next command.
+    // The received data ends with the expected line, because the server sends nothing more until it gets the next command.
     private ReadOnlySpan<byte> ReceiveLine(Socket client)
     {
         var length = 0;

@@ -15,7 +15,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MailProxy.Benchmarks.Login;
 
-/// <summary>A proxy node with one IMAP listener in clear, and the store behind it.</summary>
+/// <summary>A proxy node with one IMAP listener without TLS, and the store behind it.</summary>
 internal sealed class LoopbackNode : IAsyncDisposable
 {
     private readonly ScriptedStore _store = new();

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace MailProxy.Benchmarks.Login;
 
-/// <summary>An IMAP store that says yes to everybody, to one connection after the other, on a thread of its own.</summary>
+/// <summary>An IMAP store that accepts every login. It serves one connection at a time, on its own thread.</summary>
 internal sealed class ScriptedStore : IDisposable
 {
     private readonly Socket _listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -45,7 +45,7 @@ internal sealed class ScriptedStore : IDisposable
         }
     }
 
-    // LOGIN comes as one line with the tag L, LOGOUT with the client's; each in one piece over loopback.
+    // LOGIN is one line with the tag L. LOGOUT has the client's tag. Over loopback, each command arrives in a single read.
     private void Answer(Socket proxy)
     {
         proxy.Send("* OK [CAPABILITY IMAP4rev1 SASL-IR LITERAL+ AUTH=PLAIN] store\r\n"u8);

@@ -5,7 +5,9 @@ using MailProxy.Protocols.Smtp;
 
 namespace MailProxy.Benchmarks.Parsers;
 
-/// <summary>A message of 64 KiB on its way through DATA: base64 lines as of an attachment, or text of which each tenth line begins with a dot.</summary>
+/// <summary>
+/// Measures a message of 64 KiB in DATA. The message is either base64 lines like an attachment, or text in which every tenth line begins with a dot.
+/// </summary>
 public class DataBenchmarks
 {
     private const int Size = 64 * 1024;

@@ -5,7 +5,7 @@ using MailProxy.Protocols.Sasl;
 
 namespace MailProxy.Benchmarks.Parsers;
 
-/// <summary>What a client says before it is spliced.</summary>
+/// <summary>Measures parsing the commands that a client sends before the proxy splices its connection to the store.</summary>
 public class ImapBenchmarks
 {
     private const int MessageLimit = 9_216;

@@ -4,7 +4,7 @@ using MailProxy.Protocols.Lines;
 
 namespace MailProxy.Benchmarks.Parsers;
 
-/// <summary>One line out of a buffer that holds several: what every command of POP3 and SMTP pays.</summary>
+/// <summary>Measures reading one line from a buffer that holds several. Every POP3 and SMTP command has this cost.</summary>
 public class LineBenchmarks
 {
     private const string Pipelined = "MAIL FROM:<alice@example.org> SIZE=20480 BODY=8BITMIME\r\nRCPT TO:<bob@example.org>\r\nDATA\r\n";

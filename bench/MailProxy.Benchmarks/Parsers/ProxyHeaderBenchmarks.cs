@@ -5,7 +5,7 @@ using MailProxy.Protocols.ProxyHeader;
 
 namespace MailProxy.Benchmarks.Parsers;
 
-/// <summary>A version 2 header as HAProxy sends it for a client that came by TLS, checksum included.</summary>
+/// <summary>Measures a PROXY version 2 header with a checksum, as HAProxy sends it for a TLS client.</summary>
 public class ProxyHeaderBenchmarks
 {
     private readonly ArrayBufferWriter<byte> _output = new();

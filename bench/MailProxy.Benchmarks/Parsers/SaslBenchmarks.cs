@@ -4,7 +4,7 @@ using MailProxy.Protocols.Sasl;
 
 namespace MailProxy.Benchmarks.Parsers;
 
-/// <summary>The response line of SASL PLAIN: base64, then its three parts.</summary>
+/// <summary>Measures decoding a SASL PLAIN response from base64 and splitting it into its three parts.</summary>
 public class SaslBenchmarks
 {
     private const int MessageLimit = 9_216;

@@ -5,7 +5,7 @@ using MailProxy.Protocols.Smtp;
 
 namespace MailProxy.Benchmarks.Parsers;
 
-/// <summary>The envelope, and what a store says to EHLO.</summary>
+/// <summary>Measures parsing the envelope commands and a store's reply to EHLO.</summary>
 public class SmtpBenchmarks
 {
     private const int LineLimit = 2_048;

@@ -3,7 +3,7 @@ using BenchmarkDotNet.Attributes;
 
 namespace MailProxy.Benchmarks.Pump;
 
-/// <summary>A spliced session over loopback, in clear: what a client's NOOP costs, and what an attachment costs.</summary>
+/// <summary>Measures a spliced session over loopback without TLS: the cost of a client's NOOP, and the cost of an attachment.</summary>
 public class PumpBenchmarks
 {
     private const int LineLength = 64;
@@ -25,7 +25,7 @@ public class PumpBenchmarks
     [GlobalCleanup]
     public async Task Cleanup() => await _pair.DisposeAsync();
 
-    /// <summary>To the store and back, without a second thread of ours in between: four system calls here, the pump twice.</summary>
+    /// <summary>Sends a line to the store and back from a single thread. This takes four system calls here, and two passes through the proxy's pump.</summary>
     [Benchmark]
     public void Round_trip_of_a_line()
     {

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace MailProxy.Benchmarks.Pump;
 
-/// <summary>A client's and a store's plain sockets, and between them two connections of a transport that are joined.</summary>
+/// <summary>Plain sockets for a client and a store. Between them are two connections of a transport, which are spliced together.</summary>
 internal sealed class SplicedPair : IAsyncDisposable
 {
     private static readonly SpliceSettings Settings = new(TimeSpan.FromMinutes(30), TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(5));
@@ -30,7 +30,7 @@ internal sealed class SplicedPair : IAsyncDisposable
     {
         var transport = Transports.Create(transportName);
         await using var listener = await transport.BindAsync(new IPEndPoint(IPAddress.Loopback, 0));
-        // Nothing asynchronous on our own sockets: .NET would then wait for them through a thread of its own, and that would be measured too.
+        // Use only synchronous calls on the benchmark's own sockets. Otherwise .NET would poll them on an extra thread, and that would be measured too.
         var client = NewSocket();
         Connect(client, listener.EndPoint);
         var inside = await listener.AcceptAsync();

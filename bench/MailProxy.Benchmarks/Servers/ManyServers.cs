@@ -4,8 +4,8 @@ using MailProxy.Routing.Places;
 namespace MailProxy.Benchmarks.Servers;
 
 /// <summary>
-/// What the death of one of 100 servers with a million users costs: octets written to Consul for each step, and CPU of the proxy that coordinates. All others
-/// need less. The logins of the users who come back are not counted: they cost what logins cost.
+/// Measures the cost when one of 100 servers dies in a store with a million users: the octets written to Consul in each step, and the CPU time of the
+/// coordinating proxy. The other proxies need less. The logins of users who reconnect are not counted, because they are ordinary logins.
 /// </summary>
 internal static class ManyServers
 {
@@ -15,11 +15,11 @@ internal static class ManyServers
     private const int Deaths = 25;
     private const int WarmUp = 5;
 
-    // The promise.
+    // The limits for the size of one write to Consul, and for the CPU time per dead server.
     private const int MostOctets = 200 * 1024;
     private static readonly TimeSpan MostCpu = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Prints the figures. 0: they are as promised.</summary>
+    /// <summary>Prints the results. Returns 0 if they are within the limits.</summary>
     public static int Run(TextWriter output)
     {
         using var proxy = new SocketlessProxy(Servers, Proxies);
@@ -45,8 +45,8 @@ internal static class ManyServers
     }
 }
 
-/// <summary>What a death cost a proxy.</summary>
-/// <param name="Octets">Of each write to Consul.</param>
-/// <param name="Ended">Sessions that this proxy had there.</param>
+/// <summary>What the death of one server cost a proxy.</summary>
+/// <param name="Octets">The size of each write to Consul.</param>
+/// <param name="Ended">The number of sessions that this proxy had on the server.</param>
 /// <param name="Looks">The part of <paramref name="Cpu"/> that went into <see cref="PlaceUses"/>.</param>
 internal sealed record DeathCost(IReadOnlyList<int> Octets, int Ended, TimeSpan Cpu, TimeSpan Looks);

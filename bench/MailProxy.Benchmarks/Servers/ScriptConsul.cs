@@ -4,7 +4,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace MailProxy.Benchmarks.Servers;
 
 /// <summary>
-/// The embedded Consul agent alone, for the scripts beside this project. In memory: a file of all keys at each change would cost what no Consul does.
+/// Runs only the embedded Consul agent, for the scripts in bench/. It keeps its data in memory. Writing all keys to a file after each change would add a cost
+/// that a real Consul does not have.
 /// </summary>
 internal static class ScriptConsul
 {

@@ -18,8 +18,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace MailProxy.Benchmarks.Servers;
 
 /// <summary>
-/// The parts of a proxy that work when a server dies: it decides each step, writes and reads the table, publishes it, and looks at its sessions. Other members
-/// confirm at once, and the fence does nothing.
+/// The parts of a proxy that are active when a server dies. They decide each step, write, read and publish the table that assigns users to servers, and check
+/// the sessions. The other proxies confirm at once, and fencing the server does nothing.
 /// </summary>
 internal sealed class SocketlessProxy : IDisposable
 {
@@ -66,7 +66,7 @@ internal sealed class SocketlessProxy : IDisposable
 
     private PlaceTable? Table => _book.Tables.GetValueOrDefault(Store)?.Table;
 
-    /// <summary>Goes on until nothing is left to change.</summary>
+    /// <summary>Takes steps until nothing is left to change.</summary>
     public void Settle()
     {
         while (Act(isConfirmed: true))
@@ -92,7 +92,9 @@ internal sealed class SocketlessProxy : IDisposable
         }
     }
 
-    /// <summary>A server dies; its users go to others, and it comes back. What is measured ends when others have its places.</summary>
+    /// <summary>
+    /// Simulates that a server dies, its users move to other servers, and it comes back. The measurement ends when the other servers have its users.
+    /// </summary>
     public DeathCost Kill(string server)
     {
         List<Session> ending = [.. _sessions.Values.Where(session => session.Live.Context.Route!.Store!.Server == server)];
@@ -104,11 +106,11 @@ internal sealed class SocketlessProxy : IDisposable
             _silences.Add(new KvPair { Key = _keys.Silence(Store, server, $"proxy-{proxy}"), Value = why, ModifyIndex = ++_index });
             Hear();
 
-            // More than half.
+            // Act once, as soon as more than half of the proxies have reported the server as unreachable.
             _ = 2 * _silences.Count > _proxies && _octets.Count == 0 && Act(isConfirmed: true);
         }
 
-        // Every end may be the last one that the table waits for.
+        // Check after each session ends, because it may be the last one that the table's change waits for.
         var looksBegan = Environment.CpuUsage.TotalTime;
         foreach (var session in ending)
         {
@@ -132,7 +134,7 @@ internal sealed class SocketlessProxy : IDisposable
 
     public void Dispose() => _registry.Dispose();
 
-    // Also those who moved when the server came back.
+    // Users who changed servers when the dead server came back log in again too.
     private void LogInAgain(List<Session> ended)
     {
         var gone = ended.ToHashSet();
@@ -152,7 +154,7 @@ internal sealed class SocketlessProxy : IDisposable
 
     private string? ServerOf(string user) => _router.Route(user, null).Store!.Server;
 
-    // As PlaceCoordinator does. False: nothing is to be done.
+    // Takes one step, as PlaceCoordinator does. Returns false if there is nothing to do.
     private bool Act(bool isConfirmed)
     {
         var scene = Look();
@@ -182,7 +184,7 @@ internal sealed class SocketlessProxy : IDisposable
         return true;
     }
 
-    // The watch brings the whole folder after each change.
+    // Simulates the Consul watch, which returns all keys of the folder after each change.
     private void Hear()
     {
         _book.Take(_written is null ? _silences : [_written, .. _silences]);

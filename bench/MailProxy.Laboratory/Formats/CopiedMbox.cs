@@ -1,6 +1,6 @@
 namespace MailProxy.Laboratory.Formats;
 
-/// <summary>The first generation: a login moves the mailbox into a file of its own, and the logout copies back what is kept.</summary>
+/// <summary>The oldest way to serve an mbox: a login moves the mailbox into a separate file, and the logout copies the remaining messages back.</summary>
 internal sealed class CopiedMbox(string folder) : MboxFormat(folder)
 {
     protected override List<byte[]> LogIn(string path, Func<int, bool> isDeleted)

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MailProxy.Laboratory.Formats;
 
-/// <summary>An engine of the reference store.</summary>
+/// <summary>A storage engine of MailProxy's own store.</summary>
 internal sealed class EngineFormat(StoreOptions options) : IMailFormat
 {
     private static readonly CancellationToken Never = CancellationToken.None;

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace MailProxy.Laboratory.Formats;
 
-/// <summary>A second file lists the messages. Deliveries only append, so a login reads only the part of the mailbox that the index does not know.</summary>
+/// <summary>An mbox with an index file. Deliveries only append, so a login reads only the part of the mailbox that is not in the index yet.</summary>
 /// <param name="isStatusApart">True if only the index says which messages were read. Then reading a message does not change the mailbox.</param>
 internal sealed class IndexedMbox(string folder, bool isStatusApart) : MboxFormat(folder)
 {
@@ -23,7 +23,7 @@ internal sealed class IndexedMbox(string folder, bool isStatusApart) : MboxForma
         List<MboxEntry> entries = [.. known, .. Parse(Read(mailbox, end, RandomAccess.GetLength(mailbox) - end), end)];
         List<byte[]> fetched = [.. entries.Where(entry => !entry.IsRead).Select(entry => MessageIn(Read(mailbox, entry.Offset, entry.Length)))];
 
-        // The mailbox is written again from its first changed message on.
+        // The mailbox is rewritten, starting at its first changed message.
         var unchanged = entries.TakeWhile((entry, number) => !isDeleted(number) && (entry.IsRead || isStatusApart)).Count();
         List<MboxEntry> after = [.. entries.Take(unchanged)];
         if (unchanged < entries.Count)
@@ -46,7 +46,7 @@ internal sealed class IndexedMbox(string folder, bool isStatusApart) : MboxForma
             });
         }
 
-        // The index is a cache, unless it has the status.
+        // The index is only a cache and needs no fsync, unless it is the only record of which messages were read.
         var first = Math.Min(unchanged, known.Count);
         Files.Write(index, [.. after.Skip(first).SelectMany(WriteEntry)], first * EntryOctets);
         if (after.Count < known.Count)
@@ -65,7 +65,7 @@ internal sealed class IndexedMbox(string folder, bool isStatusApart) : MboxForma
     private static MboxEntry ReadEntry(byte[] entry) =>
         new(BinaryPrimitives.ReadInt64LittleEndian(entry), BinaryPrimitives.ReadInt32LittleEndian(entry.AsSpan(8)), entry[12] == 1);
 
-    // Each login reads all new messages.
+    // Every entry is marked as read, because each login reads all new messages.
     private static byte[] WriteEntry(MboxEntry entry)
     {
         var octets = new byte[EntryOctets];

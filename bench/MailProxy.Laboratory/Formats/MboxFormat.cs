@@ -5,8 +5,8 @@ using Microsoft.Win32.SafeHandles;
 namespace MailProxy.Laboratory.Formats;
 
 /// <summary>
-/// One file for each mailbox. Each message follows a line that begins with "From ", and a header field Status says that it was read. The laboratory's
-/// messages have no such line of their own, so nothing is quoted. The generations differ in what a login does.
+/// One file for each mailbox. Each message follows a line that begins with "From ", and a Status header field marks it as read. The test messages contain no
+/// "From " lines, so no quoting is needed. The subclasses differ in what a login does.
 /// </summary>
 internal abstract class MboxFormat(string folder) : IMailFormat
 {
@@ -64,7 +64,7 @@ internal abstract class MboxFormat(string folder) : IMailFormat
 
     protected SafeFileHandle OpenOrCreate(string path) => File.Exists(path) ? Files.Open(path, FileAccess.ReadWrite) : Files.Create(path);
 
-    /// <summary>A dotlock as it is safe on NFS: a file of one's own is linked to the lock's name.</summary>
+    /// <summary>Does the work under a dotlock. To be safe on NFS, it creates a private file and hard-links it to the lock's name.</summary>
     protected void Locked(string path, Action work)
     {
         using (var own = Files.Create(path + ".own"))

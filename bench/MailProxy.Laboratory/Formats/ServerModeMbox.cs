@@ -1,6 +1,6 @@
 namespace MailProxy.Laboratory.Formats;
 
-/// <summary>Qpopper's server mode: a login reads the mailbox where it is. The mailbox is written only if something has changed.</summary>
+/// <summary>Qpopper's server mode: a login reads the mailbox in place. The mailbox is written only if something has changed.</summary>
 internal sealed class ServerModeMbox(string folder) : MboxFormat(folder)
 {
     protected override List<byte[]> LogIn(string path, Func<int, bool> isDeleted)

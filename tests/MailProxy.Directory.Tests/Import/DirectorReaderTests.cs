@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Import;
 
-/// <summary>What Debian 12's Dovecot 2.3.19 prints of a Director that runs.</summary>
+/// <summary>Reads what Dovecot 2.3.19 (Debian 12) prints about a running Director.</summary>
 public sealed class DirectorReaderTests
 {
     private const string Dump = """

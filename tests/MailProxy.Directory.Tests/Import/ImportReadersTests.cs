@@ -139,7 +139,7 @@ public sealed class ImportReadersTests
         Assert.Equal([("10.0.0.7", "143"), ("foo.bar", "143")], file.Servers.Select(server => (server.Host, server.Meta["imap"])));
     }
 
-    // perdition.conf has popmap.re, where the colon may be missing.
+    // Perdition's popmap.re has regular expressions, and its lines may lack the colon.
     [Theory]
     [InlineData("^[a-k]: localhost")]
     [InlineData("(.*)@(.*): $1_$2@localhost")]
@@ -148,7 +148,6 @@ public sealed class ImportReadersTests
         Assert.StartsWith(
             "line 1: is a regular expression", Assert.Single(PopmapReader.Read(Encoding.UTF8.GetBytes(line), Usual).Errors), StringComparison.Ordinal);
 
-    // Random fields read back unchanged.
     [Fact]
     public void A_written_table_reads_back_unchanged()
     {

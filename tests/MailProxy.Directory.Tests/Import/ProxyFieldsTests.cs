@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Import;
 
-/// <summary>The fields by which a Dovecot proxy sends users to their servers, in a passwd-file and as columns of a query.</summary>
+/// <summary>Imports the fields that tell a Dovecot proxy the server of each user, from a passwd-file and from the columns of a query.</summary>
 public sealed class ProxyFieldsTests
 {
     private static readonly ImportOptions Usual = new("example.org", null);
@@ -20,7 +20,7 @@ public sealed class ProxyFieldsTests
             """u8, Usual);
         Assert.Empty(file.Errors);
 
-        // With a server, nologin says only that nobody logs in at the proxy itself.
+        // If the user has a host, nologin does not disable the user. It only means that the user does not log in at the proxy itself.
         Assert.Equal(
             [("mail1.example.org", false), ("10.0.0.7", false), ("east", false), (null, true)], file.Users.Select(user => (user.Home, user.IsDisabled)));
         Assert.Equal(
@@ -54,7 +54,7 @@ public sealed class ProxyFieldsTests
             PasswdFileReader.Read("a@x.org:{PLAIN}a::::::host=a port=143\nb@x.org:{PLAIN}a::::::host=a port=1143\n"u8, Usual)
                 .Notes.Where(note => !note.Contains("does not say", StringComparison.Ordinal)));
 
-    // mysql -B, psql --csv.
+    // The output formats of mysql -B and psql --csv.
     [Theory]
     [InlineData("user\tpassword\thost\tproxy\tport\tpass\nalice@example.org\t{PLAIN}a\tmail1\tY\t143\tNULL\nbob@example.org\t{PLAIN}b\tNULL\tNULL\tNULL\tNULL\n")]
     [InlineData("user,password,host,proxy,port,destuser\nalice@example.org,{PLAIN}a,mail1,Y,143,\nbob@example.org,{PLAIN}b,,,,\n")]

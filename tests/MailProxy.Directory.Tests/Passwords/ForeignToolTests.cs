@@ -67,7 +67,7 @@ public sealed class ForeignToolTests
     [InlineData("{PBKDF2-SHA512}", "pw-pbkdf2")]
     public void What_slappasswd_writes_is_read(string scheme, string module)
     {
-        // These schemes are built in since 2.6. Before, each needs a module, and slapd's tool reports that at its end.
+        // These schemes are built in since OpenLDAP 2.6. Older versions need a module for each, and slappasswd reports a missing module when it exits.
         string[] load = module.Length == 0 ? [] : ["-o", $"module-load={module}"];
 
         Matches(Run("slappasswd", [.. load, "-n", "-h", scheme, "-s", Password]));
@@ -88,7 +88,7 @@ public sealed class ForeignToolTests
             stored.Contains("CRYPT", StringComparison.Ordinal) && !LibCrypt.Supports(CryptMethod.Des), "libxcrypt (libcrypt.so.1) is not installed");
         Assert.True(PasswordParser.TryParse(stored, out var hash, out var error), $"{stored} {error}");
         Assert.True(hash.Verify(Encoding.UTF8.GetBytes(Password)), stored);
-        // At the beginning, because traditional crypt uses only eight octets.
+        // The extra character goes at the beginning, because traditional crypt uses only the first eight octets.
         Assert.False(hash.Verify(Encoding.UTF8.GetBytes("x" + Password)), stored);
     }
 

@@ -2,10 +2,10 @@ using MailProxy.Directory.Passwords;
 
 namespace MailProxy.Directory.Tests.Passwords;
 
-/// <summary>A hash that takes as long as the test wants.</summary>
+/// <summary>A password hash whose comparison blocks until the test calls Open.</summary>
 internal sealed class GatedHash() : PasswordHash("GATED"), IDisposable
 {
-    // Ends tests that forget to open the gate.
+    // A timeout, so that a test that forgets to call Open does not hang.
     private static readonly TimeSpan LongEnough = TimeSpan.FromSeconds(30);
 
     private readonly ManualResetEventSlim _open = new();

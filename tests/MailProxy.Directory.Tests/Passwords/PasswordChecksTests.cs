@@ -67,7 +67,7 @@ public sealed class PasswordChecksTests : IDisposable
 
         var answer = checks.CompareAsync(_hash, _secret, CancellationToken.None);
 
-        // If the comparison had run on this thread, the test would have waited here for the gate.
+        // If the comparison had run on this thread, the test would have blocked before this line, because the hash waits for Open.
         Assert.False(answer.IsCompleted);
         _hash.Open();
         Assert.True(await answer);

@@ -5,7 +5,7 @@ namespace MailProxy.Directory.Tests.Passwords;
 
 public sealed class PasswordParserTests
 {
-    /// <summary>Most passwords of a large file get only a fast check. It must not accept unreadable ones.</summary>
+    /// <summary>Most stored passwords in a large users file get only a fast syntax check. That check must not accept hashes that cannot be parsed.</summary>
     [Fact]
     public void The_fast_check_accepts_only_readable_digests()
     {

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Passwords;
 
-/// <summary>Written by the real tools (Dovecot 2.3.19, OpenLDAP 2.5.13, 389 Directory Server 2.3.1, libxcrypt 4.4.33).</summary>
+/// <summary>These hashes were written by the real tools (Dovecot 2.3.19, OpenLDAP 2.5.13, 389 Directory Server 2.3.1, libxcrypt 4.4.33).</summary>
 public sealed class PasswordVectorTests
 {
     private const string Hard = "pässwörd \"x\" %n";
@@ -87,7 +87,7 @@ public sealed class PasswordVectorTests
         Assert.True(PasswordParser.TryParse(stored, out var hash, out var error), error);
 
         Assert.True(hash.Verify(Encoding.UTF8.GetBytes(password)));
-        // Twice, to find state left over from the first time.
+        // Verify again, to detect state left over from the first call.
         Assert.True(hash.Verify(Encoding.UTF8.GetBytes(password)));
         string[] others = ["", password[..^1], password.ToUpperInvariant(), " " + password, password + "x", password + "\0", "\0" + password];
         Assert.All(others, other => Assert.False(hash.Verify(Encoding.UTF8.GetBytes(other)), $"'{other}' matched"));

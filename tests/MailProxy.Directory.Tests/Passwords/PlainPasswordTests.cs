@@ -6,7 +6,7 @@ namespace MailProxy.Directory.Tests.Passwords;
 
 public sealed class PlainPasswordTests
 {
-    // Lengths around that of the mask for short passwords, and a long one.
+    // Passwords are masked with random octets in memory. These lengths are around the size of the mask for short passwords, and one is much longer.
     [Theory]
     [InlineData(1)]
     [InlineData(63)]

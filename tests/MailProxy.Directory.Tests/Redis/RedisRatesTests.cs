@@ -2,7 +2,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Redis;
 
-/// <summary>Two nodes with a real server.</summary>
+/// <summary>Two nodes that share a real Redis server.</summary>
 public sealed class RedisRatesTests
 {
     [Fact]

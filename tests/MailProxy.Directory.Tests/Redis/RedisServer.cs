@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Redis;
 
-/// <summary>A real redis-server with a fixed port for its lifetime, without files.</summary>
+/// <summary>A real redis-server without persistence. Its port stays the same across restarts.</summary>
 internal sealed class RedisServer : IAsyncDisposable
 {
     private readonly TempDirectory _folder = new();
@@ -25,10 +25,10 @@ internal sealed class RedisServer : IAsyncDisposable
 
     public string KeyFile => _folder.File("shared.key");
 
-    /// <summary>True if it runs and asks for no password.</summary>
+    /// <summary>True if the server is running and needs no password.</summary>
     public bool ServesAnybody => _process is not null && _more.Length == 0;
 
-    /// <summary>A file beside the key.</summary>
+    /// <summary>Returns the path of a file in the same folder as the key file.</summary>
     public string File(string name) => _folder.File(name);
 
     /// <summary>Skips the test if redis-server is not installed.</summary>
@@ -41,7 +41,7 @@ internal sealed class RedisServer : IAsyncDisposable
         return server;
     }
 
-    /// <summary>Returns when it accepts connections.</summary>
+    /// <summary>Starts the server, and waits until it accepts connections.</summary>
     public async Task StartAsync()
     {
         _process = Process.Start(new ProcessStartInfo(
@@ -65,7 +65,7 @@ internal sealed class RedisServer : IAsyncDisposable
         Assert.Fail($"redis-server ended: {await System.IO.File.ReadAllTextAsync(_folder.File("log"))}");
     }
 
-    /// <summary>Kills it, like a crash.</summary>
+    /// <summary>Kills the server to simulate a crash.</summary>
     public async Task KillAsync()
     {
         if (_process is { } process)
@@ -77,7 +77,7 @@ internal sealed class RedisServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Freezes it. Connections stay open.</summary>
+    /// <summary>Suspends the server with SIGSTOP. Connections stay open.</summary>
     public void Freeze() => Signal("-STOP");
 
     public void Thaw() => Signal("-CONT");

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Redis;
 
-/// <summary>Two nodes with a real server.</summary>
+/// <summary>Two nodes that share a real Redis server.</summary>
 public sealed class RedisSessionCountsTests
 {
     private const string Alice = "alice@example.org";
@@ -21,7 +21,7 @@ public sealed class RedisSessionCountsTests
         var verdicts = await Task.WhenAll(entering);
         Assert.Equal((7, 93), (verdicts.Count(cap => cap == RedisCap.None), verdicts.Count(cap => cap == RedisCap.User)));
 
-        // All sessions end. Then there is room for as many again.
+        // After all sessions have ended, the same number of sessions can begin again.
         for (ulong id = 1; id <= 100; id++)
         {
             (id % 2 == 0 ? one : two).Counts.Sessions.Leave(id);
@@ -79,7 +79,7 @@ public sealed class RedisSessionCountsTests
         {
             Assert.InRange((await database.KeyTimeToLiveAsync(key))!.Value, RedisSessionCounts.Lease / 2, RedisSessionCounts.Lease);
 
-            // As if its node had crashed: expired sessions make room.
+            // Add expired sessions, as a crashed node would leave them. They must not count towards the limit.
             await database.SortedSetAddAsync(key, [new SortedSetEntry("dead1", 1), new SortedSetEntry("dead2", 2), new SortedSetEntry("dead3", 3)]);
         }
 

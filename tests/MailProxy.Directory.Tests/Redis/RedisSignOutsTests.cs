@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Redis;
 
-/// <summary>Two nodes with a real server.</summary>
+/// <summary>Two nodes that share a real Redis server.</summary>
 public sealed class RedisSignOutsTests
 {
     [Fact]
@@ -21,7 +21,7 @@ public sealed class RedisSignOutsTests
             await Beat.WaitAsync(5);
         }
 
-        // Without the server, users can go on working.
+        // Users can keep working while Redis is down.
         await server.KillAsync();
         Assert.False(await two.Counts.SignOuts.ContainsAsync("a"));
         Assert.False(await two.Counts.SignOuts.AddAsync("d", TimeSpan.FromHours(1)));

@@ -12,7 +12,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Redis;
 
-/// <summary>Two nodes with a real server.</summary>
+/// <summary>Two nodes that share a real Redis server.</summary>
 public sealed class RedisThrottleTests
 {
     private const AuthenticationOutcome Wrong = AuthenticationOutcome.WrongPassword;
@@ -27,7 +27,7 @@ public sealed class RedisThrottleTests
         await using var two = await SharedNode.StartAsync(server);
         await FailAsync(one, "a", "b", "c", "c");
 
-        // The first attempt above the limit gets the next turn. Another one would have to wait longer than allowed.
+        // The first attempt above the limit is still checked. Further attempts would have to wait longer than allowed, so they are throttled.
         Assert.Equal(Wrong, await two.AskAsync("d"));
         Assert.Equal(Throttled, await one.AskAsync("e"));
         Assert.Equal(Throttled, await two.AskAsync("f", "ALICE"));
@@ -35,7 +35,7 @@ public sealed class RedisThrottleTests
         await one.Directory.UnblockAsync("alice@example.org", null);
         Assert.Equal(Wrong, await two.AskAsync("g"));
 
-        // A repeated wrong password does not count again. Other users are not affected, nor is this user elsewhere.
+        // A repeated wrong password does not count again. Other users are not affected, and neither is this user at another address.
         Assert.Equal(Wrong, await two.AskAsync("a"));
         Assert.Equal(Wrong, await two.AskAsync("e", "bob"));
         Assert.Equal(Wrong, await two.AskAsync("e", from: "198.51.100.5"));
@@ -55,7 +55,7 @@ public sealed class RedisThrottleTests
             Assert.Equal(Wrong, await (number % 2 == 0 ? one : two).AskAsync("123456", $"user{number}", "2001:db8:1:2::1"));
         }
 
-        // Nodes do not wait when they report to the server, but their next request comes after the report.
+        // A node reports to Redis without waiting. Its next request is processed after the report, so these requests flush the reports.
         await one.AskAsync("anything", from: "192.0.2.1");
         await two.AskAsync("anything", from: "192.0.2.2");
         Assert.Equal(Wrong, await two.AskAsync("123456", "the last one", "2001:db8:1:2::1"));
@@ -103,7 +103,7 @@ public sealed class RedisThrottleTests
             await Beat.WaitAsync(5, TestContext.Current.CancellationToken);
         }
 
-        // Four times three free attempts and the first turn, in any order of the nodes.
+        // Across all addresses, a user has 4 * 3 free attempts, plus the first attempt above the limit. The order of the nodes does not matter.
         Assert.Equal(13, one.Provider.Asked + two.Provider.Asked);
         one.Provider.LetGo();
         two.Provider.LetGo();
@@ -125,7 +125,7 @@ public sealed class RedisThrottleTests
         var seen = new Dictionary<string, int>();
         for (var number = 0; number < 3_000; number++)
         {
-            // One address is an office, one is an attacker, and the others try the same user in turn.
+            // One address is an office and one is an attacker. The other addresses take turns at guessing the password of one user.
             var (user, from, isRight) = random.Next(4) switch
             {
                 0 => ($"colleague{random.Next(20)}", "192.0.2.1", random.Next(3) > 0),
@@ -221,7 +221,7 @@ public sealed class RedisThrottleTests
         await two.AskAsync("n");
         Assert.Equal(Throttled, await two.AskAsync("o"));
 
-        // One line for each change.
+        // The log has one line for each change between shared and local counting.
         Assert.Single(
             one.Log.Entries,
             entry => entry.Level == LogLevel.Warning && entry.Text.Contains("counts wrong passwords and sessions by itself", StringComparison.Ordinal));

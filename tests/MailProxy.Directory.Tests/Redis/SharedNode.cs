@@ -10,7 +10,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Redis;
 
-/// <summary>A node's directory with its part of the shared counts.</summary>
+/// <summary>One node's directory, and its connection to the counters that all nodes share in Redis.</summary>
 internal sealed class SharedNode : IAsyncDisposable
 {
     private readonly LoggerFactory _loggers;
@@ -33,7 +33,7 @@ internal sealed class SharedNode : IAsyncDisposable
 
     public ThrottledDirectory Directory { get; }
 
-    /// <summary>Does not wait: an attempt that would have to wait is reported as such.</summary>
+    /// <summary>Throttle settings that never wait. An attempt that would be delayed is reported as throttled instead.</summary>
     public static ThrottleOptions Impatient =>
         new()
         {
@@ -44,7 +44,9 @@ internal sealed class SharedNode : IAsyncDisposable
             LongestWait = TimeSpan.FromMilliseconds(1)
         };
 
-    /// <param name="milliseconds">How long a login waits for Redis. The default is so long that a busy machine does not look like a broken server.</param>
+    /// <param name="milliseconds">
+    /// How long a login waits for Redis. The default is long, so that a busy machine does not look like a broken Redis server.
+    /// </param>
     public static async Task<SharedNode> StartAsync(
         RedisServer server, ThrottleOptions? options = null, string passwordFile = "", string user = "", int milliseconds = 30_000)
     {
@@ -61,7 +63,7 @@ internal sealed class SharedNode : IAsyncDisposable
             new AuthenticationRequest(user, "", secret, "PLAIN", "imap", new IPEndPoint(IPAddress.Parse(from), 1), true), CancellationToken.None)).Outcome;
     }
 
-    /// <summary>Waits until the nodes count together again, or until this one knows that they do not.</summary>
+    /// <summary>Waits until this node uses the shared counters again (<paramref name="together"/> is true), or has fallen back to its own (false).</summary>
     public async Task UntilAsync(bool together)
     {
         var patience = Stopwatch.StartNew();
@@ -72,7 +74,7 @@ internal sealed class SharedNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Adds a session that only this node knows.</summary>
+    /// <summary>Adds a session and asserts that Redis did not answer, so that only this node knows the session.</summary>
     public async Task UntilEnteringFailsAsync(ulong session)
     {
         Assert.Null(await Counts.Sessions.EnterAsync(session, "alice@example.org", "4:1", 3, 0));

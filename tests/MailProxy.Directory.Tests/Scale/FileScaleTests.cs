@@ -32,7 +32,7 @@ public sealed class FileScaleTests
         long slowest = 0;
         while (directory.Version == version)
         {
-            // Meanwhile the previous version answers.
+            // While the file is reloaded, lookups are answered from the previous version.
             var start = Stopwatch.GetTimestamp();
             Assert.Equal(LookupOutcome.Found, (await directory.LookUpAsync(ScaleSet.Alias(77_777), default)).Outcome);
             slowest = Math.Max(slowest, Stopwatch.GetTimestamp() - start);
@@ -44,7 +44,7 @@ public sealed class FileScaleTests
         Assert.Equal("store-2", Assert.Single((await directory.LookUpAsync(ScaleSet.Alias(77_777), default)).Users).Home);
     }
 
-    // Each alias is a separate entry, which needs more memory than users' own aliases.
+    // Writes each alias as a separate entry. That needs more memory than aliases listed within the users' entries.
     private static void Write(string path, string home)
     {
         using var stream = System.IO.File.Create(path);

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Scale;
 
-/// <summary>With slapd on the same machine.</summary>
+/// <summary>Measures the LDAP provider with slapd on the same machine.</summary>
 public sealed class LdapScaleTests
 {
     [Fact]

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Scale;
 
-/// <summary>285,000 users, 600,000 aliases and 6,800 domains, to measure a directory's answers for docs/performance.md.</summary>
+/// <summary>A data set of 285,000 users, 600,000 aliases and 6,800 domains, to measure directories for docs/performance.md.</summary>
 internal static class ScaleSet
 {
     public const int Domains = 6_800;
@@ -22,7 +22,7 @@ internal static class ScaleSet
 
     public static string Domain(int i) => $"domain{i % Domains}.example";
 
-    /// <summary>Logins, users, aliases and unknown addresses in turn.</summary>
+    /// <summary>Measures logins, and then lookups of users, aliases and unknown addresses.</summary>
     public static async Task MeasureAsync(IDirectoryProvider directory)
     {
         Assert.Null(directory.Unreadiness);

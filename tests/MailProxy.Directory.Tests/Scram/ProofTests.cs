@@ -54,7 +54,7 @@ public sealed class ProofTests
         Assert.Equal("***", new VerifiedProof("certificate").ToString());
     }
 
-    // RFC 4013 3, without NFKC: docs/directory.md tells to store passwords in that form.
+    // Examples from RFC 4013 3, but without NFKC. docs/directory.md tells operators to store passwords already in NFKC.
     [Theory]
     [InlineData("I\u00ADX", "IX")]
     [InlineData("user", "user")]

@@ -12,7 +12,7 @@ internal static class ScramLogin
 {
     private static readonly IPEndPoint Client = new(IPAddress.Parse("192.0.2.7"), 4711);
 
-    /// <summary>Uses a salt of the test if the provider has no keys for the user.</summary>
+    /// <summary>Logs in by SCRAM. If the provider has no SCRAM keys for the user, the test supplies the salt.</summary>
     public static async Task<AuthenticationResult> ProveAsync(
         this IUserDirectory directory, string user, string password, string protocol = "imap", string authorizationId = "")
     {
@@ -38,7 +38,7 @@ internal static class ScramLogin
             CancellationToken.None)).Outcome;
     }
 
-    /// <summary>Keys as doveadm writes them.</summary>
+    /// <summary>Returns SCRAM keys in the format that doveadm writes.</summary>
     public static string Keys(string password)
     {
         var salt = "a salt of theirs"u8.ToArray();

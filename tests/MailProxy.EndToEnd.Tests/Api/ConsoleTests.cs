@@ -6,11 +6,11 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Api;
 
-/// <summary>The web console of a real cluster. Its pages have tests of their own, in a browser.</summary>
+/// <summary>Tests the web console of a real cluster. Separate tests check its pages in a browser.</summary>
 [Collection(nameof(DevClusterCollection))]
 public sealed class ConsoleTests(DevClusterFixture cluster)
 {
-    // Each field that the console reads must be there.
+    // Deserialization fails if a field that the console reads is missing.
     private static readonly JsonSerializerOptions Strict = new(JsonSerializerDefaults.Web) { RespectRequiredConstructorParameters = true };
 
     private string Root => string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{cluster.Port(7083)}");

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Api;
 
-/// <summary>The API below <c>/api/v1</c> of a development cluster, where programs on this machine need no token.</summary>
+/// <summary>Tests the API under <c>/api/v1</c> on a development cluster, where local programs need no token.</summary>
 [Collection(nameof(DevClusterCollection))]
 public sealed class OperatorApiTests(DevClusterFixture cluster)
 {

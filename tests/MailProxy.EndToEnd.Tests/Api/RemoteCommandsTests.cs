@@ -8,7 +8,7 @@ namespace MailProxy.EndToEnd.Tests.Api;
 /// <summary>Which commands a node runs for the clients of its admin API.</summary>
 public sealed class RemoteCommandsTests
 {
-    // These run a node, or read and write files of the machine itself.
+    // These commands start a node or access local files, so the API must not run them.
     private static readonly string[] Local =
     [
         "check", "dev", "import", "import csv", "import director", "import passwd", "import popmap", "init", "proxy", "store", "store archive", "store backup",

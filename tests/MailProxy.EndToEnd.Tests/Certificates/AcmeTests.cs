@@ -24,7 +24,7 @@ public sealed class AcmeTests(DevClusterFixture cluster) : IClassFixture<DevClus
         await _files.RunAsync("openssl rand -out acme.key 32; openssl rand -out other.key 32");
         string[] common = [.. Settings(pebble), $"Acme:Challenge={challenge}", $"Acme:KeyType={keyType}", "Acme:Names:0=mail.example.org", "Acme:Names:1=imap.example.org"];
 
-        // Nobody answers the CA yet.
+        // No proxy listens yet on the port where the CA validates challenges.
         await using var first = await StartAsync($"first-{keyType}", HeldPort.Take(), common);
         Assert.Contains("The next attempt is at", await first.Process.SeeAsync("ACME: the CA refused"), StringComparison.Ordinal);
         await using var second = await StartAsync($"second-{keyType}", asked, common);
@@ -68,7 +68,7 @@ public sealed class AcmeTests(DevClusterFixture cluster) : IClassFixture<DevClus
             Assert.NotEqual(before, await CertificateAsync(proxy.Port));
         }
 
-        // The CA is gone. A new name must not take the old certificate away.
+        // The CA is down. The proxy must keep its old certificate, even if a new name is configured.
         foreach (var names in new[] { "Acme:Names:0=mail.example.org", "Acme:Names:0=new.example.org" })
         {
             await using var again = await SmallProxy.StartWithAsync(configuration, [.. settings, names]);

@@ -6,7 +6,7 @@ namespace MailProxy.EndToEnd.Tests.Certificates;
 /// <summary>A folder in which the program openssl makes certificates and connects to a proxy.</summary>
 internal sealed class OpenSslFolder : IDisposable
 {
-    // issue FILE KEY-TYPE NAME [CA] [OPTION...] writes FILE.key, and FILE.crt with its CA. Without a CA, it makes one.
+    // The shell function "issue FILE KEY-TYPE NAME [CA] [OPTION...]" writes FILE.key, and FILE.crt with the CA's certificate. Without CA, it creates a CA.
     private const string Functions = """
         issue() {
           local file=$1 key="-newkey rsa:2048" name=$3 signer=

@@ -5,7 +5,7 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Certificates;
 
-/// <summary>The test CA of Let's Encrypt, with a DNS server that knows every name as 127.0.0.1. It refuses a fifth of all nonces.</summary>
+/// <summary>Let's Encrypt's test CA, with a DNS server that resolves every name to 127.0.0.1. The CA rejects a fifth of all nonces.</summary>
 internal sealed class Pebble : WatchedProcess
 {
     private Pebble(ProcessStartInfo start, int port)
@@ -13,8 +13,8 @@ internal sealed class Pebble : WatchedProcess
 
     public string Url { get; }
 
-    /// <summary>Writes <c>ca.crt</c>, the CA of its own certificate.</summary>
-    /// <param name="challengePort">The port to which it connects instead of 80 and 443.</param>
+    /// <summary>Starts Pebble. Writes <c>ca.crt</c>, the CA that signed Pebble's own HTTPS certificate.</summary>
+    /// <param name="challengePort">The port on which Pebble validates challenges, instead of 80 and 443.</param>
     /// <param name="seconds">The lifetime of the certificates that it issues.</param>
     public static async Task<Pebble> StartAsync(OpenSslFolder files, int challengePort, int seconds = 7_776_000)
     {

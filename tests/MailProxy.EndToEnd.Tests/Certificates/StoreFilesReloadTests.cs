@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Certificates;
 
-/// <summary>What a proxy needs to reach its stores changes while it runs.</summary>
+/// <summary>Changes the certificates and settings that a running proxy needs to reach its stores.</summary>
 [Collection(nameof(DevClusterCollection))]
 public sealed class StoreFilesReloadTests(DevClusterFixture cluster) : IDisposable
 {
@@ -28,7 +28,7 @@ public sealed class StoreFilesReloadTests(DevClusterFixture cluster) : IDisposab
         await proxy.Process.SeeAsync("own.key were reloaded");
         await using var session = await proxy.LogInAsync(user);
 
-        // Half of a renewal changes nothing. The whole one is used, although the store does not know this certificate.
+        // A new certificate without its key is not loaded. With the key it is loaded, and logins fail because the store does not trust it.
         await _files.RunAsync("cp wrong.crt own.crt");
         proxy.Process.HangUp();
         await proxy.Process.SeeAsync("TLS files were not reloaded");
@@ -56,7 +56,7 @@ public sealed class StoreFilesReloadTests(DevClusterFixture cluster) : IDisposab
         first.Answers = false;
         Assert.StartsWith("a OK", await LogInAsync(proxy.Port, "bob@example.org"), StringComparison.Ordinal);
 
-        // With another id, it is another store.
+        // A store with a changed id counts as a different store, so the session ends.
         await _files.RunAsync("sed -i s/store-1/store-2/ proxy.json");
         Assert.StartsWith("* BYE", await session.ReadAsync(), StringComparison.Ordinal);
     }

@@ -6,7 +6,9 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Clients;
 
-/// <summary>curl with tokens through a proxy whose directory is an issuer and a file, into the reference store.</summary>
+/// <summary>
+/// curl logs in with OAuth tokens, through a proxy to MailProxy's own store. The proxy's directory consists of a token issuer and a users file.
+/// </summary>
 [Collection(nameof(DevClusterCollection))]
 public sealed class CurlBearerTests(DevClusterFixture cluster, TokenProxyFixture tokens) : IClassFixture<TokenProxyFixture>, IDisposable
 {
@@ -35,7 +37,7 @@ public sealed class CurlBearerTests(DevClusterFixture cluster, TokenProxyFixture
         var http = await ForeignProgram.RunAsync("curl", ["--silent", "--fail", "--oauth2-bearer", token, tokens.Url("http", "http") + "/v1/me"]);
         Assert.StartsWith($"{{\"user\":\"{user}\",\"store\":\"store-2\"", http.Expect(0).Output, StringComparison.Ordinal);
 
-        // Passwords go on working beside them.
+        // Passwords still work alongside tokens.
         (await ForeignProgram.RunAsync("curl", ["--silent", "--cacert", cluster.Authority, "--user", user + ":secret", tokens.Url("imaps", "imap")])).Expect(0);
     }
 
@@ -87,12 +89,12 @@ public sealed class CurlBearerTests(DevClusterFixture cluster, TokenProxyFixture
 
     private async Task ExpectUnavailableAsync(string user)
     {
-        // Its keys are known still; a new one cannot be looked at.
+        // The issuer's known keys are still cached, but a new key cannot be fetched.
         (await CurlAsync(user, tokens.Issuer.Token(user: user), "OAUTHBEARER", tokens.Url("imaps", "imap"))).Expect(0);
         using var next = TestKey.Rsa("key-2");
         var token = tokens.Issuer.Token(key: next, user: user);
 
-        // What was fetched within ten seconds is not fetched again.
+        // The proxy fetches the keys at most once in ten seconds, so retry until it tries again.
         ProgramResult result;
         do
         {

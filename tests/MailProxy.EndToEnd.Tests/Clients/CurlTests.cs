@@ -29,7 +29,7 @@ public sealed class CurlTests(DevClusterFixture cluster)
     {
         ForeignProgram.Require("curl");
 
-        // 67: CURLE_LOGIN_DENIED.
+        // Exit code 67 is CURLE_LOGIN_DENIED.
         (await ForeignProgram.RunAsync(
             "curl", ["--silent", "--cacert", cluster.Authority, "--user", cluster.TakeUser() + ":wrong", $"imaps://localhost:{cluster.Port(993)}/"])).Expect(
                 67);
@@ -44,7 +44,7 @@ public sealed class CurlTests(DevClusterFixture cluster)
         Assert.StartsWith($"{{\"user\":\"{user}\",\"store\":\"store-2\",\"mailboxes\":[", me.Output, StringComparison.Ordinal);
         Assert.Contains("{\"name\":\"INBOX\",\"messages\":0,\"unseen\":0,\"bytes\":0}", me.Output, StringComparison.Ordinal);
 
-        // 22: an HTTP error, here 401.
+        // Exit code 22 means an HTTP error, here 401.
         (await ForeignProgram.RunAsync("curl", ["--silent", "--fail", "--user", user + ":wrong", $"http://127.0.0.1:{cluster.Port(7080)}/v1/me"])).Expect(22);
     }
 

@@ -24,7 +24,7 @@ public sealed class FetchmailTests(DevClusterFixture cluster)
         (await fetchmail.PollAsync()).Expect(0);
         Assert.Equal(messages.Select(Fetchmail.Normalize).Order(StringComparer.Ordinal), fetchmail.Fetched);
 
-        // 1: there was no mail.
+        // Exit code 1 means that there was no mail.
         (await fetchmail.PollAsync()).Expect(1);
         Assert.Equal(5, (await MailClients.ReadInboxAsync(cluster, user)).Count);
     }

@@ -24,17 +24,17 @@ public sealed class MbsyncTests(DevClusterFixture cluster)
         await mbsync.ConfigureAsync(cluster, user);
         await mbsync.SyncAsync();
 
-        // What was local is on the store, octet for octet, with its flags.
+        // The local messages are on the store, octet for octet and with their flags.
         using var client = await MailClients.ImapAsync(cluster, user);
         var remote = await ReadAllAsync(client);
         Assert.Equal(messages.Order(StringComparer.Ordinal), remote.Order(StringComparer.Ordinal));
         var inbox = client.Inbox!;
         await inbox.OpenAsync(FolderAccess.ReadWrite);
 
-        // Every second one of its messages was made as seen, the first among them.
+        // Every second message of INBOX was created with the Seen flag, starting with the first.
         Assert.Equal((inbox.Count + 1) / 2, (await inbox.SearchAsync(SearchQuery.Seen)).Count);
 
-        // Changes on both sides meet.
+        // Make changes on both sides. The next sync must merge them.
         var first = (await inbox.SearchAsync(SearchQuery.All))[0];
         await inbox.AddFlagsAsync([first], MessageFlags.Flagged | MessageFlags.Answered, silent: true);
         var last = (await inbox.SearchAsync(SearchQuery.All))[^1];
@@ -49,7 +49,7 @@ public sealed class MbsyncTests(DevClusterFixture cluster)
         using var again = await MailClients.ImapAsync(cluster, user);
         Assert.Contains(added, await ReadAllAsync(again));
 
-        // And then there is nothing left to do.
+        // A third sync has nothing left to do.
         var third = await mbsync.SyncAsync();
         Assert.DoesNotContain("Error", third.All, StringComparison.OrdinalIgnoreCase);
         Assert.Equal(Count, (await ReadAllAsync(again)).Count);

@@ -75,7 +75,7 @@ public sealed class MechanismTests(DevClusterFixture cluster)
         {
             (await CurlAsync(user, url, certificate)).Expect(0);
 
-            // 67: login denied. Another user's name, and no certificate.
+            // Logins fail with another user's name, and without a certificate. Exit code 67 means "login denied".
             (await CurlAsync(cluster.TakeUser(), url, certificate)).Expect(67);
             Assert.NotEqual(0, (await CurlAsync(user, url)).ExitCode);
         }
@@ -132,7 +132,8 @@ public sealed class MechanismTests(DevClusterFixture cluster)
         }
     }
 
-    // By IMAP only: behind EHLO it finds STARTTLS in no last line, and ends with 0 though it never logged in. Without --no-cb it binds or does nothing.
+    // gsasl is used for IMAP only. In SMTP it misses STARTTLS in the last line of the EHLO reply, and exits with 0 without logging in. Unless it gets --no-cb,
+    // it insists on channel binding.
     private Task<ProgramResult> GsaslAsync(MechanismProxy proxy, string mechanism, string user, string password) => ForeignProgram.RunAsync(
         "gsasl",
         [

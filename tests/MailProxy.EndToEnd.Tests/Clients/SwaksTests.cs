@@ -87,7 +87,7 @@ public sealed class SwaksTests(DevClusterFixture cluster)
         using var folder = new TempDirectory();
         var file = folder.File("message");
 
-        // swaks ends its data with a line end of its own.
+        // swaks appends its own CRLF to the data.
         await File.WriteAllTextAsync(file, message[..^2], Encoding.Latin1);
         return await ForeignProgram.RunAsync("swaks", [.. arguments, "--data", "@" + file]);
     }

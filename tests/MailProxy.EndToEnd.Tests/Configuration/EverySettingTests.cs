@@ -10,7 +10,8 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Configuration;
 
 /// <summary>
-/// Each setting of the reference with values that people and template tools write: it is read, or refused by a sentence; and what is accepted starts.
+/// Tries each documented setting with values that people and template tools write. Each value must be accepted, or refused with a clear message. An accepted
+/// configuration must start.
 /// </summary>
 public sealed class EverySettingTests : IDisposable
 {
@@ -67,7 +68,7 @@ public sealed class EverySettingTests : IDisposable
         var accepted = 0;
         foreach (var path in Paths(type))
         {
-            // The configurations that differ; many odd values mean the same.
+            // The distinct configurations tried so far. Many of the odd values give the same configuration.
             var tried = new List<INodeConfig>();
             foreach (var value in Odd)
             {
@@ -105,7 +106,7 @@ public sealed class EverySettingTests : IDisposable
         }
     }
 
-    // Sections, lists, their entries and all that is in them.
+    // Returns the paths of all sections, lists, list entries, and the settings in them.
     private static IEnumerable<string> Paths(Type section, string prefix = "") => SettingNames.Of(section).SelectMany(property =>
     {
         var path = prefix + property.Name;
@@ -121,7 +122,7 @@ public sealed class EverySettingTests : IDisposable
     {
         var root = JsonNode.Parse(type == typeof(ProxyConfig) ? Proxy : Store)!;
 
-        // Only here, because to read a key costs as much as all the rest.
+        // Add TLS only for TLS settings, because reading a key takes as long as everything else together.
         if (path.StartsWith("Tls", StringComparison.Ordinal))
         {
             root["Tls"] = new JsonObject { ["Certificate"] = "tls.crt", ["Key"] = "tls.key", ["ClientAuthorities"] = "proxies-ca.pem" };
@@ -182,7 +183,7 @@ public sealed class EverySettingTests : IDisposable
         }
         catch (InvalidConfigurationException exception)
         {
-            // A setting that is not there has no line.
+            // Remove the line number, because errors about a missing setting have none.
             return (null, [.. exception.Errors.Select(error => error.StartsWith("line 1, ", StringComparison.Ordinal) ? error[8..] : error)]);
         }
     }

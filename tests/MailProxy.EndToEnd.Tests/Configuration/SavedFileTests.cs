@@ -12,13 +12,15 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Configuration;
 
-/// <summary>Every example means the same however an editor, Windows or a template tool saves it; where it cannot, a message names the cause.</summary>
+/// <summary>
+/// Each example file must mean the same, however an editor, Windows or a template tool saves it. If a form is not supported, the error must name the cause.
+/// </summary>
 public sealed class SavedFileTests : IDisposable
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
     private static readonly JsonDocumentOptions WithComments = new() { CommentHandling = JsonCommentHandling.Skip };
 
-    // How people and programs save a text.
+    // Ways in which people and programs save a text.
     private static readonly Dictionary<string, Func<string, byte[]>> Ways = new()
     {
         ["Windows line ends"] = text => Utf8(text.ReplaceLineEndings("\r\n")),
@@ -34,7 +36,7 @@ public sealed class SavedFileTests : IDisposable
             Node(text).ToJsonString().Replace("Node", "\\u004eode", StringComparison.Ordinal).Replace("domains", "\\u0064omains", StringComparison.Ordinal)),
     };
 
-    // UTF-16 of a configuration is read, of a users' file it is refused by name.
+    // A configuration in UTF-16 is read. A users file in UTF-16 is refused with an error that names the encoding.
     private static readonly Dictionary<string, Func<string, byte[]>> WideWays = new()
     {
         ["UTF-16"] = text => [0xFF, 0xFE, .. Encoding.Unicode.GetBytes(text)],
@@ -43,7 +45,7 @@ public sealed class SavedFileTests : IDisposable
         ["UTF-16, big endian, without a mark"] = Encoding.BigEndianUnicode.GetBytes,
     };
 
-    // Only in configurations: values of other types, as template tools write them.
+    // For configurations only: values with a different JSON type, as template tools write them.
     private static readonly Dictionary<string, Func<string, byte[]>> TemplateWays = new()
     {
         ["numbers as texts"] = text => Utf8(

@@ -6,15 +6,15 @@ using MailProxy.Routing;
 
 namespace MailProxy.EndToEnd.Tests.Configuration;
 
-/// <summary>What the option types say of one setting, for the schemas and for docs/settings.md.</summary>
-/// <param name="Words">The values that it takes, or that the entries of a list take; empty: any.</param>
+/// <summary>The description of one setting, taken from the option classes. It is used for the JSON schemas and for docs/settings.md.</summary>
+/// <param name="Words">The allowed values of the setting or of its list entries. Empty if any value is allowed.</param>
 internal sealed record Setting(
     string Name, Type Type, string Description, object? Default, RangeAttribute? Range, IReadOnlyList<string> Words, string? Pattern, bool IsRequired,
     bool NeedsRestart)
 {
-    /// <summary>The settings of a section, those of its base class first.</summary>
-    /// <param name="section">Its options.</param>
-    /// <param name="needsRestart">The whole section does.</param>
+    /// <summary>Returns the settings of a section, starting with those of its base class.</summary>
+    /// <param name="section">The section's option class.</param>
+    /// <param name="needsRestart">True if every setting of the section needs a restart.</param>
     public static IEnumerable<Setting> Of(Type section, bool needsRestart)
     {
         var defaults = Activator.CreateInstance(section);
@@ -28,7 +28,7 @@ internal sealed record Setting(
                 property.Name,
                 type,
                 Summaries.Of(property),
-                // A default out of range stands for "must be set".
+                // A default outside the allowed range means that the setting is required.
                 SettingNames.IsValue(type) && range?.IsValid(value) != false ? value : null,
                 range,
                 type.IsEnum ? NamesOf(type) : [.. property.GetCustomAttribute<AllowedValuesAttribute>()?.Values.Cast<string>() ?? []],
@@ -37,10 +37,10 @@ internal sealed record Setting(
                 needsRestart || property.IsDefined(typeof(RestartOnlyAttribute)));
     }
 
-    /// <summary>The names of an enum as configuration files have them.</summary>
+    /// <summary>The names of an enum's members, as they are written in configuration files.</summary>
     public static IReadOnlyList<string> NamesOf(Type type) => [.. Enum.GetNames(type).Select(name => name.ToLowerInvariant())];
 
-    /// <summary>The limits of a time as a sentence; empty: there are none. Of numbers the schema has them in fields of their own.</summary>
+    /// <summary>The limits of a duration as a sentence, or empty if there are none. For numbers, the schema has separate fields for the limits.</summary>
     public string TimeLimits => Type == typeof(TimeSpan) && Range is not null && SettingRanges.Describe(Range) is var limits
         ? $" {char.ToUpperInvariant(limits[0])}{limits[1..]}."
         : "";

@@ -7,7 +7,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Configuration;
 
 /// <summary>
-/// The schemas of config/ and docs/settings.md are what the option types say. With WRITE_SETTINGS=1 in the environment this test writes them.
+/// Checks that the schemas in config/ and docs/settings.md match the option classes. With WRITE_SETTINGS=1 in the environment, the test writes these files.
 /// </summary>
 public sealed class SettingsFilesTests
 {

@@ -10,7 +10,7 @@ internal sealed partial class SettingsPage
 {
     private readonly StringBuilder _text = new();
 
-    // Where a section is described that occurs again.
+    // Where each section type was first described, for sections that occur more than once.
     private readonly Dictionary<Type, string> _written = [];
 
     public static string Write()
@@ -74,7 +74,7 @@ internal sealed partial class SettingsPage
         }
     }
 
-    // Of a list, what its entries are.
+    // For a list, returns the section type of its entries.
     private static Type? SectionOf(Setting setting)
     {
         var type = SettingNames.ElementType(setting.Type) ?? setting.Type;

@@ -5,17 +5,17 @@ using MailProxy.Configuration.Reading;
 
 namespace MailProxy.EndToEnd.Tests.Configuration;
 
-/// <summary>Writes the JSON schema of a node's configuration. Each setting has one <c>type</c>, which programs rely on.</summary>
+/// <summary>Writes the JSON schema of a node's configuration. Each setting has exactly one <c>type</c>, because programs rely on that.</summary>
 internal sealed class SettingsSchema
 {
-    // 00:00:30, 1.00:00:00, 30s, 1h30m.
+    // Examples: 00:00:30, 1.00:00:00, 30s, 1h30m.
     private const string TimePattern = @"^((\d+\.)?\d{1,2}:\d{2}:\d{2}(\.\d{1,7})?|(\d+(\.\d+)?(ms|s|m|h|d))+)$";
 
-    // Where a section is described that occurs again.
+    // Where each section type was first described, for sections that occur more than once.
     private readonly Dictionary<Type, string> _written = [];
 
     /// <param name="config">Type of the configuration.</param>
-    /// <param name="kind">proxy or store, as the command is called.</param>
+    /// <param name="kind">The name of the command: proxy or store.</param>
     public static JsonObject Write(Type config, string kind)
     {
         var schema = new JsonObject

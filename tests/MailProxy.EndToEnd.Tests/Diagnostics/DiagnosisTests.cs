@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Diagnostics;
 
-/// <summary>The first line of <c>mailproxy user why</c>, from answers of proxies that are made up here.</summary>
+/// <summary>Tests the first line of <c>mailproxy user why</c>, with made-up answers from proxies.</summary>
 public sealed class DiagnosisTests
 {
     private const string User = "alice@example.org";
@@ -54,7 +54,7 @@ public sealed class DiagnosisTests
             (WhyCause.None, "Nothing keeps alice@example.org from logging in: the last login was 20 s ago, after the last refused one."),
             (diagnosis.Cause, diagnosis.Sentence));
 
-        // An old phone goes on with the wrong password meanwhile.
+        // Meanwhile an old phone keeps sending the wrong password.
         Assert.Contains("(Old phone 4.4)", Diagnose(Node([settled, Refused("bad_credentials", 90, "Old phone 4.4")])).Sentence, StringComparison.Ordinal);
     }
 

@@ -16,7 +16,7 @@ using Microsoft.Extensions.Logging;
 
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
-/// <summary>A proxy in this process in front of one Dovecot, with login <c>bearer</c>; its directory puts one token in everybody's place.</summary>
+/// <summary>An in-process proxy in front of one Dovecot, with the store login <c>bearer</c>. Its directory returns the same token for every user.</summary>
 internal sealed class BearerNode : IAsyncDisposable
 {
     private readonly PortableTransport _transport = new(TimeProvider.System);
@@ -47,13 +47,12 @@ internal sealed class BearerNode : IAsyncDisposable
     /// <summary>What the node logged.</summary>
     public RecordingLogger Log { get; } = new();
 
-    /// <summary>On 127.0.0.1, in clear.</summary>
+    /// <summary>The IMAP port on 127.0.0.1, without TLS.</summary>
     public int ImapPort { get; private set; }
 
-    /// <summary>On 127.0.0.1, in clear.</summary>
+    /// <summary>The POP3 port on 127.0.0.1, without TLS.</summary>
     public int Pop3Port { get; private set; }
 
-    /// <summary>Starts it.</summary>
     public static async Task<BearerNode> StartAsync(int firstPort, string token)
     {
         var node = new BearerNode(firstPort, token);

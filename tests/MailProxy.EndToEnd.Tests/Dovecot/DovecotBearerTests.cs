@@ -10,7 +10,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
-/// <summary>Login <c>bearer</c> at a real Dovecot that judges tokens by their signature, by both mechanisms.</summary>
+/// <summary>Tests the store login <c>bearer</c> with OAUTHBEARER and XOAUTH2, at a real Dovecot that verifies the tokens' signatures.</summary>
 public sealed class DovecotBearerTests
 {
     private const string User = "alice@example.org";

@@ -1,6 +1,6 @@
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
-/// <summary>Stores that insist on TLS, and on a PROXY header before it.</summary>
+/// <summary>Stores that require a PROXY header, followed by TLS.</summary>
 public sealed class DovecotBehindProxyHeader : DovecotCluster
 {
     private protected override DovecotTls Tls => DovecotTls.Required;

@@ -7,12 +7,11 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
-/// <summary>The clients that the reference store is tested with, at Dovecots: once without and once with TLS on the store leg.</summary>
+/// <summary>Runs the same clients against Dovecot as against MailProxy's own store: once without and once with TLS between proxy and store.</summary>
 public abstract class DovecotClientTests(DovecotCluster cluster)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    /// <summary>The cluster.</summary>
     protected DovecotCluster Cluster => cluster;
 
     [Fact]
@@ -102,7 +101,7 @@ public abstract class DovecotClientTests(DovecotCluster cluster)
         using var client = await MailClients.ImapAsync(cluster, user);
         Assert.Equal(messages.Order(StringComparer.Ordinal), (await ReadAllAsync(client, boxes)).Order(StringComparer.Ordinal));
 
-        // Changes on both sides meet: a flag and an expunge there, a new message here.
+        // Make changes on both sides: a flag and an expunge on the server, and a new local message.
         var inbox = client.Inbox!;
         await inbox.OpenAsync(FolderAccess.ReadWrite);
         var all = await inbox.SearchAsync(SearchQuery.All);
@@ -228,7 +227,7 @@ public abstract class DovecotClientTests(DovecotCluster cluster)
         using var folder = new TempDirectory();
         var file = folder.File("message");
 
-        // swaks ends its data with a line end of its own.
+        // swaks appends its own CRLF to the data.
         await File.WriteAllTextAsync(file, message[..^2], Encoding.Latin1);
         return await ForeignProgram.RunAsync("swaks", [.. arguments, "--data", "@" + file]);
     }

@@ -11,12 +11,12 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
-/// <summary>Two Dovecots, a Consul agent that knows them, and a real <c>mailproxy proxy</c> in front; each test takes users of its own.</summary>
+/// <summary>Two Dovecots, a Consul agent that knows them, and a real <c>mailproxy proxy</c> in front. Each test takes its own users.</summary>
 public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
 {
     private const int UsersPerStore = 20;
 
-    // fetchmail, swaks and the like read it; Dovecot's unprivileged processes walk through it.
+    // Clients such as fetchmail and swaks read files in this folder, and Dovecot's unprivileged processes must be able to traverse it.
     private const UnixFileMode Passable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute
         | UnixFileMode.OtherExecute;
 
@@ -26,34 +26,33 @@ public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
     private EmbeddedConsulAgent? _agent;
     private int _base;
 
-    /// <summary>The home of users who log in to Dovecot with their own password: store-1 under another name.</summary>
+    /// <summary>The store for users whose own password the proxy passes on to Dovecot. It is store-1 under another name.</summary>
     internal const string ReplayStore = "store-replay";
 
-    /// <summary>May log in as every other user; the password is <c>boss</c>.</summary>
+    /// <summary>A master user, who may log in as any other user. The password is <c>boss</c>.</summary>
     internal const string Master = "boss@example.org";
 
-    /// <summary>store-1.</summary>
+    /// <summary>The Dovecot of store-1.</summary>
     internal DovecotServer First { get; private set; } = null!;
 
-    /// <summary>store-2.</summary>
+    /// <summary>The Dovecot of store-2.</summary>
     internal DovecotServer Second { get; private set; } = null!;
 
-    /// <summary>The proxy.</summary>
     internal MailProxyProcess Proxy { get; private set; } = null!;
 
     public string Authority => _folder.File("ca.pem");
 
     private protected abstract DovecotTls Tls { get; }
 
-    /// <summary>The proxies tell the Dovecots the client's address by a PROXY header.</summary>
+    /// <summary>True if the proxy sends the client's address to the Dovecots in a PROXY header.</summary>
     private protected virtual bool HasProxyHeader => false;
 
     public int Port(int standard) => _base + standard;
 
-    /// <summary>The same as text.</summary>
+    /// <summary>The result of <see cref="Port"/> as text.</summary>
     public string PortText(int standard) => Port(standard).ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>A user that no other test has; the password is <c>secret</c>.</summary>
+    /// <summary>Returns a user that no other test uses. The password is <c>secret</c>.</summary>
     public string TakeUser(string store = "store-1")
     {
         lock (_taken)
@@ -63,14 +62,14 @@ public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
         }
     }
 
-    /// <summary>Writes a key as an operator does.</summary>
+    /// <summary>Writes a Consul key, as an operator would.</summary>
     public async Task PutKeyAsync(string key, string value)
     {
         using var answer = await _http.PutAsync(new Uri($"{_agent!.Address}/v1/kv/{key}"), new StringContent(value));
         Assert.Equal("true", (await answer.Content.ReadAsStringAsync()).Trim());
     }
 
-    /// <summary>The proxy's readiness with every detail, and its status.</summary>
+    /// <summary>Returns the HTTP status and the verbose text of the proxy's readiness check.</summary>
     public async Task<(HttpStatusCode Status, string Text)> ReadinessAsync()
     {
         using var answer = await _http.GetAsync(new Uri($"http://127.0.0.1:{Port(7081)}/readyz?verbose"));
@@ -81,7 +80,7 @@ public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
     {
         if (!ForeignProgram.IsInstalled("dovecot"))
         {
-            // The tests say by name that they are skipped.
+            // Each test reports by itself that it is skipped.
             return;
         }
 
@@ -112,7 +111,7 @@ public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
         _folder.Dispose();
     }
 
-    // As docs/dovecot.md has it. No checks: what a test does to a Dovecot must not depend on when somebody last looked.
+    // Registers the store as in docs/dovecot.md, but without health checks. A test's result must not depend on when Consul last checked a Dovecot.
     private async Task RegisterAsync(string id, DovecotOptions dovecot, string login, string tls)
     {
         var isImplicit = tls == "implicit";

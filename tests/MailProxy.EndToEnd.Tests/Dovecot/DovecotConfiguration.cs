@@ -1,11 +1,11 @@
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
-/// <summary>dovecot.conf (2.3) as docs/dovecot.md recommends it, in a folder of its own.</summary>
+/// <summary>Generates a dovecot.conf (2.3) as docs/dovecot.md recommends it, with all paths in a separate folder.</summary>
 internal static class DovecotConfiguration
 {
     /// <summary>The file's text.</summary>
     /// <param name="options">The server.</param>
-    /// <param name="user">Who runs it; root: Debian's users serve, else this one does everything.</param>
+    /// <param name="user">The user who starts Dovecot. For root, the processes run as Debian's service users. Otherwise they all run as this user.</param>
     /// <param name="group">That user's group.</param>
     public static string Format(DovecotOptions options, string user, string group) => options.TakesProxyHeader
         ? "haproxy_trusted_networks = 127.0.0.1\n" + Text(options, user, group).Replace("port = ", "haproxy = yes\nport = ", StringComparison.Ordinal)

@@ -1,45 +1,46 @@
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
-/// <summary>One Dovecot.</summary>
-/// <param name="Folder">Everything of it is below; its unprivileged processes must be able to reach it.</param>
-/// <param name="FirstPort">Its ports are this plus 10 (POP3), 24 (LMTP), 41 (ManageSieve), 42 (the same over TLS), 43 (IMAP), 80 (LMTP over TLS), 93 (IMAPS),
-/// 95 (POP3S).</param>
+/// <summary>The settings of one Dovecot.</summary>
+/// <param name="Folder">The folder for all of Dovecot's files. Its unprivileged processes must be able to reach the folder.</param>
+/// <param name="FirstPort">
+/// The base port. The offsets are 10 (POP3), 24 (LMTP), 41 (ManageSieve), 42 (ManageSieve over TLS), 43 (IMAP), 80 (LMTP over TLS), 93 (IMAPS) and 95 (POP3S).
+/// </param>
 /// <param name="Tls">Whether TLS is required.</param>
 internal sealed record DovecotOptions(string Folder, int FirstPort, DovecotTls Tls)
 {
-    /// <summary>The password of every user in its static passdb; the proxy's directory knows others.</summary>
+    /// <summary>The password of every user in Dovecot's static passdb. The proxy's directory has different passwords.</summary>
     public const string UserPassword = "only-dovecot-knows";
 
-    /// <summary>The proxy's account in its master passdb.</summary>
+    /// <summary>The proxy's account in Dovecot's master passdb.</summary>
     public const string MasterUser = "proxy";
 
-    /// <summary>The password of that account.</summary>
+    /// <summary>The password of <see cref="MasterUser"/>.</summary>
     public const string MasterPassword = "only-the-proxy-knows";
 
     /// <summary>The folder of the mailboxes. Several servers may share one.</summary>
     public string Mail { get; init; } = System.IO.Path.Combine(Folder, "mail");
 
-    /// <summary>What the configuration says besides, at its end.</summary>
+    /// <summary>Extra text that is appended to the configuration.</summary>
     public string More { get; init; } = "";
 
-    /// <summary>All its ports expect a PROXY header.</summary>
+    /// <summary>True if all ports expect a PROXY header.</summary>
     public bool TakesProxyHeader { get; init; }
 
-    /// <summary>Debian has ManageSieve in a package of its own.</summary>
+    /// <summary>True if ManageSieve is installed. Debian ships it in a separate package.</summary>
     public bool HasSieve { get; } = System.IO.File.Exists(SieveProgram);
 
-    /// <summary>What that package brings.</summary>
+    /// <summary>A program from Debian's ManageSieve package.</summary>
     public const string SieveProgram = "/usr/lib/dovecot/managesieve-login";
 
-    /// <summary>The configuration's file.</summary>
+    /// <summary>The path of the configuration file.</summary>
     public string File => Path("dovecot.conf");
 
-    /// <summary>Its certificate.</summary>
+    /// <summary>The path of the server certificate.</summary>
     public string Certificate => Path("cert.pem");
 
-    /// <summary>The certificate's key.</summary>
+    /// <summary>The path of the certificate's key.</summary>
     public string Key => Path("key.pem");
 
-    /// <summary>A path below its folder.</summary>
+    /// <summary>Returns the path of a file in the server's folder.</summary>
     public string Path(string name) => System.IO.Path.Combine(Folder, name);
 }

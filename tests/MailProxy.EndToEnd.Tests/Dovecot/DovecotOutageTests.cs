@@ -13,7 +13,7 @@ public sealed class DovecotOutageTests(DovecotOverTls cluster) : IClassFixture<D
         var user = cluster.TakeUser("store-1");
         var before = LoginLines(cluster.First);
 
-        // 67: CURLE_LOGIN_DENIED.
+        // Exit code 67 is CURLE_LOGIN_DENIED.
         Assert.Contains("NO [AUTHENTICATIONFAILED]", (await ListAsync(user, "wrong")).Expect(67).Errors, StringComparison.Ordinal);
         (await ListAsync(user, "secret")).Expect(0);
         await cluster.First.Process.SeeAsync($"imap-login: Info: Login: user=<{user}>");
@@ -39,7 +39,7 @@ public sealed class DovecotOutageTests(DovecotOverTls cluster) : IClassFixture<D
             Assert.StartsWith("451 4.4.1", await sender.DeliverAsync("me@example.net", [user], Messages.Make("dovecot-down")), StringComparison.Ordinal);
         }
 
-        // One store's trouble is not the node's: the other store is served.
+        // The proxy stays ready while one store is down, and it still serves the users of the other store.
         Assert.Equal(HttpStatusCode.OK, (await cluster.ReadinessAsync()).Status);
         (await ListAsync(cluster.TakeUser("store-1"), "secret")).Expect(0);
 

@@ -1,6 +1,6 @@
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
-/// <summary>Stores that insist on TLS: store-1 by STARTTLS, store-2 from the first octet.</summary>
+/// <summary>Stores that require TLS. store-1 uses STARTTLS, and store-2 uses implicit TLS.</summary>
 public sealed class DovecotOverTls : DovecotCluster
 {
     private protected override DovecotTls Tls => DovecotTls.Required;

@@ -60,7 +60,7 @@ public sealed class DovecotOverTlsTests(DovecotOverTls cluster) : DovecotClientT
         await encrypted.WriteAsync(System.Text.Encoding.ASCII.GetBytes($"AUTHENTICATE \"PLAIN\" \"{plain}\"\r\n"));
         using (var reader = new StreamReader(encrypted, leaveOpen: true))
         {
-            // The capabilities again, then the verdict.
+            // The capabilities again, then the answer to the login.
             await AnswerAsync(reader);
             await AnswerAsync(reader);
         }
@@ -72,12 +72,12 @@ public sealed class DovecotOverTlsTests(DovecotOverTls cluster) : DovecotClientT
             return;
         }
 
-        // TLS from the first octet: no XCLIENT there.
+        // store-2 uses implicit TLS, where the proxy sends no XCLIENT. Dovecot therefore logs the proxy's address.
         Assert.Contains($"auth=<{DovecotOptions.MasterUser}>", login, StringComparison.Ordinal);
         Assert.Contains("rip=127.0.0.1,", login, StringComparison.Ordinal);
     }
 
-    // Up to the line that is an answer, which must be yes.
+    // Skips the capability lines, and asserts that the response is OK.
     private static async Task AnswerAsync(StreamReader reader)
     {
         string? line;
@@ -178,7 +178,7 @@ public sealed class DovecotOverTlsTests(DovecotOverTls cluster) : DovecotClientT
         await client.DisconnectAsync(quit: true);
     }
 
-    // Both logs know the session by the same name.
+    // Also checks that the logs of Dovecot and of the proxy have the same session id.
     private async Task AssertMasterLoginAsync(string user, string line)
     {
         Assert.Contains($"auth=<{DovecotOptions.MasterUser}>", line, StringComparison.Ordinal);

@@ -11,7 +11,7 @@ internal sealed class DovecotProcess : WatchedProcess
     {
     }
 
-    /// <summary>Starts; ends when its ports are open.</summary>
+    /// <summary>Starts Dovecot, and waits until its ports are open.</summary>
     public static async Task<DovecotProcess> StartAsync(DovecotOptions options)
     {
         var process = new DovecotProcess(new ProcessStartInfo(ForeignProgram.Find("dovecot")!, ["-F", "-c", options.File]));

@@ -4,28 +4,27 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
-/// <summary>One store: a Dovecot that can be killed and started again with its mail.</summary>
+/// <summary>One store: a Dovecot that can be killed and restarted without losing its mail.</summary>
 internal sealed class DovecotServer(DovecotOptions options) : IAsyncDisposable
 {
-    // Root's processes become other users that have to find their way in.
+    // If root starts Dovecot, its processes switch to other users, who must be able to traverse the folder.
     private const UnixFileMode Passable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute
         | UnixFileMode.OtherExecute;
     private const UnixFileMode Open = Passable | UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
 
-    /// <summary>What it is.</summary>
     public DovecotOptions Options => options;
 
-    /// <summary>The present process.</summary>
+    /// <summary>The current process.</summary>
     public DovecotProcess Process { get; private set; } = null!;
 
-    /// <summary>Writes its files and starts it.</summary>
+    /// <summary>Writes Dovecot's files and starts it.</summary>
     public async Task InstallAsync(TestAuthority authority)
     {
         await WriteAsync(options, authority);
         await StartAsync();
     }
 
-    /// <summary>Writes its files.</summary>
+    /// <summary>Writes Dovecot's files.</summary>
     public static async Task WriteAsync(DovecotOptions options, TestAuthority authority)
     {
         System.IO.Directory.CreateDirectory(options.Folder, Passable);
@@ -39,7 +38,7 @@ internal sealed class DovecotServer(DovecotOptions options) : IAsyncDisposable
         await File.WriteAllTextAsync(options.File, DovecotConfiguration.Format(options, Environment.UserName, group));
     }
 
-    /// <summary>Starts it, again too.</summary>
+    /// <summary>Starts or restarts Dovecot.</summary>
     public async Task StartAsync() => Process = await DovecotProcess.StartAsync(options);
 
     public ValueTask DisposeAsync() => Process is null ? ValueTask.CompletedTask : Process.DisposeAsync();

@@ -1,11 +1,11 @@
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
-/// <summary>How the Dovecots of a cluster want to be spoken to.</summary>
+/// <summary>Whether the Dovecots of a cluster require TLS.</summary>
 internal enum DovecotTls
 {
-    /// <summary>In clear.</summary>
+    /// <summary>No TLS.</summary>
     None,
 
-    /// <summary>STARTTLS on the plain ports; TLS from the first octet on those that are registered for it.</summary>
+    /// <summary>STARTTLS on the plain ports, and implicit TLS on the ports that are registered for it.</summary>
     Required,
 }

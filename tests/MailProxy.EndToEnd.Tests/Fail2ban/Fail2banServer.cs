@@ -4,7 +4,9 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Fail2ban;
 
-/// <summary>Debian's fail2ban with the filter and the jail that are shipped. It reads a file, and notes whom it would ban: no firewall is touched.</summary>
+/// <summary>
+/// Debian's fail2ban with the filter and jail that MailProxy ships. It reads a log file and records whom it would ban. It does not touch the firewall.
+/// </summary>
 internal sealed class Fail2banServer : WatchedProcess
 {
     private Fail2banServer(ProcessStartInfo start)
@@ -12,9 +14,9 @@ internal sealed class Fail2banServer : WatchedProcess
     {
     }
 
-    /// <summary>Starts it.</summary>
-    /// <param name="folder">For its files.</param>
-    /// <param name="log">What it reads.</param>
+    /// <summary>Starts fail2ban.</summary>
+    /// <param name="folder">The folder for fail2ban's files.</param>
+    /// <param name="log">The log file that fail2ban reads.</param>
     public static async Task<Fail2banServer> StartAsync(TempDirectory folder, string log)
     {
         var at = folder.File("fail2ban");
@@ -56,7 +58,7 @@ internal sealed class Fail2banServer : WatchedProcess
             ForeignProgram.Find("fail2ban-server")!, ["-f", "-c", at, "-s", $"{at}/socket", "-p", $"{at}/pid", "start"]));
     }
 
-    /// <summary>One of the files in deploy/fail2ban.</summary>
+    /// <summary>Returns the path of a file in deploy/fail2ban.</summary>
     public static string Shipped(string name)
     {
         var root = AppContext.BaseDirectory;

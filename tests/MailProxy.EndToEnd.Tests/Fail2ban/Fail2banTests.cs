@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Fail2ban;
 
-/// <summary>An office and a guesser at a real proxy, and what Debian's fail2ban makes of its log.</summary>
+/// <summary>An office and a password guesser log in at a real proxy. The test checks whom Debian's fail2ban bans from the proxy's log.</summary>
 public sealed class Fail2banTests : IDisposable
 {
     private const int OfficeUsers = 300;
@@ -27,7 +27,7 @@ public sealed class Fail2banTests : IDisposable
         var line = await proxy.SeeAsync(" serves ");
         var port = int.Parse(line[line.IndexOf("127.0.0.1:", StringComparison.Ordinal)..].Split(' ', ',', '\\')[0].Split(':')[1], CultureInfo.InvariantCulture);
 
-        // A Monday morning: a tenth of the telephones have an old password and come first, then some people mistype.
+        // Simulate a Monday morning. A tenth of the phones try an old password first, and then some people mistype theirs.
         await Task.WhenAll(Enumerable.Range(0, OfficeUsers).Select(user => TryAsync(
             port, "192.0.2.1",
             [.. new[] { user % 10 == 0 ? "old" : "right", user % 50 == 7 ? "rihgt" : "right", "right" }.Select(
@@ -47,7 +47,7 @@ public sealed class Fail2banTests : IDisposable
         Assert.Equal(2, fail2ban.CountOf("] Ban "));
     }
 
-    // Logs in by one connection, behind a balancer that names the client.
+    // Tries the logins on one connection, with a PROXY header that gives the client's address.
     private static async Task TryAsync(int port, string client, (string User, string Password)[] logins)
     {
         using var socket = new TcpClient();
@@ -65,7 +65,7 @@ public sealed class Fail2banTests : IDisposable
 
     private async Task<string> ConfigureAsync(string format)
     {
-        // There is no store: whoever has the right password is told of a temporary failure, and has come in all the same.
+        // There is no store. A login with the right password gets a temporary failure, but still counts as authenticated.
         await File.WriteAllTextAsync(_folder.File("users.json"), JsonSerializer.Serialize(new
         {
             domains = new[] { "example.org" },

@@ -12,7 +12,7 @@ internal sealed class HaProxyProcess : WatchedProcess
     {
     }
 
-    /// <summary>Starts it with these sections behind its defaults; ends when its ports are open.</summary>
+    /// <summary>Starts HAProxy with these sections after the defaults, and waits until its ports are open.</summary>
     public static async Task<HaProxyProcess> StartAsync(TempDirectory folder, string sections)
     {
         var file = folder.File("haproxy.cfg");

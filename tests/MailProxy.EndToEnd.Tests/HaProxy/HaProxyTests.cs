@@ -9,13 +9,13 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.HaProxy;
 
-/// <summary>A real HAProxy in front of listeners that require its header: the proxy knows the clients by their own addresses.</summary>
+/// <summary>A real HAProxy in front of listeners that require a PROXY header. The proxy must see the clients' real addresses.</summary>
 [Collection(nameof(DevClusterCollection))]
 public sealed class HaProxyTests(DevClusterFixture cluster)
 {
     private static readonly IPAddress ClientAddress = IPAddress.Parse("127.0.0.77");
 
-    // Two listeners of a proxy by what SecondProxy's configuration has, and what is said besides.
+    // Settings that are added to SecondProxy's configuration, so that its listeners require a PROXY header.
     private static readonly string[] Required =
     [
         "Listeners:0:Tls=implicit", "Listeners:0:ProxyHeader=required", "Listeners:0:TrustedPeers:0=127.0.0.1",
@@ -130,7 +130,7 @@ public sealed class HaProxyTests(DevClusterFixture cluster)
         (await ForeignProgram.RunAsync("haproxy", ["-c", "-f", Path.Combine(root, "deploy", "haproxy", "haproxy.cfg")])).Expect(0);
     }
 
-    // "serves imaps 127.0.0.1:1, imap 127.0.0.1:2, mx 127.0.0.1:3 ..."
+    // Parses the log line "serves imaps 127.0.0.1:1, imap 127.0.0.1:2, mx 127.0.0.1:3 ...".
     private static async Task<int> PortOfAsync(SecondProxy proxy, int listener)
     {
         var line = await proxy.Process.SeeAsync("serves imap");

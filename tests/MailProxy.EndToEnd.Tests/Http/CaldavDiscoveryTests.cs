@@ -9,7 +9,7 @@ namespace MailProxy.EndToEnd.Tests.Http;
 /// <summary>Debian's python-caldav finds the user's calendars by the domain of the mail address (RFC 6764).</summary>
 public sealed class CaldavDiscoveryTests : IDisposable
 {
-    // Debian's packages are for Debian's own Python.
+    // Debian's Python packages are installed only for this interpreter.
     private const string Python = "/usr/bin/python3";
 
     private const string Program = """

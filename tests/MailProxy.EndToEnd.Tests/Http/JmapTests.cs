@@ -49,7 +49,7 @@ public sealed class JmapTests : IDisposable
         Assert.True(answer.IsSuccessStatusCode, $"{(int)answer.StatusCode} {answer.Headers.Location} {text}");
         var session = JsonNode.Parse(text)!;
 
-        // The URLs in the session may be relative to its own (RFC 8620 2).
+        // The URLs in the JMAP session may be relative to the session's URL (RFC 8620 2).
         session["apiUrl"] = new Uri(answer.RequestMessage!.RequestUri!, session["apiUrl"]!.GetValue<string>()).ToString();
         return session;
     }

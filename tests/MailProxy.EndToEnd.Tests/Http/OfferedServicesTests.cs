@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Http;
 
-/// <summary>Mail programs are told of the listeners at which they can log in.</summary>
+/// <summary>Autoconfiguration tells mail programs about the listeners at which they can log in.</summary>
 public sealed class OfferedServicesTests
 {
     [Fact]

@@ -12,7 +12,7 @@ internal sealed class RadicaleProcess : WatchedProcess
 
     public int Port { get; }
 
-    /// <param name="folder">Has the calendars. Several servers may share it.</param>
+    /// <param name="folder">The folder for the calendars. Several servers may share it.</param>
     public static async Task<RadicaleProcess> StartAsync(TempDirectory folder)
     {
         var port = HeldPort.Take();

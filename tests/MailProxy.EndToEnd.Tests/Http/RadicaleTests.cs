@@ -48,7 +48,7 @@ public sealed class RadicaleTests : IDisposable
         await alice.SendAsync("MKCALENDAR", "/alice%40example.org/home/");
         await alice.SendAsync("PUT", "/alice%40example.org/home/a-b.ics", Event, "text/calendar");
 
-        // iOS moves events like this. Radicale compares the destination with the host for which the client asked.
+        // iOS moves events like this. Radicale compares the destination's host with the host that the client requested.
         await alice.SendAsync("MOVE", "/alice%40example.org/home/a-b.ics", destination: $"http://{Host}/alice@example.org/home/c.ics");
         Assert.Contains("Über Bücher", await alice.SendAsync("GET", "/alice%40example.org/home/c.ics"), StringComparison.Ordinal);
 

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Http;
 
-/// <summary>Debian's Roundcube beside the proxy, configured as docs/http.md says.</summary>
+/// <summary>Debian's Roundcube as a client of the proxy, configured as docs/http.md says.</summary>
 [Collection(nameof(DevClusterCollection))]
 public sealed partial class RoundcubeTests(DevClusterFixture cluster) : IDisposable
 {

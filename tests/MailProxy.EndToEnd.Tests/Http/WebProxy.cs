@@ -30,7 +30,7 @@ internal sealed class WebProxy : IAsyncDisposable
     public MailProxyProcess Process => _process!;
 
     /// <summary>Starts everything. The user is at store-1.</summary>
-    /// <param name="folder">Gets the CA's certificate, <c>ca.pem</c>.</param>
+    /// <param name="folder">The folder to which the CA's certificate, <c>ca.pem</c>, is written.</param>
     /// <param name="login">How the proxy logs in at the stores.</param>
     /// <param name="web">The ports of the two stores' web services.</param>
     public static async Task<WebProxy> StartAsync(TempDirectory folder, string login, params int[] web)
@@ -47,15 +47,15 @@ internal sealed class WebProxy : IAsyncDisposable
         return proxy;
     }
 
-    /// <summary>Sends the user to another store, as an operator does.</summary>
+    /// <summary>Routes the user to a store by writing the user's key in Consul, as an operator would.</summary>
     public async Task PinAsync(string store)
     {
         using var answer = await _http.PutAsync(new Uri($"{_consul.Address}/v1/kv/mailproxy/users/{User}"), new StringContent(store));
         Assert.True(answer.IsSuccessStatusCode);
     }
 
-    /// <summary>Pins the user to another store, and waits until the proxy uses the store.</summary>
-    /// <param name="client">Sends requests of the user.</param>
+    /// <summary>Routes the user to another store, and waits until the proxy uses that store.</summary>
+    /// <param name="client">The client that sends the user's requests.</param>
     public async Task MoveAsync(string store, HttpClient client)
     {
         await PinAsync(store);
@@ -67,14 +67,14 @@ internal sealed class WebProxy : IAsyncDisposable
             }
             catch (HttpRequestException)
             {
-                // The move cuts a request that is still at the old store.
+                // The move aborts a request that is still running at the old store.
             }
 
             await Beat.WaitAsync(20);
         }
     }
 
-    /// <summary>A client for which example.org leads to this proxy, because tests have no DNS server.</summary>
+    /// <summary>Returns a client that connects to this proxy for example.org. The tests have no DNS server.</summary>
     public HttpClient Connect() => new(new SocketsHttpHandler
     {
         Credentials = new CredentialCache { { new Uri("https://example.org"), "Basic", new NetworkCredential(User, "secret") } },

@@ -53,7 +53,7 @@ public sealed class AccessLogTests : IDisposable
         {
             using (await PlainClient.ConnectAsync(proxy.Port))
             {
-                // A balancer connects, reads the greeting and leaves.
+                // Like a load balancer's health check: connect, read the greeting, and disconnect.
             }
 
             using var client = await PlainClient.ConnectAsync(proxy.Port);
@@ -109,7 +109,7 @@ public sealed class AccessLogTests : IDisposable
         new SessionJson("node \"1\"", null).Write(batch, session, Noon.AddMilliseconds(microseconds));
         var json = JsonDocument.Parse(batch.First.Json).RootElement;
 
-        // JSON has no half of a surrogate pair.
+        // JSON cannot represent a lone surrogate.
         var readable = Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text));
         Assert.Equal(text.Length > 0 ? readable : null, json.TryGetProperty("user", out var user) ? user.GetString() : null);
         Assert.Equal(("node \"1\"", "[::1]:993", microseconds), (json.GetProperty("node").GetString(), json.GetProperty("local").GetString(), json.GetProperty("bytesOut").GetInt64()));
@@ -142,7 +142,7 @@ public sealed class AccessLogTests : IDisposable
         {
             Assert.Null(target.Write(BatchOf(line)));
 
-            // Linux frees only pages that are on the disk.
+            // Linux can drop pages from the page cache only after they are written to disk.
             using var file = File.OpenHandle(path, access: FileAccess.Write);
             RandomAccess.FlushToDisk(file);
         }

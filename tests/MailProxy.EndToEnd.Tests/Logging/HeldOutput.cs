@@ -3,7 +3,7 @@ using Serilog.Events;
 
 namespace MailProxy.EndToEnd.Tests.Logging;
 
-/// <summary>An output that takes lines only while it is open, or says that it cannot.</summary>
+/// <summary>A log output that blocks until it is opened. It can also simulate write errors.</summary>
 internal sealed class HeldOutput(bool isOpen) : ILogOutput, IDisposable
 {
     private readonly List<string> _lines = [];
@@ -22,14 +22,14 @@ internal sealed class HeldOutput(bool isOpen) : ILogOutput, IDisposable
         }
     }
 
-    /// <summary>The error for each write; null: none.</summary>
+    /// <summary>The error that each write reports, or null for no error.</summary>
     public string? Problem
     {
         get => _problem;
         set => _problem = value;
     }
 
-    /// <summary>Ends the blocking.</summary>
+    /// <summary>Unblocks the writes.</summary>
     public void Open() => _open.Set();
 
     public void Add(LogEvent line)

@@ -25,7 +25,7 @@ public sealed class UnreadLogTests : IDisposable
         var port = HeldPort.Take();
         using var node = await StartAsync(store.Port, port, "exec \"$@\"");
 
-        // A pipe has room for 64 kB: some 250 sessions at the default level. At Debug it is far fewer.
+        // A pipe holds 64 kB. That is about 250 sessions at the default log level, and far fewer at Debug.
         for (var login = 0; login < 300; login++)
         {
             Assert.StartsWith("a OK", await LogInAsync(port), StringComparison.Ordinal);
@@ -78,7 +78,7 @@ public sealed class UnreadLogTests : IDisposable
         { RedirectStandardOutput = true };
         var node = Process.Start(start)!;
 
-        // The log cannot say when it listens.
+        // The log is not read, so poll the port to find out when the node listens.
         (await ForeignProgram.RunAsync(
             "bash", ["-c", "until (exec 3<>/dev/tcp/127.0.0.1/$0) 2>/dev/null; do sleep 0.1; done", port.ToString(CultureInfo.InvariantCulture)])).Expect(0);
         return node;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace MailProxy.EndToEnd.Tests.Many;
 
-/// <summary>Mail that comes in all the while, and what became of it.</summary>
+/// <summary>Delivers mail continuously during a test, and records which messages were accepted.</summary>
 internal sealed class LiveMail
 {
     private const int Senders = 3;
@@ -19,7 +19,7 @@ internal sealed class LiveMail
         _sending = Task.WhenAll(Enumerable.Range(0, Senders).Select(_ => Task.Run(() => SendAsync(users))));
     }
 
-    /// <summary>One message to each, before or beside the others.</summary>
+    /// <summary>Delivers one message to each user, and then starts the continuous deliveries.</summary>
     public static async Task<LiveMail> StartWithOneEachAsync(ManyCluster cluster, IReadOnlyList<string> users)
     {
         await Parallel.ForEachAsync(
@@ -33,8 +33,8 @@ internal sealed class LiveMail
         return mail;
     }
 
-    /// <summary>Ends, and compares what was answered 250 with what is there: each message once.</summary>
-    /// <returns>How many messages there are.</returns>
+    /// <summary>Stops the deliveries, and asserts that each message that got a 250 is stored exactly once.</summary>
+    /// <returns>The total number of messages.</returns>
     public async Task<int> EndAsync()
     {
         _isEnough = true;

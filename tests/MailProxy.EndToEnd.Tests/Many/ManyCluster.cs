@@ -23,9 +23,9 @@ internal sealed class ManyCluster : IMailCluster, IAsyncDisposable
 
     private string Data => _folder.File("data");
 
-    /// <summary>Starts it.</summary>
-    /// <param name="users">How many users the directory has, from 1.</param>
-    /// <param name="homeOf">The home of each; null: none.</param>
+    /// <summary>Starts the cluster.</summary>
+    /// <param name="users">The number of users in the directory. They are numbered from 1.</param>
+    /// <param name="homeOf">Returns the home store of the user with this number, or null for none.</param>
     public static async Task<ManyCluster> StartAsync(int users, Func<int, string?>? homeOf = null)
     {
         var cluster = new ManyCluster();
@@ -42,7 +42,6 @@ internal sealed class ManyCluster : IMailCluster, IAsyncDisposable
         return cluster;
     }
 
-    /// <summary>A user's name.</summary>
     public static string NameOf(int number) => string.Create(CultureInfo.InvariantCulture, $"user{number}@example.org");
 
     public int Port(int standard) => _base + standard;
@@ -50,7 +49,7 @@ internal sealed class ManyCluster : IMailCluster, IAsyncDisposable
     /// <summary>Starts a command with the proxy's configuration.</summary>
     public MailProxyProcess Start(params string[] arguments) => MailProxyProcess.Start([.. arguments, "--config", Path.Combine(Data, "proxy.json")]);
 
-    /// <summary>Runs a command to its end; its output.</summary>
+    /// <summary>Runs a command, checks its exit code, and returns its output.</summary>
     public async Task<string> RunAsync(int exit, params string[] arguments)
     {
         await using var command = Start(arguments);
@@ -59,11 +58,11 @@ internal sealed class ManyCluster : IMailCluster, IAsyncDisposable
         return command.Output;
     }
 
-    /// <summary>The last line of a command's JSON.</summary>
+    /// <summary>Runs a command with <c>--json</c>, and returns the last JSON line of its output.</summary>
     public async Task<JsonNode> AskAsync(int exit, params string[] arguments) =>
         JsonNode.Parse((await RunAsync(exit, [.. arguments, "--json"])).Split('\n').Last(line => line.StartsWith('{')))!;
 
-    /// <summary>Delivers one message; what is put off is sent again, as a mail server does.</summary>
+    /// <summary>Delivers one message. Retries after a temporary failure, as a mail server does.</summary>
     public async Task DeliverAsync(string user, string id)
     {
         using var patience = new CancellationTokenSource(Patience);
@@ -81,28 +80,28 @@ internal sealed class ManyCluster : IMailCluster, IAsyncDisposable
         }
     }
 
-    /// <summary>The ids of what is in a user's INBOX, sorted; an id that is there twice comes twice.</summary>
+    /// <summary>Returns the sorted ids of the messages in a user's INBOX, including duplicates.</summary>
     public async Task<List<string>> IdsAsync(string user) =>
     [
         .. (await MailClients.ReadInboxAsync(this, user)).Select(message => Encoding.Latin1.GetString(message).Split("Message-ID: <")[1].Split('@')[0])
             .Order(StringComparer.Ordinal),
     ];
 
-    /// <summary>Writes a key below <c>mailproxy/</c>; null deletes it.</summary>
+    /// <summary>Writes a Consul key under <c>mailproxy/</c>. A null value deletes the key.</summary>
     public async Task PutAsync(string key, string? value)
     {
         using var answer = value is null ? await _http.DeleteAsync(Key(key)) : await _http.PutAsync(Key(key), new StringContent(value));
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
     }
 
-    /// <summary>A value below <c>mailproxy/</c>; null: there is none.</summary>
+    /// <summary>Reads a Consul key under <c>mailproxy/</c>. Returns null if it does not exist.</summary>
     public async Task<string?> ValueAsync(string key)
     {
         using var answer = await _http.GetAsync(Key(key + "?raw"));
         return answer.StatusCode == HttpStatusCode.NotFound ? null : await answer.Content.ReadAsStringAsync();
     }
 
-    /// <summary>The keys below a folder of <c>mailproxy/</c>, without it.</summary>
+    /// <summary>Lists the Consul keys in a folder under <c>mailproxy/</c>, without the folder's prefix.</summary>
     public async Task<List<string>> KeysAsync(string folder)
     {
         using var answer = await _http.GetAsync(Key($"{folder}/?keys"));

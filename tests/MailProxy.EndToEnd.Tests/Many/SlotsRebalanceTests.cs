@@ -24,17 +24,17 @@ public sealed class SlotsRebalanceTests
         Assert.InRange((int)end["moved"]!, 1, Users - 1);
         Assert.Equal([1365, 1365, 1366], (await CountsAsync(cluster)).Order());
 
-        // Without pins everybody is where their slot says, and all their mail is there.
+        // No per-user routes (pins) are left, so each user is routed by the slot table. All mail must be there.
         Assert.Empty(await cluster.KeysAsync("users"));
         Assert.InRange(await mail.EndAsync(), Users, int.MaxValue);
         Assert.Empty(await cluster.KeysAsync("plans"));
 
-        // And back by weight: a store of weight 0 is empty of slots.
+        // Move the users back by changing a weight. A store with weight 0 gets no slots.
         var back = await cluster.AskAsync(0, "slots", "rebalance", "--weights", "store-3=0");
         Assert.Equal((int)end["moved"]!, (int)back["moved"]!);
         Assert.Equal([2048, 2048], await CountsAsync(cluster));
 
-        // What no slot has to move for is remembered too.
+        // New weights are saved even if no slot has to move.
         await cluster.RunAsync(0, "slots", "rebalance", "--weights", "store-1=5,store-2=5");
         Assert.Equal([5, 5], (await cluster.AskAsync(0, "slots"))["stores"]!.AsArray().Select(store => (int)store!["weight"]!));
         Assert.Equal([2048, 2048], await CountsAsync(cluster));
@@ -58,7 +58,7 @@ public sealed class SlotsRebalanceTests
         Assert.NotEmpty(await cluster.KeysAsync("users"));
         foreach (var user in users)
         {
-            // A user whose move was interrupted waits for the next run.
+            // Skip users whose move was interrupted. Their logins wait until the command is resumed.
             if (await cluster.ValueAsync($"users/{user}") is not { } pin || !pin.Contains("held", StringComparison.Ordinal))
             {
                 Assert.Equal(["first"], await cluster.IdsAsync(user));

@@ -27,7 +27,7 @@ public sealed class StoresDrainTests
         await using var drain = cluster.Start("stores", "drain", "store-1");
         await drain.SeeAsync("slots have moved");
 
-        // Their first mail ever.
+        // Users who have never had mail get their first message during the drain.
         for (var number = Users + 1; number <= Users + 10; number++)
         {
             await cluster.DeliverAsync(ManyCluster.NameOf(number), "newcomer");
@@ -43,7 +43,7 @@ public sealed class StoresDrainTests
             Assert.Equal(["newcomer"], await cluster.IdsAsync(ManyCluster.NameOf(number)));
         }
 
-        // Pins stay for those alone whom no slot names: by the directory, and by the operator's own hand.
+        // Per-user routes (pins) remain only for users who are not routed by slots: those with a home in the directory, and one whom the operator pinned.
         Assert.Equal(Enumerable.Range(1, WithHome + 1).Select(ManyCluster.NameOf), (await cluster.KeysAsync("users")).Order(StringComparer.Ordinal));
         Assert.Equal((0, "draining", false), await StatusAsync(cluster));
         var slots = await cluster.AskAsync(0, "slots");
@@ -134,7 +134,7 @@ public sealed class StoresDrainTests
         return ((int)status["users"]!, (string?)status["state"], (bool)status["draining"]!);
     }
 
-    // A user with mailboxes at two stores, as a pin written by hand brings it about.
+    // Gives a user mailboxes at two stores. This happens if an operator writes a user's route into Consul by hand.
     private static async Task TearAsync(ManyCluster cluster, string user)
     {
         await cluster.DeliverAsync(user, "torn-at-1");
@@ -144,7 +144,7 @@ public sealed class StoresDrainTests
         await UntilAsync(cluster, user, ["torn-at-1"]);
     }
 
-    // The proxy follows within a moment.
+    // Polls, because the proxy applies a changed route a moment later.
     private static async Task UntilAsync(ManyCluster cluster, string user, string[] ids)
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));

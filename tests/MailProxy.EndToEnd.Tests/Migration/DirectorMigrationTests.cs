@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Migration;
 
-/// <summary>docs/from-director.md: a Dovecot Director before two servers that share their mailboxes gives way to the proxy.</summary>
+/// <summary>Follows docs/from-director.md: the proxy replaces a Dovecot Director in front of two servers that share their mailboxes.</summary>
 public sealed class DirectorMigrationTests
 {
     [Fact]
@@ -53,7 +53,7 @@ public sealed class DirectorMigrationTests
         Assert.Empty(first.Intersect(second));
         Assert.Equal(MigrationRig.Users.Order(StringComparer.Ordinal), first.Union(second).Order(StringComparer.Ordinal));
 
-        // What operators did with "doveadm director move".
+        // The equivalent of "doveadm director move".
         await MoveAsync(rig, "127.0.0.2", 0, "lives at mail-127-0-0-2 of mail now");
         await using var drain = MailProxyProcess.Start("servers", "drain", "mail", "127.0.0.3", "--config", rig.Folder.File("proxy.json"));
         await drain.SeeAsync("mail-127-0-0-3");
@@ -68,7 +68,7 @@ public sealed class DirectorMigrationTests
         await command.SeeAsync(words);
     }
 
-    // Until a user's group has its place, the server may still change.
+    // Waits until all 4,096 user groups (places) are assigned to the servers. Until then, a user's server may still change.
     private static async Task SeeAllPlacesAsync(MigrationRig rig)
     {
         var hasAll = false;
@@ -80,7 +80,7 @@ public sealed class DirectorMigrationTests
         }
     }
 
-    // What the page says to do while the Director still serves.
+    // The steps that docs/from-director.md prescribes while the Director is still running.
     private static async Task PrepareAsync(MigrationRig rig)
     {
         var configuration = Path.Combine(rig.Folder.File("proxy"), "dovecot.conf");

@@ -8,10 +8,10 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Migration;
 
-/// <summary>Proxies that have a map of users and their servers give way to ours, while clients log in.</summary>
+/// <summary>MailProxy replaces proxies that map users to servers, while clients keep logging in.</summary>
 public sealed class MapMigrationTests
 {
-    // As docs/directory.md has them: hosts become stores.
+    // Import options that map hosts to stores, as in docs/directory.md.
     private static readonly string[] Stores = ["--store", "127.0.0.2=store-1", "--store", "127.0.0.3=store-2"];
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class MapMigrationTests
         rig.Add(new Perdition(rig.Folder, rig.OldPort));
         await rig.OpenAsync();
 
-        // Perdition knows no passwords.
+        // Perdition has no passwords, so they are imported from a separate file.
         await File.WriteAllTextAsync(
             rig.Folder.File("passwords"), string.Concat(MigrationRig.Users.Select(user => $"{user}:{{PLAIN}}{DovecotOptions.UserPassword}\n")),
             TestContext.Current.CancellationToken);

@@ -9,10 +9,13 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Migration;
 
-/// <summary>What a change of proxies needs: two Dovecots at 127.0.0.2 and 127.0.0.3, a Consul agent, and clients before a port that moves.</summary>
+/// <summary>
+/// The setup for replacing a proxy: two Dovecots at 127.0.0.2 and 127.0.0.3, a Consul agent, and clients that use a port which can be switched between the
+/// proxies.
+/// </summary>
 internal sealed class MigrationRig : IAsyncDisposable
 {
-    // Dovecot's unprivileged processes walk through it.
+    // Dovecot's unprivileged processes must be able to traverse the folder.
     private const UnixFileMode Passable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute
         | UnixFileMode.OtherExecute;
 
@@ -25,10 +28,10 @@ internal sealed class MigrationRig : IAsyncDisposable
 
     public TempDirectory Folder { get; } = new();
 
-    /// <summary>Where the old proxy listens.</summary>
+    /// <summary>The port of the old proxy.</summary>
     public int OldPort { get; } = HeldPort.Take();
 
-    /// <summary>Where the new one listens.</summary>
+    /// <summary>The port of the new proxy.</summary>
     public int NewPort { get; } = HeldPort.Take();
 
     /// <summary>The IMAP port of both Dovecots.</summary>
@@ -47,7 +50,7 @@ internal sealed class MigrationRig : IAsyncDisposable
         return part;
     }
 
-    /// <summary>Starts the Dovecots, with mailboxes that they share or not.</summary>
+    /// <summary>Starts the Dovecots, with shared or separate mailboxes.</summary>
     public async Task StartStoresAsync(bool isShared)
     {
         var first = PortBase.Find() + 9100;
@@ -65,7 +68,7 @@ internal sealed class MigrationRig : IAsyncDisposable
             new EmbeddedAgentOptions { Port = 0 }, NullLogger.Instance, TimeProvider.System, CancellationToken.None));
     }
 
-    /// <summary>A Dovecot that only passes sessions on: the old proxy.</summary>
+    /// <summary>Starts the old proxy: a Dovecot that only forwards sessions.</summary>
     public async Task<DovecotProcess> StartDovecotProxyAsync(string users, string configuration)
     {
         var options = new DovecotOptions(Folder.File("proxy"), OldPort, DovecotTls.None);
@@ -95,8 +98,8 @@ internal sealed class MigrationRig : IAsyncDisposable
         return Add(await DovecotProcess.StartAsync(options));
     }
 
-    /// <summary>Lets clients log in from now on, at the old proxy first.</summary>
-    /// <param name="oldPort">If the old proxy chose its port itself.</param>
+    /// <summary>Starts the clients. At first they log in through the old proxy.</summary>
+    /// <param name="oldPort">The old proxy's port, if that proxy chose the port itself.</param>
     public async Task OpenAsync(int? oldPort = null)
     {
         Port = Add(await MovingPort.StartAsync(Folder, oldPort ?? OldPort, NewPort));
@@ -104,7 +107,7 @@ internal sealed class MigrationRig : IAsyncDisposable
         await Logins.SeeAsync(Users.Count);
     }
 
-    /// <summary>Runs <c>mailproxy import</c>; what it prints.</summary>
+    /// <summary>Runs <c>mailproxy import</c> and returns its output.</summary>
     public static async Task<string> ImportAsync(params string[] arguments)
     {
         await using var import = MailProxyProcess.Start(["import", .. arguments]);
@@ -112,11 +115,11 @@ internal sealed class MigrationRig : IAsyncDisposable
         return import.Output;
     }
 
-    /// <summary>Runs the commands that an import wrote.</summary>
+    /// <summary>Runs the script that an import wrote, which registers the stores in Consul.</summary>
     public async Task RegisterAsync(string script) => (await ForeignProgram.RunAsync(
         "sh", [script], environment: new Dictionary<string, string> { ["CONSUL_HTTP_ADDR"] = _consul!.Address })).Expect(0);
 
-    /// <summary>All users of the domain live on this store.</summary>
+    /// <summary>Routes all users of the domain to this store.</summary>
     public async Task PutDomainAsync(string store)
     {
         using var http = new HttpClient();
@@ -124,7 +127,7 @@ internal sealed class MigrationRig : IAsyncDisposable
         Assert.True(answer.IsSuccessStatusCode);
     }
 
-    /// <summary>Starts ours with the users' file and Consul; ends when it serves.</summary>
+    /// <summary>Starts MailProxy with the users file and Consul, and waits until it is ready.</summary>
     public Task<MailProxyProcess> StartProxyAsync() => StartProxyAsync(new()
     {
         ["Directory"] = new { Provider = "file", File = new { Path = "users.json" } },
@@ -133,7 +136,7 @@ internal sealed class MigrationRig : IAsyncDisposable
         ["Stores"] = new { Login = "password", DovecotOptions.MasterUser, MasterPasswordFile = "master" },
     });
 
-    /// <summary>The same with other settings.</summary>
+    /// <summary>Starts MailProxy with the given settings.</summary>
     public async Task<MailProxyProcess> StartProxyAsync(Dictionary<string, object> settings)
     {
         settings["Node"] = new { Name = "new", HostName = "mail.example.org", Address = "127.0.0.1" };
@@ -147,16 +150,16 @@ internal sealed class MigrationRig : IAsyncDisposable
         return proxy;
     }
 
-    /// <summary>The users who logged in at a Dovecot, by the lines with this text.</summary>
+    /// <summary>Returns the users in a Dovecot's login log lines. Only lines that contain <paramref name="text"/> count.</summary>
     public static HashSet<string> UsersAt(DovecotServer store, string text = "") =>
         [.. from line in store.Process.Output.Split('\n')
             where line.Contains("Login: user=<", StringComparison.Ordinal) && line.Contains(text, StringComparison.Ordinal)
             select line.Split("user=<")[1].Split('>')[0]];
 
-    /// <summary>Where a user is if the old proxy has a map of users: at the first Dovecot or at the second, by turns.</summary>
+    /// <summary>The user's host in the old proxy's map. Users alternate between the two Dovecots.</summary>
     public static string HostOf(int user) => string.Create(CultureInfo.InvariantCulture, $"127.0.0.{2 + (user % 2)}");
 
-    /// <summary>Logins went on, none was lost, and all users were only at the Dovecot of the old proxy's map.</summary>
+    /// <summary>Stops the clients. Asserts that no login failed, and that each user logged in only at the Dovecot that the old proxy's map names.</summary>
     public async Task ExpectHomesAsync()
     {
         Assert.Empty(await Logins.EndAsync());

@@ -5,7 +5,7 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Migration;
 
-/// <summary>A port for clients, by HAProxy as docs/from-director.md has it. It leads to the old proxy, then to the new one.</summary>
+/// <summary>The clients' port, served by HAProxy as in docs/from-director.md. It forwards first to the old proxy, and then to the new one.</summary>
 internal sealed class MovingPort : IAsyncDisposable
 {
     private readonly HaProxyProcess _haproxy;
@@ -19,7 +19,7 @@ internal sealed class MovingPort : IAsyncDisposable
     {
         var (port, socket) = (HeldPort.Take(), folder.File("haproxy.sock"));
 
-        // Nobody listens on port 1, so logins that go to "hold" are tried again every second.
+        // Nothing listens on port 1, so HAProxy retries connections to the server "hold" every second.
         var haproxy = await HaProxyProcess.StartAsync(folder, $"""
             global
                 stats socket {socket} mode 600 level admin
@@ -34,18 +34,18 @@ internal sealed class MovingPort : IAsyncDisposable
         return new MovingPort(haproxy, socket, port);
     }
 
-    /// <summary>New logins wait from now on. Ends when only these sessions are left at the old proxy.</summary>
+    /// <summary>Makes new logins wait. Returns when at most this many sessions are left at the old proxy.</summary>
     public async Task HoldAsync(int sessions)
     {
         await SayAsync("set server mail/hold state ready");
         await SayAsync("set server mail/old state drain");
         while (await SessionsAsync("old") > sessions)
         {
-            // Logins that have begun go on to their end.
+            // Wait for the logins that have already begun to finish.
         }
     }
 
-    /// <summary>New logins, and those that wait, go to the new proxy. Sessions at the old one go on.</summary>
+    /// <summary>Sends new and waiting logins to the new proxy. Sessions at the old proxy continue.</summary>
     public async Task MoveAsync()
     {
         await SayAsync("set server mail/new state ready");
@@ -57,7 +57,7 @@ internal sealed class MovingPort : IAsyncDisposable
 
     private async Task<int> SessionsAsync(string server)
     {
-        // Its columns begin with: pxname, svname, qcur, qmax, scur.
+        // The first columns are pxname, svname, qcur, qmax and scur.
         var line = (await SayAsync("show stat")).Split('\n').Single(line => line.StartsWith($"mail,{server},", StringComparison.Ordinal));
         return int.Parse(line.Split(',')[4], System.Globalization.CultureInfo.InvariantCulture);
     }

@@ -3,7 +3,7 @@ using MailProxy.EndToEnd.Tests.Nginx;
 
 namespace MailProxy.EndToEnd.Tests.Migration;
 
-/// <summary>Clients that log in by IMAP one after the other, as long as the test runs. Each login must succeed at the first attempt.</summary>
+/// <summary>Clients that log in by IMAP over and over while the test runs. Each login must succeed at the first attempt.</summary>
 internal sealed class SteadyLogins : IAsyncDisposable
 {
     private const int Clients = 4;
@@ -22,12 +22,12 @@ internal sealed class SteadyLogins : IAsyncDisposable
         _clients = [.. Enumerable.Range(0, Clients).Select(client => LogInAsync([.. users.Where((_, index) => index % Clients == client)]))];
     }
 
-    /// <summary>Waits for this many logins from now on.</summary>
+    /// <summary>Waits for this many more logins.</summary>
     public async Task SeeAsync(int logins)
     {
         while (_done.Wait(0))
         {
-            // They were before.
+            // Discard the logins that were counted earlier.
         }
 
         for (var seen = 0; seen < logins; seen++)
@@ -39,7 +39,7 @@ internal sealed class SteadyLogins : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends all clients. What they heard instead of a good answer.</summary>
+    /// <summary>Stops all clients, and returns the answers to the failed logins.</summary>
     public async Task<IReadOnlyCollection<string>> EndAsync()
     {
         _isOver = true;

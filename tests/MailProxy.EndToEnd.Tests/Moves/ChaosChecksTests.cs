@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Moves;
 
-/// <summary>The chaos test's own judges: each of them finds what it is there for.</summary>
+/// <summary>Tests the checks of the chaos test. Each check must detect the violation that it is meant for.</summary>
 public sealed class ChaosChecksTests
 {
     private const string User = "user0@example.org";

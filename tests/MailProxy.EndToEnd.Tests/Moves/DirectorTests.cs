@@ -6,8 +6,8 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Moves;
 
 /// <summary>
-/// What a director of sessions is asked to do well, one case each: what the client reads, octet for octet, and where the mail is afterwards. Where a
-/// move has to stand still, a slow sender makes it: a message that is under way to the user keeps the proxy from confirming.
+/// Tests the typical tasks of a mail director, one case each. Each test checks what the client reads, octet for octet, and where the mail is afterwards. To
+/// pause a move, a test uses a slow sender: the proxy does not confirm the move while a message to the user is in transit.
 /// </summary>
 [Collection(nameof(DevClusterCollection))]
 public sealed class DirectorTests(DevClusterFixture cluster)
@@ -66,7 +66,7 @@ public sealed class DirectorTests(DevClusterFixture cluster)
     [Fact]
     public async Task A_fetch_under_way_is_answered_to_its_end_before_the_goodbye()
     {
-        // More than the buffers between store and client hold.
+        // The message is larger than the buffers between the store and the client.
         var user = cluster.TakeUser("store-1");
         var message = Messages.Make("big", lines: 300_000);
         await MailSender.SendAsync(cluster.Port(25), "me@example.net", [user], message);
@@ -100,7 +100,7 @@ public sealed class DirectorTests(DevClusterFixture cluster)
 
         await MoveAsync(user, "store-2");
 
-        // What was on its way, and nothing that looks like an answer's end behind half a literal.
+        // The client gets only the data that was in transit. No BYE may be inserted into the unfinished literal.
         var rest = await client.RestAsync(mayBeReset: true);
         Assert.True(rest.Length < size, $"{rest.Length} of {size} octets");
         Assert.DoesNotContain("* BYE", rest, StringComparison.Ordinal);
@@ -167,7 +167,7 @@ public sealed class DirectorTests(DevClusterFixture cluster)
 
         await MoveAsync(user, "store-2");
 
-        // RFC 1939 knows no answer without a command: either the session is over, or its next command hears why.
+        // RFC 1939 has no unsolicited responses. Either the connection just closes, or the next command gets the reason.
         var rest = await client.RestAsync();
         Assert.True(rest is "" or "-ERR [SYS/TEMP] Your mailbox has moved, please connect again.\r\n", rest);
         Assert.Equal(["before"], await InboxAsync(user));
@@ -198,7 +198,7 @@ public sealed class DirectorTests(DevClusterFixture cluster)
         var user = await NewUserAsync("before");
         using (var http = new HttpClient())
         {
-            // No check says that it is dead; nobody listens on port 1.
+            // Nothing listens on port 1. The store has no health check, so Consul does not report it as down.
             using var put = await http.PutAsync(
                 new Uri($"http://127.0.0.1:{cluster.Port(7500)}/v1/agent/service/register"),
                 new StringContent("""{ "ID": "store-silent", "Name": "mail-store", "Address": "127.0.0.1", "Meta": { "imap": "1", "http": "1" } }"""));
@@ -278,7 +278,7 @@ public sealed class DirectorTests(DevClusterFixture cluster)
         return ids;
     }
 
-    // UIDVALIDITY, UIDs and what they are.
+    // Returns UIDVALIDITY, the UIDs, and the messages that they stand for.
     private async Task<string> UidsAsync(string user)
     {
         using var client = await PlainClient.ConnectAsync(cluster.Port(143));

@@ -2,6 +2,6 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Moves;
 
-/// <summary>It takes both processors, so nothing that looks at a clock runs beside it.</summary>
+/// <summary>The chaos tests use both processors, so no timing-sensitive test may run in parallel with them.</summary>
 [CollectionDefinition(nameof(MoveChaosCollection), DisableParallelization = true)]
 public sealed class MoveChaosCollection;

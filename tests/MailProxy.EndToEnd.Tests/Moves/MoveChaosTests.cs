@@ -5,9 +5,9 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Moves;
 
 /// <summary>
-/// Random moves of users with live sessions and mail on its way, while proxies, stores and the commands themselves are killed. At the end every message
-/// that was acknowledged is there once, on one store; no user was ever served by two stores; no client read what is no IMAP or POP3.
-/// MAILPROXY_CHAOS_SEED repeats what was asked for (not when it happened: that is the machine's); MAILPROXY_CHAOS_LOG names a file for the whole story.
+/// Moves random users who have live sessions and incoming mail, while proxies, stores and the move commands are killed. At the end, each acknowledged message
+/// must exist exactly once, on one store. No user may have been served by two stores at once, and no client may have read invalid IMAP or POP3.
+/// MAILPROXY_CHAOS_SEED repeats the same actions, but their timing depends on the machine. MAILPROXY_CHAOS_LOG names a file for all events.
 /// </summary>
 [Collection(nameof(MoveChaosCollection))]
 public sealed class MoveChaosTests

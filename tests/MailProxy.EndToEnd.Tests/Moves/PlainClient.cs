@@ -4,7 +4,7 @@ using System.Text;
 
 namespace MailProxy.EndToEnd.Tests.Moves;
 
-/// <summary>A client without any knowledge: sends octets and reads octets, to the last one.</summary>
+/// <summary>A client that knows no protocol. It sends and reads raw octets.</summary>
 internal sealed class PlainClient : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -32,7 +32,7 @@ internal sealed class PlainClient : IDisposable
         return client;
     }
 
-    /// <summary>An IMAP session of a user with INBOX selected.</summary>
+    /// <summary>Logs in by IMAP and selects INBOX.</summary>
     public static async Task<PlainClient> SelectAsync(int port, string user)
     {
         var client = await ConnectAsync(port);
@@ -43,10 +43,11 @@ internal sealed class PlainClient : IDisposable
         return client;
     }
 
-    /// <summary>Sends.</summary>
     public async Task SayAsync(string octets) => await _stream.WriteAsync(Encoding.Latin1.GetBytes(octets));
 
-    /// <summary>The next line with its end; what came before the end of the stream if there is no line any more; empty: the end.</summary>
+    /// <summary>
+    /// Reads the next line, including its line ending. At the end of the stream it returns the incomplete last line, and then an empty string.
+    /// </summary>
     public async Task<string> LineAsync()
     {
         _line.Clear();
@@ -58,7 +59,7 @@ internal sealed class PlainClient : IDisposable
         return Encoding.Latin1.GetString([.. _line]);
     }
 
-    /// <summary>Reads to a line that begins so; all that was read.</summary>
+    /// <summary>Reads up to a line that begins with <paramref name="start"/>. Returns everything that was read.</summary>
     public async Task<string> SeeAsync(string start)
     {
         var text = new StringBuilder();
@@ -79,7 +80,8 @@ internal sealed class PlainClient : IDisposable
     }
 
     /// <summary>
-    /// All octets to the end; with <paramref name="mayBeReset"/> also to one by force. Reads fast, because a goodbye waits only seconds for the client.
+    /// Reads until the connection closes. With <paramref name="mayBeReset"/>, a reset also counts as the end. It reads fast, because the proxy waits only
+    /// seconds for the client to read its BYE.
     /// </summary>
     public async Task<string> RestAsync(bool mayBeReset = false)
     {
@@ -94,7 +96,7 @@ internal sealed class PlainClient : IDisposable
         }
         catch (IOException) when (mayBeReset)
         {
-            // What came before the reset counts.
+            // Return what arrived before the reset.
         }
 
         return Encoding.Latin1.GetString(octets.GetBuffer(), 0, (int)octets.Length);

@@ -5,7 +5,7 @@ using System.Text;
 
 namespace MailProxy.EndToEnd.Tests.Nginx;
 
-/// <summary>A mail client's side of a few lines; each character is an octet.</summary>
+/// <summary>A simple line-based mail client. Each character is one octet.</summary>
 internal sealed class MailTalk : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
@@ -28,14 +28,14 @@ internal sealed class MailTalk : IAsyncDisposable
         Stream stream = client.GetStream();
         if (tls != SslProtocols.None)
         {
-            // Whose certificate it is matters elsewhere.
+            // Other tests check the certificate.
             var encrypted = new SslStream(stream, false, (_, certificate, _, _) => certificate is not null);
             await encrypted.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
             {
                 TargetHost = "localhost",
                 EnabledSslProtocols = tls,
 
-                // One suite of each version: which of several is taken is the servers' own affair.
+                // Offer one cipher suite for each TLS version, because the two proxies may prefer different suites.
                 CipherSuitesPolicy = new CipherSuitesPolicy([TlsCipherSuite.TLS_AES_128_GCM_SHA256, TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384]),
             });
             stream = encrypted;
@@ -46,7 +46,7 @@ internal sealed class MailTalk : IAsyncDisposable
         return talk;
     }
 
-    /// <summary>Sends a line; the first line of the answer, or of what has this beginning.</summary>
+    /// <summary>Sends a line. Returns the first line of the answer that starts with <paramref name="beginning"/>.</summary>
     public async Task<string> SayAsync(string line, string beginning = "")
     {
         await _stream.WriteAsync(Encoding.Latin1.GetBytes(line + "\r\n"));
@@ -60,7 +60,7 @@ internal sealed class MailTalk : IAsyncDisposable
         }
     }
 
-    /// <summary>The next line; null: the end.</summary>
+    /// <summary>Reads the next line. Returns null at the end of the connection.</summary>
     public async Task<string?> ReadAsync()
     {
         try

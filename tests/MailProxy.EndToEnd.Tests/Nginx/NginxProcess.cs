@@ -13,17 +13,16 @@ internal sealed class NginxProcess : WatchedProcess
     private NginxProcess(ProcessStartInfo start, NginxPorts ports)
         : base(start) => Ports = ports;
 
-    /// <summary>Where it listens.</summary>
     public NginxPorts Ports { get; }
 
-    /// <summary>Skips the test, by name, where nginx or its mail module is missing.</summary>
+    /// <summary>Skips the test if nginx or its mail module is missing.</summary>
     public static void Require()
     {
         ForeignProgram.Require("nginx");
         Assert.SkipUnless(File.Exists(Module), "libnginx-mod-mail is not installed");
     }
 
-    /// <summary>Starts it in a folder of its own, asking this service; ends when its ports are open.</summary>
+    /// <summary>Starts nginx in its own folder with this auth_http service, and waits until its ports are open.</summary>
     public static async Task<NginxProcess> StartAsync(TempDirectory folder, string authUrl, TestAuthority authority)
     {
         using var certificate = authority.Server();
@@ -36,7 +35,7 @@ internal sealed class NginxProcess : WatchedProcess
         await File.WriteAllTextAsync(file, Format(folder, authUrl, ports));
         var process = new NginxProcess(new ProcessStartInfo(ForeignProgram.Find("nginx")!, ["-c", file, "-p", folder.Path, "-e", "stderr"]), ports);
 
-        // What it says at the level of notice once it listens.
+        // nginx logs this at the level "notice" once it listens.
         await process.SeeAsync("start worker process ");
         return process;
     }

@@ -5,7 +5,7 @@ using System.Text;
 
 namespace MailProxy.EndToEnd.Tests.Nginx;
 
-/// <summary>A store as simple as one can be, behind either proxy: it notes who logs in by which password, says yes and then echoes NOOP's answer.</summary>
+/// <summary>A minimal store behind nginx or MailProxy. It records the name and password of each login, accepts the login, and then answers NOOP.</summary>
 internal sealed partial class RecordingStore : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -20,10 +20,9 @@ internal sealed partial class RecordingStore : IAsyncDisposable
         _accepting = AcceptAsync();
     }
 
-    /// <summary>Where it listens.</summary>
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
-    /// <summary>Names and passwords, each character an octet.</summary>
+    /// <summary>The names and passwords of the logins. Each character is one octet.</summary>
     public ConcurrentQueue<(string Name, string Password)> Logins { get; } = new();
 
     public async ValueTask DisposeAsync()
@@ -53,7 +52,7 @@ internal sealed partial class RecordingStore : IAsyncDisposable
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
-            // It is disposed.
+            // The store was disposed.
         }
     }
 
@@ -73,7 +72,7 @@ internal sealed partial class RecordingStore : IAsyncDisposable
         }
         catch (Exception exception) when (exception is IOException or ObjectDisposedException)
         {
-            // The proxy is gone.
+            // The proxy has disconnected.
         }
     }
 
@@ -94,7 +93,7 @@ internal sealed partial class RecordingStore : IAsyncDisposable
                     await writer.WriteLineAsync($"{tag} OK [CAPABILITY IMAP4rev1] in");
                     break;
                 case "LOGIN":
-                    // nginx sends both as literals, each synchronizing.
+                    // nginx sends the name and the password as synchronizing literals.
                     var name = await LiteralAsync(rest, reader, writer);
                     var second = (await reader.ReadLineAsync())!;
                     Note(name, await LiteralAsync(second.TrimStart(), reader, writer));

@@ -11,7 +11,7 @@ using static MailProxy.Testing.AuthHttpService;
 namespace MailProxy.EndToEnd.Tests.Nginx;
 
 /// <summary>
-/// The service that serves nginx today serves MailProxy as it is: the same clients say the same to both, and it is asked the same about them.
+/// An auth_http service for nginx works unchanged with MailProxy. The same clients talk to both proxies, and the service must get the same requests.
 /// </summary>
 public sealed class SameServiceTests
 {
@@ -25,7 +25,7 @@ public sealed class SameServiceTests
         (new string('u', 150) + "@example.org", string.Concat(Enumerable.Repeat("pass word%", 20))),
     ];
 
-    // Ours tells more, and the connection is another one.
+    // These headers describe the HTTP connection, and are not compared. MailProxy may also send more headers than nginx.
     private static readonly string[] OfTheConnection = ["Connection"];
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class SameServiceTests
                 return [await talk.SayAsync($"AUTH PLAIN {plain}")];
             });
 
-            // nginx's line for POP3 has 128 octets.
+            // nginx limits a POP3 line to 128 octets.
             if (plain.Length < 120)
             {
                 await both.CompareAsync("pop3", user, async talk =>
@@ -128,7 +128,7 @@ public sealed class SameServiceTests
         Assert.Equal("RCPT TO:<refuse@example.org>", theirs["Auth-SMTP-To"]);
         Assert.Equal("client.example.org", theirs["Auth-SMTP-Helo"]);
 
-        // Of the client nothing is known where an address is looked up.
+        // Skip the headers about the client. MailProxy knows nothing about the client at the point where it looks up an address.
         foreach (var header in theirs.Headers.Where(header => header.Key is not ("Client-IP" or "Auth-SMTP-Helo" or "Auth-Login-Attempt")))
         {
             Assert.Equal($"{header.Key}: {header.Value}", $"{header.Key}: {our[header.Key]}");
@@ -137,7 +137,7 @@ public sealed class SameServiceTests
 
     private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>One service, a store for each protocol, and both proxies before them.</summary>
+    /// <summary>One auth_http service, a store for each protocol, and nginx and MailProxy in front of the stores.</summary>
     private sealed class Both : IAsyncDisposable
     {
         private readonly TempDirectory _folder = new();
@@ -176,7 +176,9 @@ public sealed class SameServiceTests
             }
         }
 
-        /// <summary>The same talk with both: answers of the same kind, the same questions to the service, the same login at the store.</summary>
+        /// <summary>
+        /// Runs a dialogue with both proxies. Compares the kinds of their answers, their requests to the service, and their logins at the store.
+        /// </summary>
         public async Task CompareAsync(string listener, string what, Func<MailTalk, Task<string[]>> talkAsync, SslProtocols tls = SslProtocols.None)
         {
             var store = _stores[listener == "imaps" ? "imap" : listener];
@@ -229,7 +231,8 @@ public sealed class SameServiceTests
             _folder.Dispose();
         }
 
-        // IMAP: what stands behind the tag; POP3: + or -; SMTP: the code, and a service's own code as a whole.
+        // The part of an answer that is compared. IMAP: the status after the tag. POP3: + or -. SMTP: the code, or the whole reply if the service chose the
+        // code.
         private static string KindOf(string answer) => answer switch
         {
             "(closed)" => answer,

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary>A service of auth_http names the servers, so neither Consul nor a list of them is needed.</summary>
+/// <summary>An auth_http service names the servers, so neither Consul nor a list of stores is needed.</summary>
 public sealed class AuthHttpConfigTests
 {
     [Theory]

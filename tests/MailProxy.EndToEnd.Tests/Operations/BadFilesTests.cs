@@ -10,7 +10,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary>Files that go bad under a running proxy.</summary>
+/// <summary>Files that become invalid while a proxy is running.</summary>
 public sealed class BadFilesTests : IDisposable
 {
     private const string Token = "a-token-of-more-than-sixteen-letters-and-digits-1234567890";

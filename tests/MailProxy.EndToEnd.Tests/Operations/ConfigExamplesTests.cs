@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary>The examples of config/ are valid as they are, and keep to their schemas.</summary>
+/// <summary>The examples in config/ are valid as they are, and match their schemas.</summary>
 public sealed class ConfigExamplesTests
 {
     private static readonly JsonDocumentOptions WithComments = new() { CommentHandling = JsonCommentHandling.Skip };
@@ -86,7 +86,7 @@ public sealed class ConfigExamplesTests
         Assert.Equal(["Stores", "Http"], plain.Where(section => !JsonNode.DeepEquals(section.Value, dovecot[section.Key])).Select(section => section.Key));
     }
 
-    // "#/a/b" by what stands there.
+    // Replaces each $ref such as "#/a/b" with the node that it points to.
     private static void ReplaceReferences(JsonNode node, JsonNode root)
     {
         foreach (var (name, child) in node is JsonObject group ? group.ToList() : [])
@@ -102,7 +102,7 @@ public sealed class ConfigExamplesTests
         }
     }
 
-    // The part of JSON schema that ours use.
+    // Validates with the subset of JSON Schema that our schemas use.
     private static IEnumerable<string> Offences(JsonNode? value, JsonNode schema, string path)
     {
         switch (value)

@@ -4,7 +4,8 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary>
-/// Operators' commands that cannot reach Consul ask the proxies that their own node knew last. And <c>user why</c> about a user whom a move holds.
+/// If an operator's command cannot reach Consul, it asks the proxies that its own node last knew. Also tests <c>user why</c> for a user whose logins wait for a
+/// move.
 /// </summary>
 [Collection(nameof(DevClusterCollection))]
 public sealed class ConsulAwayTests(DevClusterFixture cluster)
@@ -55,7 +56,7 @@ public sealed class ConsulAwayTests(DevClusterFixture cluster)
                 string output;
                 do
                 {
-                    // The proxy applies the pin a moment later.
+                    // Retry, because the proxy sees the user's new state in Consul a moment later.
                     await using var why = Run(isAway, "user", "why", user);
                     Assert.InRange(await why.ExitAsync(), 0, 1);
                     output = why.Output;
@@ -74,7 +75,7 @@ public sealed class ConsulAwayTests(DevClusterFixture cluster)
     [Fact]
     public async Task A_proxy_of_an_older_version_is_named()
     {
-        // It has no such path, as an older one has not.
+        // The health port lacks this API path, so it looks like the admin port of an older version.
         await using var why =
             Run(isAway: false, "user", "why", cluster.TakeUser(), "--set", $"Routing:Mode=static", "--set", "Routing:Stores:0:Id=store-1", "--set",
                 "Routing:Stores:0:Address=127.0.0.1",

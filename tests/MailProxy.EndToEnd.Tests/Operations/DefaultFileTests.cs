@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary>Which configuration a command reads that names none.</summary>
+/// <summary>Tests which configuration file a command reads if none is given.</summary>
 public sealed class DefaultFileTests
 {
     [Theory]

@@ -12,16 +12,16 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 /// <summary>A proxy without free file descriptors keeps its sessions, logs the problem, uses no CPU, and accepts connections again when it can.</summary>
 public sealed class DescriptorShortageTests
 {
-    // For the runtime and some dozens of sessions.
+    // The descriptor limit. It is enough for the runtime and a few dozen sessions.
     private const int Descriptors = 400;
 
-    // More than there can be descriptors for.
+    // More connections than the descriptor limit allows.
     private const int Crowd = 450;
 
-    // More than there are descriptors kept for dialling.
+    // More logins than the proxy has reserved descriptors for connections to stores.
     private const int Early = 60;
 
-    // One download that would go through a pipe if there were one.
+    // The size of a download in octets. The proxy would send it through a pipe if it could open one.
     private const int Bulk = 2_000_000;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
@@ -66,13 +66,13 @@ public sealed class DescriptorShortageTests
         Assert.Contains("[-] open files: ", await ReadyAsync(readiness, HttpStatusCode.ServiceUnavailable), StringComparison.Ordinal);
         await AssertIdleUntilToldAgainAsync(proxy, told);
 
-        // Too many logins at once, while no store answers: for some there is no descriptor for the connection to the store.
+        // Too many logins at once, while the store does not answer. Some of them get no descriptor for the connection to the store.
         await Task.WhenAll(early.Select(client => client.SendLineAsync("a LOGIN early@example.org secret")));
         await proxy.Process.SeeAsync("failed while Connecting: store_unreachable");
         var first = await Task.WhenAny(early.Select(client => client.ReadLineAsync()));
         Assert.StartsWith("a NO [UNAVAILABLE] ", await first, StringComparison.Ordinal);
 
-        // Those that are in go on, and bulk as well, though there is no pipe for it.
+        // Established sessions continue. Large downloads work too, although no pipe can be opened for them.
         await EchoAsync(inside, store);
         await DownloadAsync(inside, store);
 
@@ -91,7 +91,7 @@ public sealed class DescriptorShortageTests
         Assert.InRange(proxy.Process.CountOf(told), 2, 10);
     }
 
-    // Polled, as balancers do.
+    // Polls the readiness check, as load balancers do.
     private static async Task<string> ReadyAsync(Uri readiness, HttpStatusCode wanted)
     {
         using var patience = new CancellationTokenSource(Patience);
@@ -108,7 +108,7 @@ public sealed class DescriptorShortageTests
         }
     }
 
-    // The log tells once in ten seconds. In that time a loop that spins would use as many seconds of CPU; one that retries, hardly any.
+    // The problem is logged every ten seconds. In that time a busy loop would use ten seconds of CPU, and a loop that pauses would use almost none.
     private static async Task AssertIdleUntilToldAgainAsync(SmallProxy proxy, string told)
     {
         var cpu = proxy.Process.CpuTime;
@@ -150,14 +150,14 @@ public sealed class DescriptorShortageTests
             }
             catch (Exception exception) when (exception is IOException or DialogueException)
             {
-                // Dialled for a client that is gone meanwhile.
+                // The proxy opened this connection for a client that has disconnected since.
             }
 
             await store.DisposeAsync();
         }
     }
 
-    // Those of the crowd that the proxy still has to notice are in the way for a moment.
+    // Retries, because the proxy may not have noticed yet that the extra connections are closed.
     private async Task<DialogueClient> GreetedAsync(SmallProxy proxy)
     {
         using var patience = new CancellationTokenSource(Patience);
@@ -174,7 +174,7 @@ public sealed class DescriptorShortageTests
             }
             catch (IOException)
             {
-                // Shed.
+                // The proxy dropped the connection for lack of descriptors.
             }
 
             await client.DisposeAsync();

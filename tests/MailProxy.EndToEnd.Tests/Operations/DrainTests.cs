@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary>A proxy that is drained, put back, and stopped.</summary>
+/// <summary>Drains a proxy, puts it back into service, and stops it.</summary>
 [Collection(nameof(DevClusterCollection))]
 public sealed class DrainTests(DevClusterFixture cluster)
 {
@@ -104,7 +104,7 @@ public sealed class DrainTests(DevClusterFixture cluster)
         await client.ReadToTheEndAsync();
     }
 
-    // Balancers need this time to notice that the node is not ready.
+    // Load balancers need the grace period to notice that the node is not ready.
     [Fact]
     public async Task A_node_that_is_stopped_while_it_drains_accepts_connections_until_the_grace_period_ends()
     {

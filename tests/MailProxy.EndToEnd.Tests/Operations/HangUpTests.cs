@@ -104,7 +104,7 @@ public sealed class HangUpTests
         return client;
     }
 
-    // Fails as soon as it has to read its files again.
+    // A node that fails as soon as it is told to reload its files.
     private sealed class WaitingNode : INode
     {
         private readonly TaskCompletionSource _reloaded = new(TaskCreationOptions.RunContinuationsAsynchronously);

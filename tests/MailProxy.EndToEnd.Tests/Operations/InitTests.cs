@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary><c>mailproxy init</c>. Its results are started by the tests of the package and of the first pages.</summary>
+/// <summary>Tests <c>mailproxy init</c>. The package tests and FirstPagesTests start nodes with the configurations that it writes.</summary>
 public sealed class InitTests : IDisposable
 {
     // Nothing listens at this address.

@@ -10,7 +10,9 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary>SIGKILL of the whole cluster while mail arrives: messages that were answered 250 are there once, and none is incomplete.</summary>
+/// <summary>
+/// Kills the whole cluster with SIGKILL while mail arrives. Each message that got a 250 must be stored exactly once, and no message may be incomplete.
+/// </summary>
 public sealed partial class KillTests
 {
     private const int Deliveries = 2_000;
@@ -67,7 +69,7 @@ public sealed partial class KillTests
                     string answer;
                     do
                     {
-                        // A busy machine may refuse some for now; senders come back.
+                        // A busy machine may defer some messages. Retry, as real senders do.
                         answer = await sender.DeliverAsync("me@example.net", [NameOf(number % Users)], Messages.Make(id));
                     }
                     while (answer[0] == '4');
@@ -80,8 +82,8 @@ public sealed partial class KillTests
             }
             catch (Exception exception) when (exception is IOException or System.Net.Sockets.SocketException or TimeoutException)
             {
-                // Killed under our feet: nothing was promised for the message under way. A connection that was not accepted yet may never
-                // hear of it, so it runs into its time.
+                // The cluster was killed, and the current message was not acknowledged. A connection that was not accepted yet may never be closed, and then
+                // times out.
             }
         })).ToList();
         await enough.Task.WaitAsync(TimeSpan.FromMinutes(2));

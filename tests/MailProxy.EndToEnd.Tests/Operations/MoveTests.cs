@@ -29,7 +29,7 @@ public sealed class MoveTests(DevClusterFixture cluster)
         var ended = watch.Elapsed;
         Assert.True(ended < TimeSpan.FromSeconds(1), $"the session ended {ended.TotalMilliseconds:0} ms after the pin");
 
-        // A pin does not move mail. This only tests where the login goes, and why.
+        // A pin (the user's route in Consul) does not move mail. This only tests where the login goes, and why.
         Assert.Empty(await MailClients.ReadInboxAsync(cluster, user));
         await cluster.Process.SeeAsync($"{user} from 127.0.0.1");
         await cluster.Process.SeeAsync($"goes to store-2 because of pin mailproxy/users/{user}");

@@ -113,7 +113,7 @@ public sealed class OperatorCommandTests(DevClusterFixture cluster)
             var store = list.Json["stores"]!.AsArray().Single(entry => Text(entry!, "id") == "store-2")!;
             Assert.Equal(("online", "offline"), (Text(store, "health"), Text(store, "operator")));
 
-            // The proxy hears of the change a moment after the command has ended.
+            // The proxy learns of the change a moment after the command has ended.
             await Assert.ThrowsAnyAsync<Exception>(async () =>
             {
                 for (var attempt = 0; attempt < 300; attempt++)

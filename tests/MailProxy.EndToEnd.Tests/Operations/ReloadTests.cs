@@ -31,7 +31,7 @@ public sealed class ReloadTests(DevClusterFixture cluster)
         await using var debug = await proxy.LogInAsync(cluster.TakeUser());
         await proxy.Process.SeeAsync("goes to store-1 because of");
 
-        // With the old file again no setting needs a restart. The removed listener closes, and its sessions go on.
+        // With the original settings restored, nothing needs a restart. The removed listener closes, but its sessions continue.
         await proxy.ChangeAsync(configuration =>
         {
             configuration["Node"]!["HostName"] = "localhost";

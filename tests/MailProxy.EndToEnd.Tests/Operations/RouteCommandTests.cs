@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary><c>mailproxy route</c> beside a running cluster: it asks the same directory and the same Consul.</summary>
+/// <summary><c>mailproxy route</c> next to a running cluster. It uses the same directory and the same Consul as the cluster.</summary>
 [Collection(nameof(DevClusterCollection))]
 public sealed class RouteCommandTests(DevClusterFixture cluster) : IDisposable
 {

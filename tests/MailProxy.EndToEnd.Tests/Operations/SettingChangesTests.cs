@@ -70,7 +70,7 @@ public sealed class SettingChangesTests
         next.Log.Level = LogEventLevel.Debug;
         string[] before = [.. SettingChanges.Between(new StoreConfig(), next)];
 
-        // A new section must be noticed too.
+        // This fails if a section is added to StoreConfig but not to this test.
         Assert.Equal(typeof(StoreConfig).GetProperties().Select(section => section.Name).Order(), before.Select(path => path.Split(':')[0]).Distinct().Order());
         RestartOnly.Keep(new StoreConfig(), next, servesTls);
         Assert.Equal(before.Where(path => !RestartOnly.Has<StoreConfig>(path, servesTls)), SettingChanges.Between(new StoreConfig(), next));
@@ -83,7 +83,7 @@ public sealed class SettingChangesTests
         Routing = new() { Stores = { new StaticStoreOptions { Id = "store-1", Ports = { [StoreService.Imap] = 143 } } } },
     };
 
-    // Something else in every section.
+    // Returns a configuration that differs from the default in every section.
     private static ProxyConfig Other()
     {
         var other = new ProxyConfig

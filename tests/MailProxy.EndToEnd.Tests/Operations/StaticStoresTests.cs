@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary><c>mailproxy stores</c> where no Consul knows them.</summary>
+/// <summary><c>mailproxy stores</c> for stores that are listed in the configuration instead of Consul.</summary>
 public sealed class StaticStoresTests
 {
     [Fact]

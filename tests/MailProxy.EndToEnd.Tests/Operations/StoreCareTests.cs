@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary>The commands below <c>mailproxy store</c>, as docs/store-engines.md and docs/store-care.md give them.</summary>
+/// <summary>The subcommands of <c>mailproxy store</c>, as described in docs/store-engines.md and docs/store-care.md.</summary>
 public sealed class StoreCareTests : IDisposable
 {
     private const string Alice = "alice@example.org";

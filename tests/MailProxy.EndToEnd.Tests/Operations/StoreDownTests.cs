@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary>A proxy process whose only store refuses connections, and then does not.</summary>
+/// <summary>A proxy process whose only store first refuses connections, and then recovers.</summary>
 public sealed class StoreDownTests
 {
     private const string Down = "a NO [UNAVAILABLE]";
@@ -33,7 +33,7 @@ public sealed class StoreDownTests
         await proxy.Process.SeeAsync("Store store-1: imap at 127.0.0.1:");
         Assert.StartsWith(Down, await LogInAsync(proxy.Port), StringComparison.Ordinal);
 
-        // The probe needs no login.
+        // The proxy probes the store even if no user logs in.
         store.Listen();
         using (var probe = await store.AcceptAsync().WaitAsync(TimeSpan.FromMinutes(1)))
         {
@@ -79,7 +79,7 @@ public sealed class StoreDownTests
         await LogInAsync(proxy.Port, "carol");
         await proxy.Process.SeeAsync("has not answered the logins of 3 users");
 
-        // Other users get a temporary failure at once. Now and then a login is tried.
+        // While the store is down, logins get a temporary failure at once. Occasionally the proxy lets one login through as a trial.
         store.Answers = true;
         await proxy.Process.SeeAsync("the next login is tried there");
         Assert.StartsWith("a OK", await LogInAsync(proxy.Port, "dora"), StringComparison.Ordinal);

@@ -38,7 +38,7 @@ public sealed class StoreMessageLimitTests
         Assert.Contains((await imap.ExpectUntilAsync("b OK *"))[0].Split(' '), word => word == "APPENDLIMIT=200000000");
     }
 
-    // "Store store-1 serves Imap 1234, Lmtp 1235".
+    // Parses the log line "Store store-1 serves Imap 1234, Lmtp 1235".
     private static async Task<DialogueClient> ConnectAsync(string serves, string service)
     {
         var digits = serves[(serves.IndexOf(service, StringComparison.Ordinal) + service.Length)..].TakeWhile(char.IsAsciiDigit);

@@ -13,9 +13,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary>
-/// A user moves from one store process to another, by mutual TLS as an operator would configure it, and a real client finds the same mailbox.
-/// </summary>
+/// <summary>A user moves from one store process to another, with mutual TLS as in production. A real client must find the same mailbox afterwards.</summary>
 public sealed class StoreMoveTests : IDisposable
 {
     private const string User = "alice@example.org";
@@ -71,7 +69,7 @@ public sealed class StoreMoveTests : IDisposable
 
     private static MimeMessage Message(string subject) => new() { Subject = subject, Body = new TextPart { Text = "text" } };
 
-    // "Store store-1 serves Imaps 1234, Http 1235".
+    // Parses the log line "Store store-1 serves Imaps 1234, Http 1235".
     private static int Number(string line, string before)
     {
         var from = line.IndexOf(before, StringComparison.Ordinal) + before.Length;
@@ -131,7 +129,7 @@ public sealed class StoreMoveTests : IDisposable
             },
             Moves = new { Authorities = "ca.pem", ClientCertificate = name + ".crt", ClientKey = name + ".key" },
 
-            // Nothing listens there, and the test does not need it.
+            // Nothing listens at this address. The test does not need Consul.
             Consul = new { Address = "127.0.0.1:1" },
         }));
         return file;

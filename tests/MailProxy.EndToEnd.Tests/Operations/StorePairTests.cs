@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary>Two nodes of one store and a proxy, as processes. The output says how long users were without their mail.</summary>
+/// <summary>Two nodes of one store, and a proxy, as processes. The test's output shows how long users could not reach their mail.</summary>
 public sealed class StorePairTests : IChaosProxies, IAsyncLifetime
 {
     private readonly TempDirectory _folder = new();
@@ -114,7 +114,7 @@ public sealed class StorePairTests : IChaosProxies, IAsyncLifetime
         Assert.True(_journal.Violations.Count == 0, _journal.Explain([]));
     }
 
-    // Mail is acknowledged before the fault and after it.
+    // Causes a fault. Mail must be acknowledged both before and after it.
     private async Task FailAsync(string how, Func<Task> fault)
     {
         await AcknowledgedAsync();

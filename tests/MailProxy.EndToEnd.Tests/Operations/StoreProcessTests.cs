@@ -24,12 +24,12 @@ public sealed class StoreProcessTests
         await client.ConnectAsync("127.0.0.1", portBase + 143, MailKit.Security.SecureSocketOptions.None);
         await client.AuthenticateAsync("alice@example.org", "secret");
 
-        // Her session ends, so the proxy tests the store without waiting for the next login.
+        // Killing the store ends alice's session, so the proxy probes the store without waiting for the next login.
         first.Kill();
         await cluster.SeeAsync("Store store-1: imaps at 127.0.0.1:");
         await cluster.SeeAsync("store-1 has ended. To start it again:");
 
-        // Even if nobody can tell them.
+        // The stores end with the cluster, even if it is killed and cannot signal them.
         await cluster.KillAsync();
         await second.WaitForExitAsync().WaitAsync(TimeSpan.FromSeconds(60));
     }

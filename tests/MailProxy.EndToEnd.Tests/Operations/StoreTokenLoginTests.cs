@@ -14,7 +14,9 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary>Login <c>token</c>: a proxy that has a key and no certificate in front of a reference store that knows the public key, both as processes.</summary>
+/// <summary>
+/// Tests the store login <c>token</c>. The proxy has a signing key but no certificate, and MailProxy's own store knows the public key. Both run as processes.
+/// </summary>
 public sealed class StoreTokenLoginTests : IDisposable
 {
     private const string User = "alice@example.org";
@@ -35,7 +37,7 @@ public sealed class StoreTokenLoginTests : IDisposable
         var line = await proxy.SeeAsync("Proxy proxy-1 serves");
         await UseAsync(BoundOf(line, "imap"), BoundOf(line, "pop3"), BoundOf(line, "http"));
 
-        // The store gets another key. Clients must not see that as a wrong password.
+        // The store gets a different key, and so refuses the proxy's tokens. Clients must not see that as a wrong password.
         using var other = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         await File.WriteAllTextAsync(_folder.File("token.pub"), other.ExportSubjectPublicKeyInfoPem());
         store.HangUp();
@@ -75,11 +77,11 @@ public sealed class StoreTokenLoginTests : IDisposable
         return await http.GetAsync(new Uri($"http://127.0.0.1:{port}/v1/me"));
     }
 
-    // "Store store-1 serves Imaps 1234, Pop3s 1235".
+    // Parses the log line "Store store-1 serves Imaps 1234, Pop3s 1235".
     private static Dictionary<string, int> PortsOf(string line, string[] services) => services.ToDictionary(
         service => service.ToLowerInvariant(), service => Number(line, service + " "));
 
-    // "Proxy proxy-1 serves imap 127.0.0.1:1234, ...".
+    // Parses the log line "Proxy proxy-1 serves imap 127.0.0.1:1234, ...".
     private static int BoundOf(string line, string name) => Number(line, $" {name} 127.0.0.1:");
 
     private static int Number(string line, string before)
@@ -110,7 +112,7 @@ public sealed class StoreTokenLoginTests : IDisposable
             Tls = new { Certificate = "cert.pem", Key = "key.pem" },
             Access = new { TokenKeysFile = "token.pub" },
 
-            // Nothing listens there. The proxy has a fixed list of stores.
+            // Nothing listens at this address. The proxy has a fixed list of stores, and needs no Consul.
             Consul = new { Address = "127.0.0.1:1" },
         });
     }

@@ -87,7 +87,7 @@ public sealed class UserCommandTests : IDisposable
         Assert.Equal(2, await nowhere.ExitAsync());
     }
 
-    // A line of standard input, as "echo ... | mailproxy" gives it.
+    // A command prefix that pipes one line to standard input, like "echo ... | mailproxy".
     private static string[] Feed(string line) => ["sh", "-c", "printf '%s\\n' \"$0\" | \"$@\"", line];
 
     private async Task<MailProxyProcess> TestAsync(string user, string password, params string[] more)

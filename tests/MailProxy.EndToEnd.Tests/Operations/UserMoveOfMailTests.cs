@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary><c>mailproxy user move</c> between two reference stores: what clients notice, and that no mail is lost.</summary>
+/// <summary><c>mailproxy user move</c> between two of MailProxy's own stores. Tests what clients notice, and that no mail is lost.</summary>
 [Collection(nameof(DevClusterCollection))]
 public sealed class UserMoveOfMailTests(DevClusterFixture cluster)
 {
@@ -114,7 +114,7 @@ public sealed class UserMoveOfMailTests(DevClusterFixture cluster)
         Assert.Contains($"{user} lives at {store} now", move.Output, StringComparison.Ordinal);
     }
 
-    // Ids of messages that were answered 250. After a temporary failure the message is sent again.
+    // Delivers messages until stopped, and retries after temporary failures. Returns the ids of the messages that got a 250.
     private async Task<List<string>> DeliverAsync(string user, CancellationToken stop)
     {
         var taken = new List<string>();
@@ -153,7 +153,7 @@ public sealed class UserMoveOfMailTests(DevClusterFixture cluster)
         await client.DisconnectAsync(quit: true);
     }
 
-    // One line for everything a client can tell apart.
+    // Describes everything that a client can see of the user's mail, one line per item.
     private async Task<List<string>> LookAsync(string user)
     {
         var lines = new List<string>();

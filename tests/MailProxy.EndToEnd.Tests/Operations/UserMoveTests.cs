@@ -91,7 +91,7 @@ public sealed class UserMoveTests(DevClusterFixture cluster) : IDisposable
         _copier.Say(0);
         await using (var incomplete = Move(user, "--resume"))
         {
-            // The command in Consul is never run.
+            // The copy command that is recorded in Consul is never run, so --via must be given again.
             Assert.Equal(1, await incomplete.ExitAsync());
             Assert.Contains($"mailproxy user move {user} --resume --via COMMAND.", incomplete.Output, StringComparison.Ordinal);
         }
@@ -131,7 +131,7 @@ public sealed class UserMoveTests(DevClusterFixture cluster) : IDisposable
         var user = cluster.TakeUser("store-1");
         using (var http = new HttpClient())
         {
-            // A TTL check begins critical.
+            // A Consul TTL check starts in the state "critical".
             using var put = await http.PutAsync(
                 new Uri($"http://127.0.0.1:{cluster.Port(7500)}/v1/agent/service/register"),
                 new StringContent(

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary><c>mailproxy user why</c> with one proxy and without Consul. For users held by a move see <see cref="ConsulAwayTests"/>.</summary>
+/// <summary><c>mailproxy user why</c> with one proxy and without Consul. For users whose logins wait for a move, see <see cref="ConsulAwayTests"/>.</summary>
 public sealed class UserWhyTests : IAsyncLifetime
 {
     private readonly TempDirectory _folder = new();
@@ -212,7 +212,7 @@ public sealed class UserWhyTests : IAsyncLifetime
         return client;
     }
 
-    // Until the guard has had enough.
+    // Sends wrong passwords until the proxy throttles the logins.
     private static async Task GuessAsync(DialogueClient client, string user)
     {
         for (var number = 0; ; number++)

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary>The commands that write the users' file: <c>mailproxy user add</c>, <c>user password</c> and <c>import</c>.</summary>
+/// <summary>The commands that write the users file: <c>mailproxy user add</c>, <c>user password</c> and <c>import</c>.</summary>
 public sealed class UsersFileTests : IDisposable
 {
     private const string Unfinished =
@@ -31,7 +31,7 @@ public sealed class UsersFileTests : IDisposable
         Assert.Contains("\"home\": \"store-1\"", text, StringComparison.Ordinal);
         Assert.DoesNotContain("second", text, StringComparison.Ordinal);
 
-        // Without the parts of a configuration that only a node needs, nothing could be tested by it.
+        // "user test" needs a complete configuration, so add the parts that otherwise only a running node needs.
         await File.WriteAllTextAsync(_folder.File("proxy.json"), """
             {
               "Node": { "Name": "x", "HostName": "mail.example.org" }, "Listeners": [ { "Protocol": "imap", "Port": 143, "Tls": "none" } ], "Directory": { "File": { "Path": "users.json" } },

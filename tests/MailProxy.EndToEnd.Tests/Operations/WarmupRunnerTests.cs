@@ -14,7 +14,7 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 /// <summary>The warm-up before a proxy listens.</summary>
 public sealed partial class WarmupRunnerTests
 {
-    // Six parts without TLS, a dozen times by each of four clients. It takes some rounds until nothing new is compiled.
+    // The sessions in one round: 4 clients run each of the 6 scenarios without TLS 12 times. It takes several rounds until the JIT compiles nothing new.
     private const int OneRound = 4 * 12 * 6;
 
     [Theory]

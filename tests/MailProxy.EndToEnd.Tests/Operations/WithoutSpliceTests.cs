@@ -8,12 +8,13 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary>On a kernel, or in a sandbox, that has no splice(2): here by a seccomp filter, which answers ENOSYS.</summary>
+/// <summary>Simulates a kernel or sandbox without splice(2), by a seccomp filter that returns ENOSYS.</summary>
 public sealed class WithoutSpliceTests
 {
     private const string Reason = "splice(2) does not work on this kernel (errno 38); use Transport: portable.";
 
-    // Sets the filter (seccomp(2), classic BPF: load the call's number; if it is splice, ENOSYS; else allow) and becomes what follows.
+    // Installs the seccomp(2) filter, and then execs the remaining arguments. The classic BPF filter loads the system call's number, returns ENOSYS for splice,
+    // and allows everything else.
     private const string Script = """
         import ctypes, os, struct, sys
         code = b"".join(struct.pack("HBBI", *each) for each in (

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Package;
 
-/// <summary>The files for container platforms, each held against that platform's own schema. tests/bare-debian builds the image.</summary>
+/// <summary>Validates the files for each container platform against that platform's schema. tests/bare-debian builds the image.</summary>
 public sealed class ContainerTests : IDisposable
 {
     private readonly OpenSslFolder _files = new();

@@ -14,11 +14,11 @@ internal sealed class Machine : WatchedProcess
     private Machine(ProcessStartInfo start, TempDirectory folder)
         : base(start) => _folder = folder;
 
-    /// <summary>The process id of its systemd, outside the machine.</summary>
+    /// <summary>The process id of the machine's systemd, as seen from the host.</summary>
     public string Init { get; private set; } = "";
 
     /// <summary>Boots a machine on which the package is not installed yet.</summary>
-    /// <param name="options">For systemd-nspawn. Without <c>--private-network</c>, the machine has the network of the tests.</param>
+    /// <param name="options">Options for systemd-nspawn. Without <c>--private-network</c>, the machine shares the network of the tests.</param>
     public static async Task<Machine> StartAsync(params string[] options)
     {
         ForeignProgram.Require("systemd-nspawn", "nsenter", "findmnt", "pgrep");

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Package;
 
-/// <summary>Mail programs at a proxy and a store that were installed from the package.</summary>
+/// <summary>Runs mail programs against a proxy and a store that were installed from the package.</summary>
 public sealed class MailProgramTests
 {
     [Fact]

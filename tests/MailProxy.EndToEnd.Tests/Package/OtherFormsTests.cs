@@ -29,7 +29,7 @@ public sealed class OtherFormsTests : IDisposable
     [Fact]
     public async Task The_dotnet_tool_is_installed_and_runs_from_another_folder()
     {
-        // The tests' own build is packed, because other tests are running it.
+        // Pack the existing build without rebuilding, because other tests are running it.
         _ = BuiltPackage.Program;
         var output = await RunAsync($"""
             BUILD_OPTIONS='--no-build --disable-build-servers' {ShippedFile.Path("deploy", "tool", "build")} --output packed

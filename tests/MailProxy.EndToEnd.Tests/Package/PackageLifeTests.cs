@@ -25,7 +25,7 @@ public sealed class PackageLifeTests
             await session.ExpectUntilAsync("\\* STATUS *(MESSAGES 1)");
         }
 
-        // The installed package seems to be a later one, whose layout this package does not know.
+        // Pretend that the installed package is a later version, with a mail layout that this package does not know.
         var before = await node.RunAsync("echo 99 > /usr/share/mailproxy/store-layout; systemctl show -P MainPID mailproxy-store");
         Assert.Contains(
             "keeps mail in layout 99", (await node.Machine.TryAsync("dpkg --install /mnt/mailproxy.deb")).Expect(1).Output, StringComparison.Ordinal);
@@ -53,7 +53,7 @@ public sealed class PackageLifeTests
         Assert.InRange(long.Parse(await machine.RunAsync("dpkg-query -W -f '${Installed-Size}' mailproxy"), null) * 1024, 50_000_000, 160_000_000);
         Assert.InRange(new FileInfo(await BuiltPackage.FileAsync()).Length, 20_000_000, 65_000_000);
 
-        // The page is read from the package, because some systems tell dpkg to leave out manuals.
+        // Read the man page from the package, because some systems configure dpkg not to install man pages.
         var manual = await machine.RunAsync(
             "dpkg-deb --fsys-tarfile /mnt/mailproxy.deb | tar -xO ./usr/share/man/man1/mailproxy.1.gz | zcat | MANWIDTH=200 man --warnings -l -");
         Assert.DoesNotContain("warning:", manual, StringComparison.Ordinal);

@@ -7,7 +7,7 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Package;
 
-/// <summary>Three machines with the package, each a proxy of one dev cluster, behind HAProxy. Their names are node-1 to node-3.</summary>
+/// <summary>Three machines named node-1 to node-3 behind HAProxy. Each has the package installed, and is a proxy of the same dev cluster.</summary>
 internal sealed class RollingCluster(DevClusterFixture cluster) : IAsyncDisposable
 {
     private readonly TempDirectory _folder = new();
@@ -19,7 +19,7 @@ internal sealed class RollingCluster(DevClusterFixture cluster) : IAsyncDisposab
     /// <summary>The balancer's port for IMAP without TLS.</summary>
     public int Port { get; } = HeldPort.Take();
 
-    /// <param name="package">The file of the package that the machines have at first.</param>
+    /// <param name="package">The package file that is installed on the machines at the start.</param>
     public async Task StartAsync(string package)
     {
         var servers = new List<string>();
@@ -41,7 +41,7 @@ internal sealed class RollingCluster(DevClusterFixture cluster) : IAsyncDisposab
             servers.Add($"server node-{number} 127.0.0.1:{imap} check port {health} agent-check agent-port {agent}");
         }
 
-        // The checks of deploy/haproxy/haproxy.cfg, but more often. A slow answer on a busy machine must not count as a failure.
+        // The health checks of deploy/haproxy/haproxy.cfg, but more frequent. A slow answer on a busy machine must not count as a failure.
         _balancer = await HaProxyProcess.StartAsync(_folder, $"""
             listen imap
                 bind 127.0.0.1:{Port}
@@ -59,7 +59,7 @@ internal sealed class RollingCluster(DevClusterFixture cluster) : IAsyncDisposab
     }
 
     /// <summary>Runs deploy/rolling-upgrade.</summary>
-    /// <param name="count">The number of machines to name, beginning with the first.</param>
+    /// <param name="count">The number of machines to upgrade, beginning with the first.</param>
     public async Task<ProgramResult> UpgradeAsync(string package, int count, params string[] options)
     {
         await File.WriteAllTextAsync(_folder.File("shell"), """exec nsenter --all --target "$1" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin sh -c "$2" """);

@@ -21,7 +21,7 @@ public sealed class RollingUpgradeTests(DevClusterFixture cluster) : IClassFixtu
         await using var load = new UpgradeLoad(nodes.Port, _users) { Pause = 200 };
         await load.SeeAsync(20);
 
-        // A setting of a later version, on the last node.
+        // Give the last node a setting that only a later version would know.
         await nodes.Machines[2].RunAsync("""cp /etc/mailproxy/proxy.json .; sed -i 's/^{/{"Later":1,/' /etc/mailproxy/proxy.json""");
         var refused = (await nodes.UpgradeAsync(package, 3, "--again")).Expect(1);
         Assert.Matches("(?s)node-3: version .* would not start.*Later: there is no such setting.*Nothing was changed", refused.Errors);
@@ -72,7 +72,7 @@ public sealed class RollingUpgradeTests(DevClusterFixture cluster) : IClassFixtu
     private static void Tell(string text, UpgradeLoad load) =>
         TestContext.Current.TestOutputHelper!.WriteLine($"{text}; in all {load.Logins} logins, {load.Goodbyes} goodbyes, {load.Faults.Count} faults");
 
-    // Each user goes to the other store, and in the next round back.
+    // Moves each user to the other store, and back in the next round.
     private Task<string> MoveAsync(Machine machine, int number)
     {
         var (round, index) = Math.DivRem(number, _users.Length);

@@ -7,8 +7,8 @@ using MailProxy.Transport.Tls;
 namespace MailProxy.EndToEnd.Tests.Package;
 
 /// <summary>
-/// A machine with the package, set up by <c>mailproxy init</c>: a proxy in front of a reference store, and alice@example.org with the password secret. It has
-/// the network of the tests, so other ports stand in for the standard ones.
+/// A machine with the package, set up by <c>mailproxy init</c>. It has a proxy in front of MailProxy's own store, and the user alice@example.org with the
+/// password <c>secret</c>. It shares the network of the tests, so free ports replace the standard ports.
 /// </summary>
 internal sealed class ServingMachine(Machine machine) : IAsyncDisposable
 {
@@ -55,7 +55,7 @@ internal sealed class ServingMachine(Machine machine) : IAsyncDisposable
 
     private async Task SetUpAsync()
     {
-        // The mark keeps a new port from being replaced again.
+        // The "@" marks a replaced port, so that it is not replaced again.
         var replacements = string.Concat(_ports.Select(port => $"s/: {port.Key}([, ])/: @{port.Value}\\1/g; "));
         await RunAsync($$"""
             dpkg --install /mnt/mailproxy.deb

@@ -33,7 +33,7 @@ public sealed class SystemdTests
             await machine.WaitAsync($"[ $(systemctl show -P WatchdogTimestampMonotonic {unit}) != {first} ]");
         }
 
-        // A shorter time, so that the test need not wait a minute.
+        // Shorten the watchdog's timeout, so that the test need not wait a minute.
         await node.RunAsync($$"""
             {{DropIn("service", "[Service]\\nWatchdogSec=5\\nWatchdogSignal=SIGKILL")}}
             systemctl restart mailproxy-proxy

@@ -6,8 +6,8 @@ using MailProxy.Testing;
 namespace MailProxy.EndToEnd.Tests.Package;
 
 /// <summary>
-/// IMAP clients without TLS, while nodes are replaced. Some log in and out, and each login must succeed at the first attempt. Others stay, and must get a
-/// goodbye before their session ends.
+/// IMAP clients without TLS that run while nodes are upgraded. Some log in and out repeatedly, and each login must succeed at the first attempt. The others
+/// stay logged in, and must get a BYE before their session ends.
 /// </summary>
 internal sealed class UpgradeLoad : IAsyncDisposable
 {
@@ -25,7 +25,7 @@ internal sealed class UpgradeLoad : IAsyncDisposable
     private int _logins;
     private int _goodbyes;
 
-    /// <param name="users">All have the password secret.</param>
+    /// <param name="users">The users. Each has the password <c>secret</c>.</param>
     public UpgradeLoad(int port, IReadOnlyList<string> users)
     {
         (_port, _users) = (port, users);

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Relaying;
 
-/// <summary>Many recipients of one Dovecot, which has a verdict for each and knows no repeats.</summary>
+/// <summary>Delivers to many recipients on one Dovecot. Dovecot answers for each recipient, but does not detect repeated messages.</summary>
 public sealed class ForeignStoreTests : IAsyncLifetime
 {
     private const int Users = 50;
@@ -25,7 +25,7 @@ public sealed class ForeignStoreTests : IAsyncLifetime
             return;
         }
 
-        // Dovecot's processes become other users that have to find their way in.
+        // Dovecot's processes switch to other users, who must be able to traverse the folder.
         File.SetUnixFileMode(_folder.Path, (UnixFileMode)0b111_001_001);
         _dovecot = new DovecotServer(new DovecotOptions(_folder.File("dovecot"), PortBase.Find() + 9100, DovecotTls.None));
         await _dovecot.InstallAsync(_authority);
@@ -88,7 +88,7 @@ public sealed class ForeignStoreTests : IAsyncLifetime
         ForeignProgram.Require("swaks");
         var (well, ill) = (NameOf(1), NameOf(2));
 
-        // Where its mail should lie is a file.
+        // Put a file where this user's mail folder should be, so that delivery fails.
         await File.WriteAllTextAsync(HomeOf(ill), "");
         var message = Messages.Make("one-of-two");
         for (var attempt = 0; attempt < 3; attempt++)
@@ -101,7 +101,7 @@ public sealed class ForeignStoreTests : IAsyncLifetime
         (await _node!.SendAsync(message, "me@example.net", $"{well},{ill}")).Expect(0);
         Assert.Equal((1, 1), (CopiesOf(well), CopiesOf(ill)));
 
-        // That was a yes, so this is another message, though it has the same words.
+        // The previous attempt succeeded, so this counts as a new message, although its content is the same.
         (await _node!.SendAsync(message, "me@example.net", $"{well},{ill}")).Expect(0);
         Assert.Equal((2, 2), (CopiesOf(well), CopiesOf(ill)));
     }

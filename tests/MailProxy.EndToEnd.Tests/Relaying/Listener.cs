@@ -6,12 +6,12 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Relaying;
 
-/// <summary>Waits for servers that say nothing when they are ready.</summary>
+/// <summary>Waits for servers that log nothing when they are ready.</summary>
 internal static class Listener
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
 
-    /// <summary>Until it takes connections there.</summary>
+    /// <summary>Waits until the server accepts connections at this address.</summary>
     public static async Task AppearsAsync(EndPoint place, WatchedProcess server)
     {
         var until = DateTime.UtcNow + Patience;

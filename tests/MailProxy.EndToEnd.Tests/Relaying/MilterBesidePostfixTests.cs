@@ -8,7 +8,9 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Relaying;
 
-/// <summary>One message, the same milter, two servers: what comes out is the same, and so is what the milter was told.</summary>
+/// <summary>
+/// Sends one message through MailProxy and through Postfix, with the same milter. The delivered messages must be equal, and so must the milter's inputs.
+/// </summary>
 public sealed class MilterBesidePostfixTests : IDisposable
 {
     private const string Message =
@@ -58,7 +60,7 @@ public sealed class MilterBesidePostfixTests : IDisposable
         var ours = Assert.Single(await node.InboxAsync("carol@example.org"));
         var told = OfLastSession(notes());
 
-        // Postfix hands it to the same store, by our LMTP, where no milter is asked.
+        // Postfix delivers to the same store through our LMTP listener, which uses no milter.
         var postfix = await PostfixServer.StartAsync(
             _folder, "beside", _authority, "myhostname = mail.example.org", "smtpd_relay_restrictions = permit_mynetworks, reject",
             "local_header_rewrite_clients =",
@@ -83,14 +85,14 @@ public sealed class MilterBesidePostfixTests : IDisposable
         return (Compared(ours), Compared((await node.InboxAsync("carol@example.org"))[^1]), told, OfLastSession(notes()));
     }
 
-    // Whoever waits for a server to listen connects to it.
+    // Keeps only the last session. The check that waits for a server to listen also connects, and causes earlier sessions.
     private static List<string> OfLastSession(IReadOnlyList<string> notes)
     {
         var all = notes.ToList();
         return all[Math.Max(0, all.FindLastIndex(line => line.StartsWith("connect ", StringComparison.Ordinal)))..];
     }
 
-    // Without what differs each time: the servers' own fields, and the time and ids in a signature.
+    // Removes what differs between runs: the header fields that the servers add, and the time and ids in a signature.
     private static string Compared(string message)
     {
         var text = message.Replace("\r\n\t", "\n\t", StringComparison.Ordinal).Replace("\r\n ", "\n ", StringComparison.Ordinal);

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Relaying;
 
-/// <summary>Real milters in front of a reference store: one that signs, and one that does everything that libmilter knows.</summary>
+/// <summary>Real milters in front of MailProxy's own store. One signs messages, and the other uses every feature of libmilter.</summary>
 public sealed class MilterTests : IDisposable
 {
     private readonly TempDirectory _folder = new();
@@ -42,7 +42,7 @@ public sealed class MilterTests : IDisposable
 
         Assert.Equal(2, (await node.InboxAsync("alice@example.org")).Count);
 
-        // Nobody logs in on MX, and it is not asked there.
+        // The signing milter is not used on the MX listener, where nobody logs in.
         (await node.SendAsync(Messages.Make("not-signed"), "me@example.net", "carol@example.org")).Expect(0);
         Assert.DoesNotContain("DKIM-Signature", Assert.Single(await node.InboxAsync("carol@example.org")), StringComparison.Ordinal);
     }
@@ -77,7 +77,7 @@ public sealed class MilterTests : IDisposable
         (await node.SendAsync(Messages.Make("new-body"), "new-body@example.net", "alice@example.org")).Expect(0);
         Assert.EndsWith("\r\n\r\nall new\r\n", Assert.Single(await node.InboxAsync("alice@example.org")), StringComparison.Ordinal);
 
-        // Larger than what is kept in memory, and slower than the milter's time for one answer.
+        // The message is too large to be kept in memory, and the milter takes longer than the timeout for one reply.
         var large = Messages.Make("slow", 20_000);
         (await node.SendAsync(large, "slow@example.net", "carol@example.org")).Expect(0);
         var stored = (await node.InboxAsync("carol@example.org"))[^1];
@@ -133,7 +133,7 @@ public sealed class MilterTests : IDisposable
             ["SpoolPath"] = _folder.Path,
         });
 
-    // Instead of the DNS: the public half of the key that signs.
+    // Replaces the DNS lookup. Returns the public part of the signing key.
     private sealed class FileLocator(string file) : IDkimPublicKeyLocator
     {
         public AsymmetricKeyParameter LocatePublicKey(string methods, string domain, string selector, CancellationToken cancellationToken = default)

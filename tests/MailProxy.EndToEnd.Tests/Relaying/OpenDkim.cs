@@ -13,7 +13,7 @@ internal sealed class OpenDkim : WatchedProcess
     {
     }
 
-    /// <summary>Starts it; ends when it listens.</summary>
+    /// <summary>Starts OpenDKIM, and waits until it listens.</summary>
     public static async Task<OpenDkim> StartAsync(TempDirectory folder, string socket)
     {
         (await ForeignProgram.RunAsync("openssl", ["genrsa", "-traditional", "-out", folder.File("dkim.key"), "2048"])).Expect(0);

@@ -6,10 +6,10 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Relaying;
 
-/// <summary>A milter of libmilter's own (python3-milter is a binding of it), which does what the sender's local part says.</summary>
+/// <summary>A milter that uses the real libmilter through python3-milter. The sender's local part selects what it does.</summary>
 internal sealed class PythonMilter : WatchedProcess
 {
-    // Debian's, because the module is there and not where another python looks.
+    // Use Debian's Python, because other installations do not find the Milter module.
     private const string Python = "/usr/bin/python3";
 
     private const string Script =
@@ -79,14 +79,14 @@ internal sealed class PythonMilter : WatchedProcess
     {
     }
 
-    /// <summary>Skips the test, by name, where the module is missing.</summary>
+    /// <summary>Skips the test if the Milter module is missing.</summary>
     public static async Task RequireAsync()
     {
         ForeignProgram.Require(Python);
         Assert.SkipUnless((await ForeignProgram.RunAsync(Python, ["-c", "import Milter"])).ExitCode == 0, "python3-milter is not installed");
     }
 
-    /// <summary>Starts it on a UNIX socket; ends when it listens there.</summary>
+    /// <summary>Starts the milter on a UNIX socket, and waits until it listens.</summary>
     public static async Task<PythonMilter> StartAsync(TempDirectory folder, string socket)
     {
         var script = folder.File("judge.py");

@@ -6,7 +6,7 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Relaying;
 
-/// <summary>A milter of libmilter's own that makes every kind of change to each message, and writes down what it was told of the session.</summary>
+/// <summary>A milter that uses the real libmilter. It makes every kind of change to each message, and records what it was told about the session.</summary>
 internal sealed class RecordingMilter : WatchedProcess
 {
     private const string Python = "/usr/bin/python3";
@@ -64,7 +64,7 @@ internal sealed class RecordingMilter : WatchedProcess
     private RecordingMilter(ProcessStartInfo start, string notes)
         : base(start) => _notes = notes;
 
-    /// <summary>Starts it on a UNIX socket that every user may open; ends when it listens there.</summary>
+    /// <summary>Starts the milter on a UNIX socket that every user may open, and waits until it listens.</summary>
     public static async Task<RecordingMilter> StartAsync(TempDirectory folder, string socket)
     {
         var script = folder.File("recorder.py");
@@ -76,7 +76,7 @@ internal sealed class RecordingMilter : WatchedProcess
         return milter;
     }
 
-    /// <summary>What it was told of sessions since the last question, one line for each step.</summary>
+    /// <summary>Returns what the milter was told about sessions since the last call, one line for each step.</summary>
     public IReadOnlyList<string> TakeNotes()
     {
         var lines = File.Exists(_notes) ? File.ReadAllLines(_notes) : [];

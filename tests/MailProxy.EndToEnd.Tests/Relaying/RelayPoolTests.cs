@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Relaying;
 
-/// <summary>Submitted mail for other domains goes to a pool of relays, which are real Postfix.</summary>
+/// <summary>Submitted mail for other domains goes to a pool of relays, which are real Postfix servers.</summary>
 public sealed class RelayPoolTests : IDisposable
 {
     private readonly TempDirectory _folder = new();

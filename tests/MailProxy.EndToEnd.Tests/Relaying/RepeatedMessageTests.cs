@@ -8,7 +8,9 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Relaying;
 
-/// <summary>One of two stores refuses behind the dot: the sender hears 451, repeats, and everybody has the message once.</summary>
+/// <summary>
+/// One of two stores refuses the message after the final dot. The sender gets a 451 and retries, and each recipient must get the message exactly once.
+/// </summary>
 public sealed class RepeatedMessageTests : IDisposable
 {
     private readonly TempDirectory _folder = new();
@@ -49,7 +51,7 @@ public sealed class RepeatedMessageTests : IDisposable
             Assert.Equal(message, Messages.WithoutTrace(System.Text.Encoding.Latin1.GetBytes(Assert.Single(await node.InboxAsync($"{user}@example.org")))));
         }
 
-        // Both of them, at the second and at the third attempt. The store writes its log a moment later.
+        // Two recipients times two repeated attempts give four log lines. The store writes its log a moment later.
         for (var beat = 0; beat < 600 && node.Store(0).CountOf("already has this message") < 4; beat++)
         {
             await Beat.WaitAsync(100);
@@ -57,7 +59,7 @@ public sealed class RepeatedMessageTests : IDisposable
 
         Assert.Equal(4, node.Store(0).CountOf("already has this message"));
 
-        // The sender has heard a yes: what is equal now is a message of its own.
+        // The sender got a 250, so an identical message counts as a new message.
         var last = ServeAsync(listener, "250 2.1.5 taken");
         (await node.SendAsync(message, "me@example.net", "alice@example.org,bob@example.org,carol@example.org")).Expect(0);
         await last;
@@ -77,7 +79,7 @@ public sealed class RepeatedMessageTests : IDisposable
         }
     }
 
-    // One transaction of an LMTP store that says what it is told behind the dot.
+    // Serves one transaction as an LMTP store, and answers the final dot with the given reply.
     private static async Task<string> ServeAsync(IConnectionListener listener, string verdict)
     {
         await using var proxy = new DialogueClient((await listener.AcceptAsync())!);

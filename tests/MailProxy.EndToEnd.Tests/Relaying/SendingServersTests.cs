@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Relaying;
 
-/// <summary>What sends mail to us in earnest: Postfix, by SMTP and by LMTP, and its load generator.</summary>
+/// <summary>Real senders: Postfix by SMTP and by LMTP, and its load generator.</summary>
 public sealed class SendingServersTests : IDisposable
 {
     private const int Count = 100;
@@ -96,7 +96,7 @@ public sealed class SendingServersTests : IDisposable
             await postal.KillAsync();
         }
 
-        // What was on its way ends a moment later.
+        // Deliveries that were in progress finish a moment later, so retry until the counts match.
         var (kept, taken) = (-1, 0);
         for (var attempt = 0; kept != taken && attempt < 100; attempt++)
         {
@@ -110,6 +110,6 @@ public sealed class SendingServersTests : IDisposable
     private Task<RelayingNode> StartAsync() => RelayingNode.StartAsync(_folder, stores: 2, configuration =>
         configuration["Listeners"]!.AsArray().Add(JsonSerializer.SerializeToNode(new { Protocol = "lmtp", Address = "127.0.0.1", Port = 0, Tls = "none" })));
 
-    // Sends until it is ended.
+    // Sends mail until it is killed.
     private sealed class Postal(ProcessStartInfo start) : WatchedProcess(start);
 }

@@ -14,7 +14,7 @@ public sealed class SinkStoreTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    // -q closes at that command, -r and -f answer it with 450 and 500.
+    // smtp-sink's -q disconnects at the given command. -r answers it with 450, and -f with 500.
     [Theory]
     [InlineData("", "250 2.0.0 OK")]
     [InlineData("-q lhlo", "451 4.4")]

@@ -21,7 +21,6 @@ internal sealed class CertifiedStore : IAsyncDisposable
         _accepting = AcceptAsync();
     }
 
-    /// <summary>Where it listens.</summary>
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
     public async ValueTask DisposeAsync()
@@ -45,7 +44,7 @@ internal sealed class CertifiedStore : IAsyncDisposable
             }
             catch (Exception exception) when (exception is OperationCanceledException or SocketException or IOException or AuthenticationException)
             {
-                // The proxy went, as it should, or the test is over: the next one, or none.
+                // The proxy disconnected, as expected, or the test is over. The loop's condition decides whether to go on.
                 continue;
             }
         }

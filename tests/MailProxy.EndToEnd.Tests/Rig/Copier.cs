@@ -2,7 +2,7 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>A command for <c>--via</c> that waits until the test gives it an exit code.</summary>
+/// <summary>A copy command for <c>user move --via</c> that waits until the test gives it an exit code.</summary>
 internal sealed class Copier : IDisposable
 {
     private readonly TempDirectory _folder = new();
@@ -18,10 +18,10 @@ internal sealed class Copier : IDisposable
         File.SetUnixFileMode(Path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
     }
 
-    /// <summary>The command.</summary>
+    /// <summary>The path of the command.</summary>
     public string Path => _folder.File("copy.sh");
 
-    /// <summary>It ends with this exit code, and so does every later run.</summary>
+    /// <summary>Lets the command exit with this code. Later runs exit with it too.</summary>
     public void Say(int exitCode)
     {
         File.WriteAllText(_folder.File("word.new"), $"{exitCode}");

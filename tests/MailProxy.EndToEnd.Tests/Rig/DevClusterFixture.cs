@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>One <c>mailproxy dev</c> process that many tests share; each test takes users of its own.</summary>
+/// <summary>One <c>mailproxy dev</c> process that many tests share. Each test takes its own users.</summary>
 public sealed class DevClusterFixture : IAsyncLifetime, IMailCluster
 {
     private const int UserCount = 240;
@@ -13,24 +13,23 @@ public sealed class DevClusterFixture : IAsyncLifetime, IMailCluster
     private readonly TempDirectory _folder = new();
     private int _lastUser;
 
-    /// <summary>The process.</summary>
     internal MailProxyProcess Process { get; private set; } = null!;
 
-    /// <summary>Its --port-base.</summary>
+    /// <summary>The value of <c>--port-base</c>.</summary>
     public int Base { get; private set; }
 
-    /// <summary>Its --data.</summary>
+    /// <summary>The value of <c>--data</c>.</summary>
     public string Data => _folder.File("data");
 
     /// <summary>The CA's certificate.</summary>
     public string Authority => Path.Combine(Data, "tls", "ca.pem");
 
-    /// <summary>A port by its standard number.</summary>
+    /// <summary>Returns the port that the cluster uses in place of a standard port.</summary>
     public int Port(int standard) => Base + standard;
 
     /// <summary>
-    /// Takes a proxy of a test out of Consul's list after it was killed. There it would stay until its session runs out, and other tests must not wait for it,
-    /// or hear that it does not answer.
+    /// Removes a killed proxy from the list in Consul. Otherwise it would stay there until its Consul session expires, and other tests would wait for it or be
+    /// told that it does not answer.
     /// </summary>
     internal async Task ForgetProxyAsync(string name)
     {
@@ -38,10 +37,10 @@ public sealed class DevClusterFixture : IAsyncLifetime, IMailCluster
         using var gone = await http.DeleteAsync(new Uri($"http://127.0.0.1:{Port(7500)}/v1/kv/mailproxy/proxies/{name}"));
     }
 
-    /// <summary>The same as text.</summary>
+    /// <summary>The result of <see cref="Port"/> as text.</summary>
     public string PortText(int standard) => Port(standard).ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>A user for one test; the password is <c>secret</c>. Odd numbers are on store-1, even ones on store-2.</summary>
+    /// <summary>Returns a user for one test. The password is <c>secret</c>. Users with odd numbers are on store-1, and the others on store-2.</summary>
     public string TakeUser(string store = "store-1")
     {
         lock (_folder)

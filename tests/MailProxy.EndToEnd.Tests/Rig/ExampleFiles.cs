@@ -4,13 +4,13 @@ using MailProxy.Transport.Tls;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>The examples of config/, and the files that they name.</summary>
+/// <summary>The examples in config/, and the files that they refer to.</summary>
 internal static class ExampleFiles
 {
     /// <summary>The folder config/ of the checkout.</summary>
     public static string Source { get; } = Find();
 
-    /// <summary>Writes everything that any example names.</summary>
+    /// <summary>Writes all files that the examples refer to.</summary>
     public static void Make(TempDirectory folder)
     {
         var authority = CertificateAuthority.LoadOrCreate(folder.File("authority"), TimeProvider.System);

@@ -3,7 +3,7 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>fetchmail with a configuration of its own: POP3 with STLS, UIDL and keep, each message into a file.</summary>
+/// <summary>fetchmail with its own configuration: POP3 with STLS, UIDL and keep. Each message is written to a file.</summary>
 internal sealed class Fetchmail(TempDirectory folder)
 {
     private string Box => folder.File("box");
@@ -27,17 +27,17 @@ internal sealed class Fetchmail(TempDirectory folder)
         File.SetUnixFileMode(Configuration, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
-    /// <summary>One poll. Exit code 1: there was no mail.</summary>
+    /// <summary>Polls once. Exit code 1 means that there was no mail.</summary>
     public Task<ProgramResult> PollAsync() => ForeignProgram.RunAsync(
         "fetchmail",
         ["-f", Configuration, "--nodetach", "--nosyslog"],
         environment: new Dictionary<string, string> { ["HOME"] = folder.Path, ["FETCHMAILHOME"] = folder.Path });
 
-    /// <summary>What it fetched so far, normalised and in order.</summary>
+    /// <summary>The messages fetched so far, normalised and sorted.</summary>
     public IEnumerable<string> Fetched =>
         System.IO.Directory.GetFiles(Box).Select(file => Normalize(File.ReadAllText(file, Encoding.Latin1))).Order(StringComparer.Ordinal);
 
-    /// <summary>fetchmail gives its MDA lines that end in LF, and puts a Received field of its own in front.</summary>
+    /// <summary>Removes the differences that fetchmail causes: it passes LF line endings to its MDA, and prepends its own Received field.</summary>
     public static string Normalize(string message)
     {
         var text = message.Replace("\r\n", "\n", StringComparison.Ordinal);

@@ -4,15 +4,14 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>Runs other people's programs to their end.</summary>
+/// <summary>Runs external programs and waits for them to exit.</summary>
 internal static class ForeignProgram
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    /// <summary>True when it is installed.</summary>
     public static bool IsInstalled(string name) => Find(name) is not null;
 
-    /// <summary>Skips the test, by name, where a program is missing.</summary>
+    /// <summary>Skips the test if one of the programs is missing.</summary>
     public static void Require(params string[] names)
     {
         foreach (var name in names)
@@ -21,7 +20,7 @@ internal static class ForeignProgram
         }
     }
 
-    /// <summary>Runs a program with what it reads on standard input.</summary>
+    /// <summary>Runs a program, and writes <paramref name="input"/> to its standard input.</summary>
     public static async Task<ProgramResult> RunAsync(
         string name, IEnumerable<string> arguments, string input = "", IReadOnlyDictionary<string, string>? environment = null, TimeSpan? patience = null)
     {
@@ -57,7 +56,7 @@ internal static class ForeignProgram
         return new ProgramResult(name, process.ExitCode, await output, await errors);
     }
 
-    /// <summary>Where it is installed; null when it is not.</summary>
+    /// <summary>Returns the program's path, or null if it is not installed.</summary>
     public static string? Find(string name)
     {
         if (Path.IsPathRooted(name))
@@ -65,7 +64,7 @@ internal static class ForeignProgram
             return File.Exists(name) ? name : null;
         }
 
-        // Daemons live where a user's PATH often does not look.
+        // Daemons are in the sbin folders, which a user's PATH often lacks.
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Concat(["/usr/sbin", "/sbin"]);
         return folders.Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
     }

@@ -18,7 +18,6 @@ internal sealed class GreetingStore : IAsyncDisposable
         _accepting = AcceptAsync();
     }
 
-    /// <summary>Where it listens.</summary>
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
     /// <summary>Whether it answers commands.</summary>
@@ -71,7 +70,7 @@ internal sealed class GreetingStore : IAsyncDisposable
             }
             catch (Exception exception) when (exception is IOException or OperationCanceledException)
             {
-                // The proxy has gone, or the test is over.
+                // The proxy has disconnected, or the test is over.
                 client.Close();
             }
         }

@@ -8,7 +8,7 @@ internal static class ListeningSockets
     // TCP_LISTEN of include/net/tcp_states.h.
     private const string Listening = "0A";
 
-    /// <summary>Ports, each once, ascending.</summary>
+    /// <summary>Returns the distinct ports in ascending order.</summary>
     public static async Task<IReadOnlyList<int>> OfAsync(int process)
     {
         var own = new DirectoryInfo(string.Create(CultureInfo.InvariantCulture, $"/proc/{process}/fd"))

@@ -6,10 +6,10 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>MailKit's clients, connected to a cluster; <c>from</c>: the address they dial from.</summary>
+/// <summary>MailKit clients that are connected to a cluster. The parameter <c>from</c> is the client's source address.</summary>
 internal static class MailClients
 {
-    /// <summary>An IMAP client, logged in over implicit TLS whose certificate is verified.</summary>
+    /// <summary>Returns an IMAP client that is logged in over implicit TLS. The server's certificate is verified.</summary>
     public static async Task<ImapClient> ImapAsync(IMailCluster cluster, string user, IPAddress? from = null, string password = "secret")
     {
         var client = new ImapClient { LocalEndPoint = LocalEndPoint(from) };

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>The smallest SMTP client there is: sends octets exactly as given and says what was answered.</summary>
+/// <summary>A minimal SMTP client. It sends octets exactly as given, and returns the replies.</summary>
 internal sealed class MailSender : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -19,7 +19,7 @@ internal sealed class MailSender : IAsyncDisposable
         _reader = new StreamReader(_stream, Encoding.Latin1);
     }
 
-    /// <summary>Connects and greets.</summary>
+    /// <summary>Connects and sends EHLO.</summary>
     public static async Task<MailSender> ConnectAsync(int port)
     {
         var client = new TcpClient();
@@ -30,7 +30,7 @@ internal sealed class MailSender : IAsyncDisposable
         return sender;
     }
 
-    /// <summary>One message on a connection of its own; it must be taken.</summary>
+    /// <summary>Sends one message on a new connection. Throws if the message is refused.</summary>
     public static async Task SendAsync(int port, string from, IReadOnlyList<string> to, string message)
     {
         await using var sender = await ConnectAsync(port);
@@ -41,7 +41,7 @@ internal sealed class MailSender : IAsyncDisposable
         }
     }
 
-    /// <summary>One transaction; the answer to the message (or to the first command that was refused).</summary>
+    /// <summary>Runs one transaction. Returns the reply to the message, or to the first command that was refused.</summary>
     public async Task<string> DeliverAsync(string from, IReadOnlyList<string> to, string message)
     {
         foreach (var command in (string[])[$"MAIL FROM:<{from}>", .. to.Select(address => $"RCPT TO:<{address}>"), "DATA"])

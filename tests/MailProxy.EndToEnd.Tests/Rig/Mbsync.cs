@@ -3,7 +3,7 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>mbsync with a configuration of its own: every folder, two ways, over implicit TLS, with a Maildir tree.</summary>
+/// <summary>mbsync with its own configuration. It syncs all folders in both directions with a Maildir tree, over implicit TLS.</summary>
 internal sealed class Mbsync(TempDirectory folder)
 {
     /// <summary>The Maildir tree.</summary>
@@ -41,7 +41,7 @@ internal sealed class Mbsync(TempDirectory folder)
 
         """);
 
-    /// <summary>One run over all folders; it must succeed.</summary>
+    /// <summary>Syncs all folders once, and asserts success.</summary>
     public async Task<ProgramResult> SyncAsync() =>
         (await ForeignProgram.RunAsync("mbsync", ["-c", Configuration, "-a"], environment: new Dictionary<string, string> { ["HOME"] = folder.Path })).Expect(
             0);
@@ -65,7 +65,7 @@ internal sealed class Mbsync(TempDirectory folder)
     /// <summary>The Maildir flags of a file.</summary>
     public static string FlagsOf(string file) => file[(file.LastIndexOf(',') + 1)..];
 
-    /// <summary>mbsync marks what it uploads with a field of its own where the server has no UIDPLUS; nothing else may differ.</summary>
+    /// <summary>Removes the X-TUID field, which mbsync adds to uploads if the server lacks UIDPLUS. Nothing else may differ.</summary>
     public static string WithoutMark(string message) =>
         string.Join("\r\n", message.Split("\r\n").Where(line => !line.StartsWith("X-TUID: ", StringComparison.Ordinal)));
 }

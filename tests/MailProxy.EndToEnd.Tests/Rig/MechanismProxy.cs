@@ -4,29 +4,28 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>One more proxy in front of the dev cluster's stores, which offers every mechanism and asks clients for certificates.</summary>
+/// <summary>An additional proxy in front of the dev cluster's stores. It offers every SASL mechanism, and asks clients for certificates.</summary>
 internal sealed class MechanismProxy(DevClusterFixture cluster, MailProxyProcess process, TempDirectory folder, string listeners) : IAsyncDisposable
 {
     private const string Name = "mechanisms";
 
-    /// <summary>The process.</summary>
     public MailProxyProcess Process => process;
 
-    /// <summary>A file of its folder: <c>user.pem</c> and <c>user.key</c> are a client certificate of the user it was started for.</summary>
+    /// <summary>Returns the path of a file in the proxy's folder. <c>user.pem</c> and <c>user.key</c> are the client certificate of the test's user.</summary>
     public string File(string name) => folder.File(name);
 
-    /// <summary>A port by its listener's name: <c>imaps</c>.</summary>
+    /// <summary>Returns the port of a listener by its name, such as <c>imaps</c>.</summary>
     public int Port(string listener)
     {
         var entry = listeners.Split(", ").Single(one => one.Contains(listener + " 127.0.0.1:", StringComparison.Ordinal));
         return int.Parse(entry[(entry.LastIndexOf(':') + 1)..].Split(' ')[0], CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Starts it and waits until it serves.</summary>
-    /// <param name="cluster">Whose stores, users and keys it shares.</param>
-    /// <param name="user">Who has a certificate.</param>
+    /// <summary>Starts the proxy, and waits until it is ready.</summary>
+    /// <param name="cluster">The cluster whose stores, users and keys the proxy shares.</param>
+    /// <param name="user">The user who gets a client certificate.</param>
     /// <param name="transport"><c>linux</c> or <c>portable</c>.</param>
-    /// <param name="mechanisms">What is offered.</param>
+    /// <param name="mechanisms">The SASL mechanisms to offer.</param>
     public static async Task<MechanismProxy> StartAsync(DevClusterFixture cluster, string user, string transport, params string[] mechanisms)
     {
         var folder = new TempDirectory();
@@ -74,7 +73,7 @@ internal sealed class MechanismProxy(DevClusterFixture cluster, MailProxyProcess
         folder.Dispose();
     }
 
-    // By openssl, as an operator would.
+    // Issues the certificate with openssl, as an operator would.
     private static async Task<string> IssueAsync(TempDirectory folder, string user)
     {
         await System.IO.File.WriteAllTextAsync(folder.File("names"), $"subjectAltName=email:{user}\nextendedKeyUsage=clientAuth\n");

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>Messages with everything in them that is easily broken: dots, long lines, 8-bit octets, trailing blanks, no subject line twice the same.</summary>
+/// <summary>Messages with content that is easily damaged: leading dots, long lines, 8-bit octets and trailing spaces. Each has a unique subject.</summary>
 internal static class Messages
 {
     /// <summary>A whole message with CRLF line ends.</summary>
@@ -22,7 +22,7 @@ internal static class Messages
         return text.ToString();
     }
 
-    /// <summary>The part of a stored message that was sent: behind the trace fields that servers put before it.</summary>
+    /// <summary>Returns a stored message without the trace fields that servers have prepended.</summary>
     public static string WithoutTrace(byte[] stored)
     {
         var text = Encoding.Latin1.GetString(stored);

@@ -2,19 +2,19 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>Finds a --port-base whose ports are free, and holds them until the tests end.</summary>
+/// <summary>Finds a --port-base whose ports are all free, and reserves them until the tests end.</summary>
 internal static class PortBase
 {
     private static readonly int[] Offsets =
         [24, 25, 110, 143, 465, 587, 993, 995, 4190, 7080, 7081, 7082, 7083, 7500, 9110, 9124, 9141, 9142, 9143, 9180, 9193, 9195, 9210, 9224, 9241, 9242, 9243,
             9190, 9280, 9290, 9293, 9295, 9324, 9380, 9390, 9393, 9395];
 
-    /// <summary>A base that no other test has.</summary>
+    /// <summary>Returns a port base that no other test uses.</summary>
     public static int Find()
     {
         for (var attempt = 0; attempt < 1_000; attempt++)
         {
-            // Up to 32768, where outgoing connections begin to take theirs: few are free at once beyond.
+            // Stay below 32768. Outgoing connections take their ephemeral ports from there on, so a whole set of ports is rarely free.
             var candidate = Random.Shared.Next(2_000, 32_768 - Offsets[^1]);
             if (HeldPort.TryTake(Offsets.Select(offset => candidate + offset)))
             {

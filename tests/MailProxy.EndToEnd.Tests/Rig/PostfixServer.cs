@@ -9,14 +9,14 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Rig;
 
 /// <summary>
-/// A real Postfix with a configuration, a queue and a log of its own, never the system's. It takes mail from whoever is told by XCLIENT to have logged in,
-/// offers STARTTLS, and throws away what it would send on: its log says what it heard.
+/// A real Postfix with its own configuration, queue and log, separate from the system's. It offers STARTTLS, and accepts mail if XCLIENT says that the sender
+/// has logged in. It discards all mail instead of forwarding it, so tests check its log.
 /// </summary>
 internal sealed class PostfixServer : WatchedProcess
 {
     private const string Daemons = "/usr/lib/postfix/sbin";
 
-    // A log line comes after the daemon that writes it got its turn.
+    // Log lines can be late, because the daemon that writes them must be scheduled first.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
 
     private readonly string _folder;
@@ -24,7 +24,7 @@ internal sealed class PostfixServer : WatchedProcess
     private PostfixServer(ProcessStartInfo start, string folder, int port)
         : base(start) => (_folder, Port) = (folder, port);
 
-    /// <summary>Where it speaks SMTP, on 127.0.0.1.</summary>
+    /// <summary>The SMTP port on 127.0.0.1.</summary>
     public int Port { get; }
 
     /// <summary>Everything that it logged so far.</summary>
@@ -32,7 +32,7 @@ internal sealed class PostfixServer : WatchedProcess
 
     private string LogFile => Path.Combine(_folder, "mail.log");
 
-    /// <summary>Skips the test, by name, where Postfix is missing or cannot be run: its master switches users.</summary>
+    /// <summary>Skips the test if Postfix is missing or cannot run. It needs root, because its master process switches users.</summary>
     public static void Require()
     {
         ForeignProgram.Require("postfix");
@@ -40,7 +40,7 @@ internal sealed class PostfixServer : WatchedProcess
         Assert.SkipUnless(Environment.UserName == "root", "postfix needs root to be started");
     }
 
-    /// <summary>Starts it; ends when it listens.</summary>
+    /// <summary>Starts Postfix, and waits until it listens.</summary>
     public static async Task<PostfixServer> StartAsync(TempDirectory folder, string name, TestAuthority authority, params string[] settings)
     {
         var home = folder.File(name);
@@ -66,7 +66,7 @@ internal sealed class PostfixServer : WatchedProcess
         }
     }
 
-    /// <summary>A line of its log with all of these in it.</summary>
+    /// <summary>Waits for a log line that contains all these texts.</summary>
     public async Task<string> SeeInLogAsync(params string[] texts)
     {
         var until = DateTime.UtcNow + Patience;
@@ -82,12 +82,12 @@ internal sealed class PostfixServer : WatchedProcess
         }
     }
 
-    /// <summary>Ends its master, whoever its parent is, then the command that started it.</summary>
+    /// <summary>Stops Postfix's master process, even if it is not our child, and then the command that started it.</summary>
     public async Task StopAsync()
     {
         var file = Path.Combine(_folder, "queue", "pid", "master.pid");
 
-        // By a program, because the file is locked, and .NET does not read locked files.
+        // Read the file with cat, because it is locked, and .NET does not read locked files.
         if (int.TryParse((await ForeignProgram.RunAsync("cat", [file])).Output.Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var master))
         {
             await ForeignProgram.RunAsync("kill", ["-TERM", master.ToString(CultureInfo.InvariantCulture)]);
@@ -98,7 +98,7 @@ internal sealed class PostfixServer : WatchedProcess
             }
             catch (ArgumentException)
             {
-                // It is gone already.
+                // The master process has already exited.
             }
         }
 
@@ -107,14 +107,15 @@ internal sealed class PostfixServer : WatchedProcess
 
     private static void Open(string parent, IEnumerable<string> folders)
     {
-        // Postfix's own user goes through them.
+        // Postfix's own user must be able to traverse these folders.
         foreach (var folder in folders.Prepend(parent))
         {
             File.SetUnixFileMode(folder, (UnixFileMode)0b111_101_101);
         }
     }
 
-    // Each daemon warns about a setting that is there twice, the log daemon too. Its socket holds only 10 lines, so it can wait for itself for ever.
+    // Removes duplicate settings. Every daemon warns about a duplicate, including the log daemon. Its socket holds only 10 lines, so it could deadlock on its
+    // own warnings.
     private static IEnumerable<string> EachOnce(IEnumerable<string> settings) => settings.DistinctBy(setting => setting.Split('=')[0].Trim());
 
     private async Task ListenAsync()

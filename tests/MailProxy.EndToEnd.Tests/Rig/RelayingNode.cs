@@ -8,21 +8,20 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>A proxy and reference stores as processes of their own, in clear on loopback and without Consul: MX, submission and IMAP.</summary>
+/// <summary>A proxy for MX, submission and IMAP, and MailProxy's own stores. They run as separate processes on loopback, without TLS and Consul.</summary>
 internal sealed class RelayingNode : IAsyncDisposable
 {
     private readonly List<MailProxyProcess> _processes = [];
     private string _listeners = "";
 
-    /// <summary>The proxy.</summary>
     public MailProxyProcess Proxy => _processes[^1];
 
-    /// <summary>A store's process, by its place.</summary>
+    /// <summary>Returns the process of the store with this index.</summary>
     public MailProxyProcess Store(int index) => _processes[index];
 
-    /// <summary>Starts them.</summary>
-    /// <param name="folder">For files.</param>
-    /// <param name="stores">How many reference stores: store-1 and so on.</param>
+    /// <summary>Starts the proxy and the stores.</summary>
+    /// <param name="folder">The folder for their files.</param>
+    /// <param name="stores">The number of stores. They are named store-1, store-2 and so on.</param>
     /// <param name="configure">Changes the proxy's configuration.</param>
     public static async Task<RelayingNode> StartAsync(TempDirectory folder, int stores, Action<JsonObject> configure)
     {
@@ -47,21 +46,21 @@ internal sealed class RelayingNode : IAsyncDisposable
         }
     }
 
-    /// <summary>A port by its listener's name: <c>mx</c>, <c>submission</c>, <c>imap</c>.</summary>
+    /// <summary>Returns the port of a listener by its name: <c>mx</c>, <c>submission</c> or <c>imap</c>.</summary>
     public int Port(string listener)
     {
         var entry = _listeners.Split(", ").Single(one => one.Contains(listener + " 127.0.0.1:", StringComparison.Ordinal));
         return int.Parse(entry[(entry.LastIndexOf(':') + 1)..].Split(' ')[0], CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Sends a message by MX with swaks.</summary>
+    /// <summary>Sends a message to the MX listener with swaks.</summary>
     public Task<ProgramResult> SendAsync(string message, string from, string to) => SwaksAsync(message, from, to, "mx");
 
     /// <summary>Submits a message as a user with swaks.</summary>
     public Task<ProgramResult> SubmitAsync(string message, string user, string to, string? from = null) =>
         SwaksAsync(message, from ?? user, to, "submission", "--auth", "PLAIN", "--auth-user", user, "--auth-password", "secret");
 
-    /// <summary>Every message of INBOX as text, an octet for each character.</summary>
+    /// <summary>Returns all messages of INBOX as text, with one character for each octet.</summary>
     public async Task<IReadOnlyList<string>> InboxAsync(string user)
     {
         using var client = new MailKit.Net.Imap.ImapClient();
@@ -95,7 +94,7 @@ internal sealed class RelayingNode : IAsyncDisposable
         using var folder = new TempDirectory();
         var file = folder.File("message");
 
-        // swaks ends its data with a line end of its own.
+        // swaks appends its own CRLF to the data.
         await File.WriteAllTextAsync(file, message[..^2], Encoding.Latin1);
         var port = Port(listener).ToString(CultureInfo.InvariantCulture);
         return await ForeignProgram.RunAsync("swaks", ["--server", "127.0.0.1", "--port", port, "--from", from, "--to", to, .. more, "--data", "@" + file]);

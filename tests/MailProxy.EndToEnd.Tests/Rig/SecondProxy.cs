@@ -6,25 +6,24 @@ using MailProxy.Transport.Portable;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>One more proxy of a dev cluster, as a process of its own with a configuration that a test changes.</summary>
+/// <summary>An additional proxy for a dev cluster. It runs as a separate process, with a configuration that the test can change.</summary>
 internal sealed class SecondProxy(DevClusterFixture cluster, string name, MailProxyProcess process, string file, int port) : IAsyncDisposable
 {
-    /// <summary>The process.</summary>
     public MailProxyProcess Process => process;
 
-    /// <summary>Its configuration.</summary>
+    /// <summary>The path of the configuration file.</summary>
     public string File => file;
 
-    /// <summary>Where it speaks IMAP in clear, on 127.0.0.1.</summary>
+    /// <summary>The IMAP port on 127.0.0.1, without implicit TLS.</summary>
     public int Port => port;
 
-    /// <summary>Starts it and waits until it serves.</summary>
+    /// <summary>Starts the proxy, and waits until it is ready.</summary>
     public static async Task<SecondProxy> StartAsync(DevClusterFixture cluster, TempDirectory folder, string name, params string[] overrides)
     {
         var configuration = JsonNode.Parse(await System.IO.File.ReadAllTextAsync(Path.Combine(cluster.Data, "proxy.json")))!;
         configuration["Node"]!["Name"] = name;
 
-        // A port that stays its own while it does not listen, as a drained proxy does not.
+        // Reserve the port, so that nothing else takes it while the proxy is drained and does not listen.
         var port = HeldPort.Take();
         configuration["Listeners"] = JsonSerializer.SerializeToNode(new[] { new { Protocol = "imap", Address = "127.0.0.1", Port = port, Tls = "starttls" } });
         configuration["Admin"]![nameof(Port)] = 0;
@@ -44,7 +43,7 @@ internal sealed class SecondProxy(DevClusterFixture cluster, string name, MailPr
         }
     }
 
-    /// <summary>Changes its configuration as an editor does: by a new file in place of the old one.</summary>
+    /// <summary>Changes the configuration as an editor does, by renaming a new file over the old one.</summary>
     public async Task ChangeAsync(Action<JsonObject> change)
     {
         var configuration = JsonNode.Parse(await System.IO.File.ReadAllTextAsync(file))!.AsObject();
@@ -52,14 +51,14 @@ internal sealed class SecondProxy(DevClusterFixture cluster, string name, MailPr
         await WriteAsync(configuration.ToJsonString());
     }
 
-    /// <summary>Replaces its configuration by any text.</summary>
+    /// <summary>Replaces the configuration with any text.</summary>
     public async Task WriteAsync(string text)
     {
         await System.IO.File.WriteAllTextAsync(file + ".new", text);
         System.IO.File.Move(file + ".new", file, overwrite: true);
     }
 
-    /// <summary>A client that has read the greeting.</summary>
+    /// <summary>Returns a client that has read the greeting.</summary>
     public async Task<DialogueClient> ConnectAsync(int? at = null)
     {
         var client = new DialogueClient(await new PortableTransport().ConnectAsync(new IPEndPoint(IPAddress.Loopback, at ?? port)));
@@ -67,7 +66,7 @@ internal sealed class SecondProxy(DevClusterFixture cluster, string name, MailPr
         return client;
     }
 
-    /// <summary>A client that is logged in; an answer that came back was spliced.</summary>
+    /// <summary>Returns a logged-in client. The answer to a NOOP proves that the proxy already passes data through to the store.</summary>
     public async Task<DialogueClient> LogInAsync(string user)
     {
         var client = await ConnectAsync();

@@ -7,13 +7,12 @@ namespace MailProxy.EndToEnd.Tests.Rig;
 /// <summary>A proxy process with one IMAP listener, one store and one password for all users, without Consul.</summary>
 internal sealed class SmallProxy(MailProxyProcess process, int port) : IAsyncDisposable
 {
-    /// <summary>The process.</summary>
     public MailProxyProcess Process => process;
 
-    /// <summary>Where it speaks IMAP, on 127.0.0.1.</summary>
+    /// <summary>The IMAP port on 127.0.0.1.</summary>
     public int Port => port;
 
-    /// <summary>Writes its configuration.</summary>
+    /// <summary>Writes the proxy's configuration, and returns the file's path.</summary>
     public static async Task<string> ConfigureAsync(TempDirectory folder, string transport, int storePort)
     {
         var file = folder.File("proxy.json");
@@ -35,15 +34,15 @@ internal sealed class SmallProxy(MailProxyProcess process, int port) : IAsyncDis
         return file;
     }
 
-    /// <summary>Starts it, by a limiter if there is one, and waits until it serves.</summary>
+    /// <summary>Starts the proxy, optionally through a wrapper command that sets limits, and waits until it is ready.</summary>
     public static Task<SmallProxy> StartAsync(string configuration, params string[] limiter) =>
         WaitAsync(MailProxyProcess.StartWithin(limiter, "proxy", "--config", configuration));
 
-    /// <summary>Starts it with other settings, such as <c>Tls:Folder=x</c>, and waits until it serves.</summary>
+    /// <summary>Starts the proxy with additional settings, such as <c>Tls:Folder=x</c>, and waits until it is ready.</summary>
     public static Task<SmallProxy> StartWithAsync(string configuration, params string[] settings) =>
         WaitAsync(MailProxyProcess.Start(["proxy", "--config", configuration, .. settings.SelectMany(setting => new[] { "--set", setting })]));
 
-    /// <summary>Starts it with a warm-up, and waits until it serves.</summary>
+    /// <summary>Starts the proxy with a warm-up, and waits until it is ready.</summary>
     public static Task<SmallProxy> StartWithWarmupAsync(string configuration, string limit) =>
         WaitAsync(MailProxyProcess.Start("proxy", "--config", configuration, "--set", $"Rehearsal={limit}"));
 

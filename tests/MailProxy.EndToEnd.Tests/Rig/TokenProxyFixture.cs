@@ -7,7 +7,9 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>An issuer, and one more proxy in front of the dev cluster's stores whose directory is that issuer and the cluster's own file.</summary>
+/// <summary>
+/// An OAuth issuer, and an additional proxy in front of the dev cluster's stores. The proxy's directory consists of that issuer and the cluster's users file.
+/// </summary>
 public sealed partial class TokenProxyFixture(DevClusterFixture cluster) : IAsyncLifetime
 {
     private const string Name = "tokens";
@@ -15,13 +17,13 @@ public sealed partial class TokenProxyFixture(DevClusterFixture cluster) : IAsyn
     private readonly TempDirectory _folder = new();
     private readonly Dictionary<string, string> _ports = [];
 
-    /// <summary>Whose tokens are good.</summary>
+    /// <summary>The issuer whose tokens the proxy accepts.</summary>
     public TestIssuer Issuer { get; private set; } = null!;
 
-    /// <summary>The proxy.</summary>
+    /// <summary>The proxy's process.</summary>
     internal MailProxyProcess Process { get; private set; } = null!;
 
-    /// <summary>Where a listener is: <c>imap</c>, <c>pop3</c> and <c>submission</c> by implicit TLS, <c>http</c>.</summary>
+    /// <summary>Returns the URL of a listener: <c>imap</c>, <c>pop3</c> or <c>submission</c>, which use implicit TLS, or <c>http</c>.</summary>
     public string Url(string scheme, string listener) => string.Create(CultureInfo.InvariantCulture, $"{scheme}://localhost:{_ports[listener]}");
 
     public async ValueTask InitializeAsync()
@@ -74,7 +76,7 @@ public sealed partial class TokenProxyFixture(DevClusterFixture cluster) : IAsyn
                     new { Name = "staff", Provider = "file", File = new { Path = Path.Combine(cluster.Data, "users.json") } },
                 },
 
-                // Every client of the tests has the same address.
+                // All test clients have the same address, so raise the throttle's limits.
                 Guard = new { FreeWhereKnown = 10_000, Free = 1_000 },
             },
             Consul = new { Address = $"127.0.0.1:{cluster.Port(7500)}" },

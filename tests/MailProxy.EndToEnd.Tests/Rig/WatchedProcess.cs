@@ -6,11 +6,11 @@ using System.Text.Json.Nodes;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>A server as a process of its own, whose output is read as it comes.</summary>
+/// <summary>A server that runs as a separate process. Its output is read as it arrives.</summary>
 internal class WatchedProcess : IAsyncDisposable
 {
-    // Nobody waits so long but where something hangs, or on a machine that others build on: moving fifty users took 17 s at a load of 19 and more than a minute
-    // at 70.
+    // This timeout is reached only if something hangs, or if other builds overload the machine. Moving fifty users took 17 s at a load average of 19, and more
+    // than a minute at 70.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(180);
 
     private readonly Process _process;
@@ -19,7 +19,7 @@ internal class WatchedProcess : IAsyncDisposable
     private readonly List<(Predicate<string> IsWanted, TaskCompletionSource<string> Seen)> _waiting = [];
     private readonly Lock _lock = new();
 
-    /// <summary>Starts it.</summary>
+    /// <summary>Starts the process.</summary>
     protected WatchedProcess(ProcessStartInfo start)
     {
         start.RedirectStandardOutput = true;
@@ -36,7 +36,7 @@ internal class WatchedProcess : IAsyncDisposable
         _process.BeginErrorReadLine();
     }
 
-    /// <summary>Its number.</summary>
+    /// <summary>The process id.</summary>
     public int Id => _process.Id;
 
     /// <summary>All lines that the process has written so far. Standard output and standard error are mixed in any order.</summary>
@@ -45,7 +45,7 @@ internal class WatchedProcess : IAsyncDisposable
     /// <summary>The process's standard output, parsed as JSON. Standard error is left out.</summary>
     public JsonNode Json => JsonNode.Parse(string.Join('\n', _standardOutput))!;
 
-    /// <summary>CPU time that it has used, user and system.</summary>
+    /// <summary>The user and system CPU time that the process has used.</summary>
     public TimeSpan CpuTime
     {
         get
@@ -55,45 +55,45 @@ internal class WatchedProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Lines so far with this text.</summary>
+    /// <summary>Counts the lines so far that contain this text.</summary>
     public int CountOf(string text) => _lines.Count(line => line.Contains(text, StringComparison.Ordinal));
 
-    /// <summary>The first line, past or future, with this text.</summary>
+    /// <summary>Returns the first line that contains this text, and waits for it if necessary.</summary>
     public Task<string> SeeAsync(string text) => SeeAsync(line => line.Contains(text, StringComparison.Ordinal), text);
 
-    /// <summary>Until there are two lines with this text.</summary>
+    /// <summary>Waits until two lines contain this text.</summary>
     public Task<string> SeeTwiceAsync(string text)
     {
-        // The count is of lines that are kept already; the one that is asked about is among them.
+        // CountOf already includes the line that is being tested.
         return SeeAsync(line => line.Contains(text, StringComparison.Ordinal) && CountOf(text) > 1, text);
     }
 
-    /// <summary>Its exit code.</summary>
+    /// <summary>Waits until the process exits, and returns its exit code.</summary>
     public Task<int> ExitAsync() => ExitAsync(Patience);
 
-    /// <summary>The same, with more patience or less.</summary>
+    /// <summary>Waits for the exit code with the given timeout.</summary>
     public async Task<int> ExitAsync(TimeSpan patience)
     {
         await _process.WaitForExitAsync().WaitAsync(patience);
         return _process.ExitCode;
     }
 
-    /// <summary>Ends its standard input, which must have been redirected.</summary>
+    /// <summary>Closes the process's standard input, which must have been redirected.</summary>
     protected void EndInput() => _process.StandardInput.Close();
 
-    /// <summary>Ctrl-C.</summary>
+    /// <summary>Sends SIGINT, like Ctrl-C.</summary>
     public void Interrupt() => Signal(2);
 
-    /// <summary>SIGHUP.</summary>
+    /// <summary>Sends SIGHUP.</summary>
     public void HangUp() => Signal(1);
 
-    /// <summary>SIGSTOP (Linux): it does nothing until <see cref="Thaw"/>, and its connections stay open.</summary>
+    /// <summary>Sends SIGSTOP (Linux). The process does nothing until <see cref="Thaw"/>, and its connections stay open.</summary>
     public void Freeze() => Signal(19);
 
-    /// <summary>SIGCONT (Linux).</summary>
+    /// <summary>Sends SIGCONT (Linux).</summary>
     public void Thaw() => Signal(18);
 
-    /// <summary>Ends it as a power cut would: SIGKILL.</summary>
+    /// <summary>Kills the process and its children with SIGKILL, without any chance to clean up.</summary>
     public async Task KillAsync()
     {
         _process.Kill(entireProcessTree: true);

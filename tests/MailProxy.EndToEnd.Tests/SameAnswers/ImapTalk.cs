@@ -3,7 +3,7 @@ using MailProxy.EndToEnd.Tests.Moves;
 
 namespace MailProxy.EndToEnd.Tests.SameAnswers;
 
-/// <summary>An IMAP session that is asked for what a server makes of messages; octets are Latin-1.</summary>
+/// <summary>An IMAP session for testing how a server interprets messages. Octets are represented as Latin-1.</summary>
 internal sealed class ImapTalk : IDisposable
 {
     private readonly PlainClient _client;
@@ -11,7 +11,6 @@ internal sealed class ImapTalk : IDisposable
 
     private ImapTalk(PlainClient client) => _client = client;
 
-    /// <summary>Logs in.</summary>
     public static async Task<ImapTalk> LogInAsync(int port, string user, string password)
     {
         var talk = new ImapTalk(await PlainClient.ConnectAsync(port));
@@ -31,7 +30,7 @@ internal sealed class ImapTalk : IDisposable
         await AskAsync("SELECT " + mailbox);
     }
 
-    /// <summary>Runs a command that must succeed; what came before its tagged line.</summary>
+    /// <summary>Runs a command that must succeed. Returns the responses before the tagged line.</summary>
     public async Task<string> AskAsync(string command)
     {
         var tag = string.Create(CultureInfo.InvariantCulture, $"tag{++_tag} ");
@@ -41,7 +40,7 @@ internal sealed class ImapTalk : IDisposable
         return answer[end..].StartsWith(tag + "OK", StringComparison.Ordinal) ? answer[..end] : throw new InvalidOperationException($"{command}: {answer}");
     }
 
-    /// <summary>What FETCH tells of one message: <see cref="ImapValues"/> without the number.</summary>
+    /// <summary>Fetches an item of one message. Returns it as normalized by <see cref="ImapValues"/>, without the message number.</summary>
     public async Task<string> FetchAsync(int message, string item) =>
         ImapValues.Read((await AskAsync(string.Create(CultureInfo.InvariantCulture, $"FETCH {message} {item}"))).Split('(', 2)[1]);
 

@@ -3,10 +3,10 @@ using System.Text;
 
 namespace MailProxy.EndToEnd.Tests.SameAnswers;
 
-/// <summary>Values of a response in one writing: servers are free to send a string in quotes or as a literal (RFC 3501 4.3).</summary>
+/// <summary>Normalizes the values of a response, because servers may send a string either quoted or as a literal (RFC 3501 4.3).</summary>
 internal static class ImapValues
 {
-    /// <summary>The same values, each string between <c>&lt;&lt;</c> and <c>&gt;&gt;</c>.</summary>
+    /// <summary>Returns the values with each string between <c>&lt;&lt;</c> and <c>&gt;&gt;</c>.</summary>
     public static string Read(string octets)
     {
         var text = new StringBuilder();

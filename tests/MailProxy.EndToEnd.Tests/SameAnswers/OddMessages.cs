@@ -2,10 +2,10 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.SameAnswers;
 
-/// <summary>Messages as real programs write them, octets as Latin-1. Each is of its kind.</summary>
+/// <summary>Unusual messages as real programs write them, each with a different oddity. Octets are represented as Latin-1.</summary>
 public static class OddMessages
 {
-    /// <summary>Of these Dovecot and the store tell the same.</summary>
+    /// <summary>Messages for which Dovecot and MailProxy's store give the same answers.</summary>
     public static IReadOnlyList<string> Same { get; } =
     [
         .. new[]
@@ -46,7 +46,9 @@ public static class OddMessages
         "Subject: nul\r\n\r\na\0b\r\n",
     ];
 
-    /// <summary>A message, what is fetched, and a part of Dovecot's answer and of the store's: the rows of docs/stores.md.</summary>
+    /// <summary>
+    /// The differences listed in docs/stores.md. Columns: the message, the FETCH item, a part of Dovecot's answer, and a part of our store's answer.
+    /// </summary>
     public static TheoryData<string, string, string, string> Differing { get; } = new()
     {
         { "To: ann@example.org; carol@example.org\r\n\r\n", "ENVELOPE", "(NIL NIL <<ann>> <<example.org>>))",

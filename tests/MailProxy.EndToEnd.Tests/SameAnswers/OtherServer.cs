@@ -5,17 +5,17 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.SameAnswers;
 
-/// <summary>The Dovecot whose answers ours are held against; nothing is in front of it.</summary>
+/// <summary>The Dovecot with whose answers ours are compared. Clients connect to it directly.</summary>
 public sealed class OtherServer : IAsyncLifetime
 {
-    // Dovecot's unprivileged processes walk through it.
+    // Dovecot's unprivileged processes must be able to traverse the folder.
     private const UnixFileMode Passable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute
         | UnixFileMode.OtherExecute;
 
     private readonly TempDirectory _folder = new();
     private DovecotServer? _server;
 
-    /// <summary>A session of a user whom nobody else has.</summary>
+    /// <summary>Logs in as a new user that no other test uses.</summary>
     internal Task<ImapTalk> LogInAsync() => ImapTalk.LogInAsync(_server!.Options.FirstPort + 43, Guid.NewGuid().ToString("N"), DovecotOptions.UserPassword);
 
     public async ValueTask InitializeAsync()

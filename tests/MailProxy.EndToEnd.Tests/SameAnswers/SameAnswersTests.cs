@@ -3,9 +3,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.SameAnswers;
 
-/// <summary>
-/// What mail programs see of odd messages, beside Debian's Dovecot given the same messages and commands. What differs is listed in docs/stores.md.
-/// </summary>
+/// <summary>Compares what mail programs see of odd messages at our store and at Debian's Dovecot. The differences are listed in docs/stores.md.</summary>
 [Collection(nameof(DevClusterCollection))]
 public sealed class SameAnswersTests(DevClusterFixture cluster, OtherServer dovecot) : IClassFixture<OtherServer>
 {
@@ -80,6 +78,6 @@ public sealed class SameAnswersTests(DevClusterFixture cluster, OtherServer dove
         Assert.Equal("1", await ours.SearchAsync(keys));
     }
 
-    // In clear through the proxy, which passes on what the store says.
+    // Connects without TLS through the proxy, which passes on the store's answers unchanged.
     private Task<ImapTalk> LogInAsync() => ImapTalk.LogInAsync(cluster.Port(143), cluster.TakeUser(), "secret");
 }

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.SameAnswers;
 
-/// <summary>Messages that are searched, octets as Latin-1, and what for.</summary>
+/// <summary>Messages to search, and the search keys. Octets are represented as Latin-1.</summary>
 public static class SoughtMessages
 {
     private const string Forwarded =
@@ -10,7 +10,7 @@ public static class SoughtMessages
         + "Subject: innersubject\r\n\r\nsubmarine\r\n--o\r\nContent-Type: application/pdf; name=offer2024.pdf\r\nContent-Transfer-Encoding: base64\r\n\r\nQUJD\r\n--o\r\n"
         + "Content-Type: message/delivery-status\r\n\r\nStatus: 5.1.1\r\n--o--\r\n";
 
-    /// <summary>One mailbox of them.</summary>
+    /// <summary>The messages of the test mailbox.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
         Forwarded,
@@ -24,7 +24,7 @@ public static class SoughtMessages
         "Date: Mon, 1 Jan 2024 23:30:00 -0800\r\n\r\nx\r\n",
     ];
 
-    /// <summary>Of these Dovecot and the store find the same.</summary>
+    /// <summary>Search keys for which Dovecot and MailProxy's store find the same messages.</summary>
     public static IReadOnlyList<string> SameKeys { get; } =
     [
         "BODY below", "BODY submarine", "BODY 5.1.1", "BODY partfield", "BODY outerfield", "TEXT submarine", "TEXT innersubject", "TEXT offer2024",
@@ -39,7 +39,7 @@ public static class SoughtMessages
         "SENTON 1-Jan-2024", "SENTON 2-Jan-2024",
     ];
 
-    /// <summary>A message that the store finds and Dovecot does not: rows of docs/stores.md.</summary>
+    /// <summary>Messages and keys that our store finds but Dovecot does not, as listed in docs/stores.md.</summary>
     public static TheoryData<string, string> Differing { get; } = new()
     {
         { Forwarded, "BODY innersubject" },

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Servers;
 
-/// <summary>The reader of Dovecot's logs finds what it must find, in made-up logs.</summary>
+/// <summary>Tests the reader of Dovecot's logs with made-up logs.</summary>
 public sealed class DovecotSpansTests
 {
     private const string User = "user1@example.org";
@@ -74,7 +74,7 @@ public sealed class DovecotSpansTests
     private static string End(string protocol, string user, string session, double at) =>
         Line(at, $"{protocol}({user})<42><{session}>: Info: Disconnected: Logged out in=32 out=819");
 
-    // By the clock of ChaosClock, as a Dovecot would have written it.
+    // Returns a log line as Dovecot would write it. The time is given by ChaosClock.
     private static string Line(double at, string text) =>
         string.Create(CultureInfo.InvariantCulture, $"{at - ChaosClock.OfUnixTime(0):0.000000} {text}\n");
 }

@@ -7,8 +7,8 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Servers;
 
 /// <summary>
-/// Three Dovecots share their mailboxes, while they, the proxies and Consul are killed, frozen and drained. Their logs show no user on two of them at once, and
-/// every message that was acknowledged is there once. MAILPROXY_CHAOS_SEED and MAILPROXY_CHAOS_LOG as for <see cref="MoveChaosTests"/>.
+/// Three Dovecots share their mailboxes, while they, the proxies and Consul are killed, frozen and drained. The logs must show no user on two Dovecots at once,
+/// and each acknowledged message must exist exactly once. MAILPROXY_CHAOS_SEED and MAILPROXY_CHAOS_LOG work as in <see cref="MoveChaosTests"/>.
 /// </summary>
 [Collection(nameof(MoveChaosCollection))]
 public sealed class ServerChaosTests

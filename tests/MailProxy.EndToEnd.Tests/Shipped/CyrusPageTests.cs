@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
-/// <summary>docs/stores.md, followed.</summary>
+/// <summary>Follows the instructions for Cyrus in docs/stores.md.</summary>
 public sealed class CyrusPageTests : IDisposable
 {
     private readonly TempDirectory _folder = new();

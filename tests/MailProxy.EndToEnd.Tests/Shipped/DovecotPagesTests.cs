@@ -2,7 +2,10 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
-/// <summary>The pages for Dovecot 2.3 and 2.4. Debian 12 has no 2.4 to run its page with, so what both have in common must be the same.</summary>
+/// <summary>
+/// Compares the documentation pages for Dovecot 2.3 and 2.4. Debian 12 has no Dovecot 2.4 to test that page with, so the parts that both pages share must be
+/// identical.
+/// </summary>
 public sealed class DovecotPagesTests
 {
     [Fact]

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
-/// <summary>docs/first-proxy.md and docs/from-nginx.md, followed from the package to the first login.</summary>
+/// <summary>Follows docs/first-proxy.md and docs/from-nginx.md, from installing the package to the first login.</summary>
 public sealed class FirstPagesTests : IDisposable
 {
     private readonly TempDirectory _folder = new();
@@ -17,7 +17,7 @@ public sealed class FirstPagesTests : IDisposable
         var commands = PageBlock.Read("first-proxy.md", "Five commands")[0];
         Assert.Equal(5, commands.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
 
-        // What the reader types.
+        // The shell functions supply the input that a reader would type.
         var told = await PageMachine.FollowAsync(
             _folder.Path,
             """

@@ -3,12 +3,12 @@ using System.Text.RegularExpressions;
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
 /// <summary>A code block of a page under docs/.</summary>
-/// <param name="Language"><c>sh</c>: commands; otherwise the content of a file.</param>
-/// <param name="File">The file below /etc that the line before the block names; null: none.</param>
-/// <param name="Text">What stands in it.</param>
+/// <param name="Language"><c>sh</c> for commands. Any other language means the content of a file.</param>
+/// <param name="File">The file under /etc that the line before the block names, or null if there is none.</param>
+/// <param name="Text">The content of the block.</param>
 internal sealed partial record PageBlock(string Language, string? File, string Text)
 {
-    /// <summary>The blocks between two headings, in their order.</summary>
+    /// <summary>Returns the code blocks of the section with this heading, in order.</summary>
     public static IReadOnlyList<PageBlock> Read(string page, string heading)
     {
         var text = System.IO.File.ReadAllText(ShippedFile.Path("docs", page));

@@ -7,8 +7,8 @@ using MailProxy.Testing;
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
 /// <summary>
-/// A Cyrus with the files of docs/stores.md, which sees /etc, /run and mail folders of its own. Without IMAP: Debian's imapd cannot be installed beside
-/// Dovecot's.
+/// A Cyrus that is configured with the files of docs/stores.md. It has a private /etc, /run and mail folders. It has no IMAP, because Debian's imapd cannot be
+/// installed together with Dovecot's.
 /// </summary>
 internal sealed partial class PageCyrus : WatchedProcess
 {
@@ -17,13 +17,13 @@ internal sealed partial class PageCyrus : WatchedProcess
     {
     }
 
-    /// <summary>What Debian's cyrus-common brings.</summary>
+    /// <summary>A program from Debian's package cyrus-common.</summary>
     public const string Program = "/usr/lib/cyrus/bin/lmtpd";
 
-    /// <summary>What Debian's cyrus-caldav brings.</summary>
+    /// <summary>A program from Debian's package cyrus-caldav.</summary>
     public const string WebProgram = "/usr/lib/cyrus/bin/httpd";
 
-    /// <summary>Starts it with the web service of docs/http.md, and without TLS.</summary>
+    /// <summary>Starts Cyrus with the web service of docs/http.md, and without TLS.</summary>
     /// <param name="web">Ports of the web service.</param>
     /// <param name="user">The only user who can log in.</param>
     public static Task<PageCyrus> StartWebAsync(string folder, int lmtp, int[] web, string user, string password)
@@ -50,11 +50,11 @@ internal sealed partial class PageCyrus : WatchedProcess
             """);
     }
 
-    /// <summary>Ends when it listens.</summary>
-    /// <param name="folder">Has <c>tls.crt</c>, <c>tls.key</c> and <c>proxies-ca.pem</c>.</param>
+    /// <summary>Starts Cyrus, and waits until it listens.</summary>
+    /// <param name="folder">The folder with <c>tls.crt</c>, <c>tls.key</c> and <c>proxies-ca.pem</c>.</param>
     /// <param name="lmtp">Its port for LMTP.</param>
     /// <param name="sieve">Its port for ManageSieve.</param>
-    /// <param name="more">Further commands before Cyrus starts.</param>
+    /// <param name="more">Additional shell commands to run before Cyrus starts.</param>
     public static async Task<PageCyrus> StartAsync(string folder, int lmtp, int sieve, string more = "")
     {
         var files = PageBlock.Read("stores.md", "Cyrus").Select(block => $"cat > {block.File} <<'END-OF-FILE'\n{Map(block.Text, lmtp, sieve)}END-OF-FILE\n");

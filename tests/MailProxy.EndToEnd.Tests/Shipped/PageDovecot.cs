@@ -4,8 +4,8 @@ using MailProxy.EndToEnd.Tests.Rig;
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
 /// <summary>
-/// A Dovecot that was set up by the commands and files of docs/dovecot.md, one after the other. They see /etc, /run and /var of their own, so they may make
-/// users and write where the page says.
+/// A Dovecot that is set up with the commands and files of docs/dovecot.md, in order. The commands run with a private /etc, /run and /var, so they can create
+/// users and write wherever the page says.
 /// </summary>
 internal sealed class PageDovecot : WatchedProcess
 {
@@ -14,16 +14,17 @@ internal sealed class PageDovecot : WatchedProcess
     {
     }
 
-    /// <summary>Whether this machine allows it: root, and a kernel that gives out file systems to processes.</summary>
+    /// <summary>True if this machine can run the test. It needs root, and a kernel that allows mounts in a private namespace.</summary>
     public static async Task<bool> IsPossibleAsync() =>
         OperatingSystem.IsLinux() && ForeignProgram.IsInstalled("dovecot") && ForeignProgram.IsInstalled("unshare")
         && (await ForeignProgram.RunAsync("unshare", ["--mount", "--pid", "--fork", "mount", "-t", "tmpfs", "tmpfs", "/run"])).ExitCode == 0;
 
-    /// <summary>Follows the page, and ends when Dovecot listens.</summary>
-    /// <param name="folder">Has the server's certificate and key, <c>tls.crt</c> and <c>tls.key</c>; gets the password of the proxies' account,
-    /// <c>master.password</c>.</param>
-    /// <param name="own">What this machine needs besides: ports. Stands behind the page's configuration.</param>
-    /// <param name="map">Addresses and ports of the page by those of the test.</param>
+    /// <summary>Follows the page, and waits until Dovecot listens.</summary>
+    /// <param name="folder">
+    /// The folder with the server's <c>tls.crt</c> and <c>tls.key</c>. The password of the proxies' account is written there to <c>master.password</c>.
+    /// </param>
+    /// <param name="own">Extra settings that the test needs, such as ports. They are appended to the page's configuration.</param>
+    /// <param name="map">Replaces the page's addresses and ports with those of the test.</param>
     public static async Task<PageDovecot> StartAsync(string folder, string own, Func<string, string> map)
     {
         await File.WriteAllTextAsync(Path.Combine(folder, "own.conf"), own);

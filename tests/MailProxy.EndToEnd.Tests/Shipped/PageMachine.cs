@@ -5,14 +5,15 @@ using MailProxy.EndToEnd.Tests.Rig;
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
 /// <summary>
-/// Two machines for a page whose commands are run as they stand, with their names, addresses and standard ports. One is for the proxy. The other is
-/// <c>dovecot.example.org</c> (192.0.2.7), with a certificate that it signed itself and one user, <c>alice@example.org</c>, with the password <c>secret</c>.
+/// Two machines on which the commands of a documentation page run unchanged, with the page's names, addresses and standard ports. One machine is for the proxy.
+/// The other is <c>dovecot.example.org</c> (192.0.2.7). It has a self-signed certificate and one user, <c>alice@example.org</c>, with the password
+/// <c>secret</c>.
 /// </summary>
 internal static class PageMachine
 {
     /// <summary>Runs the commands and writes the files of a page, one after the other. Each command must succeed. Returns what they print.</summary>
-    /// <param name="folder">For what the Dovecot keeps.</param>
-    /// <param name="before">What the reader has already, as commands.</param>
+    /// <param name="folder">The folder for Dovecot's files.</param>
+    /// <param name="before">Commands that set up what the page assumes the reader already has.</param>
     public static async Task<string> FollowAsync(string folder, string before, IEnumerable<PageBlock> blocks)
     {
         ForeignProgram.Require("dovecot", "curl", "openssl", "ip");

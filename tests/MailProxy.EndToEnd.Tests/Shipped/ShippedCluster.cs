@@ -12,36 +12,34 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
 /// <summary>
-/// What an operator gets who follows the documentation: deploy/haproxy/haproxy.cfg in front of two proxies, one by config/proxy.json and one by
-/// config/proxy-dovecot.json, and behind them the Dovecot of docs/dovecot.md. Only names, addresses, ports and certificates are the test's.
+/// The cluster that results from following the documentation. deploy/haproxy/haproxy.cfg is in front of two proxies, configured by config/proxy.json and
+/// config/proxy-dovecot.json. Behind them is the Dovecot of docs/dovecot.md. The test changes only names, addresses, ports and certificates.
 /// </summary>
 public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
 {
-    /// <summary>Two proxies, each at an address of its own, because HAProxy checks all at one port.</summary>
+    /// <summary>Each proxy has its own address, because HAProxy sends all health checks to the same port.</summary>
     private static readonly string[] Addresses = ["127.0.2.11", "127.0.2.12"];
 
     private readonly TempDirectory _folder = new();
     private EmbeddedConsulAgent? _agent;
     private int _base;
 
-    /// <summary>Users of the directory; everybody's password is <c>secret</c>.</summary>
+    /// <summary>The users of the directory. Each has the password <c>secret</c>.</summary>
     internal static readonly string[] Users = ["alice@example.org", "o'brien@example.org", "bob@example.org", "bob+shop@example.org", "carol@example.org"];
 
-    /// <summary>The store; null: this machine does not allow what the page does.</summary>
+    /// <summary>The store, or null if this machine cannot run the documentation's commands.</summary>
     internal PageDovecot? Dovecot { get; private set; }
 
-    /// <summary>The proxies.</summary>
     internal IReadOnlyList<MailProxyProcess> Proxies { get; private set; } = [];
 
-    /// <summary>The balancer.</summary>
     internal ShippedHaProxy? Balancer { get; private set; }
 
     public string Authority => _folder.File("stores-ca.pem");
 
-    /// <summary>The balancer's, by their standard numbers.</summary>
+    /// <summary>Returns the port that the load balancer uses in place of a standard port.</summary>
     public int Port(int standard) => _base + standard;
 
-    /// <summary>The same at the first proxy, past the balancer.</summary>
+    /// <summary>Returns the first proxy's endpoint for a standard port, to bypass the load balancer.</summary>
     internal IPEndPoint PastTheBalancer(int standard) => new(IPAddress.Parse(Addresses[0]), Port(standard));
 
     public async ValueTask InitializeAsync()

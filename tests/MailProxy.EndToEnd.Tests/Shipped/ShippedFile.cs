@@ -5,10 +5,10 @@ internal static class ShippedFile
 {
     private static readonly string Root = FindRoot();
 
-    /// <summary>Where one is.</summary>
+    /// <summary>Returns the path of a file in the repository.</summary>
     public static string Path(params string[] parts) => System.IO.Path.Combine([Root, .. parts]);
 
-    /// <summary>Its text.</summary>
+    /// <summary>Returns the text of a file in the repository.</summary>
     public static string Read(params string[] parts) => File.ReadAllText(Path(parts));
 
     private static string FindRoot()

@@ -3,7 +3,7 @@ using MailProxy.EndToEnd.Tests.Rig;
 
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
-/// <summary>HAProxy with a configuration that is its own from the first line to the last.</summary>
+/// <summary>HAProxy with a complete configuration file, to which the test adds nothing.</summary>
 internal sealed class ShippedHaProxy : WatchedProcess
 {
     private ShippedHaProxy(ProcessStartInfo start)
@@ -11,7 +11,7 @@ internal sealed class ShippedHaProxy : WatchedProcess
     {
     }
 
-    /// <summary>Ends when its ports are open.</summary>
+    /// <summary>Starts HAProxy, and waits until its ports are open.</summary>
     public static async Task<ShippedHaProxy> StartAsync(string file, string configuration)
     {
         await File.WriteAllTextAsync(file, configuration);

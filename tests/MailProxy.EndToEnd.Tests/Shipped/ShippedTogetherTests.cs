@@ -11,7 +11,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
-/// <summary>The files and pages that operators start from fit together.</summary>
+/// <summary>Checks that the shipped configuration files and the documentation work together.</summary>
 public sealed class ShippedTogetherTests(ShippedCluster cluster) : IClassFixture<ShippedCluster>
 {
     private const string Alice = "alice@example.org";
@@ -135,7 +135,7 @@ public sealed class ShippedTogetherTests(ShippedCluster cluster) : IClassFixture
         Assert.All(lines, line => Assert.Contains(",UP,", line, StringComparison.Ordinal));
         Assert.Equal(0, cluster.Balancer.CountOf("proxy-1 is DOWN") + cluster.Balancer.CountOf("proxy-2 is DOWN"));
 
-        // How many files a process may open is this machine's affair.
+        // Ignore the warning about the limit of open files, which depends on this machine.
         Assert.DoesNotContain(
             cluster.Proxies.SelectMany(proxy => proxy.Output.Split('\n')),
             line => line.Contains("\"@l\":", StringComparison.Ordinal) && !line.Contains("LimitNOFILE", StringComparison.Ordinal));
@@ -147,7 +147,7 @@ public sealed class ShippedTogetherTests(ShippedCluster cluster) : IClassFixture
         Assert.SkipWhen(cluster.Dovecot is null, "the page makes users and writes below /etc: that takes root, and mounts of one's own");
     }
 
-    // Either proxy may have had it.
+    // Either proxy may have logged the line.
     private async Task SeeAsync(string text, string also) =>
         Assert.Contains(also, await await Task.WhenAny(cluster.Proxies.Select(proxy => proxy.SeeAsync(text))), StringComparison.Ordinal);
 

@@ -28,7 +28,7 @@ internal sealed class Collector : IAsyncDisposable
 
     public Uri Url => new(_application.Urls.Single());
 
-    /// <summary>The spans so far, with their trace, id and parent in hex.</summary>
+    /// <summary>The spans received so far, with their trace id, span id and parent id in hex.</summary>
     public ConcurrentQueue<(string Trace, string Id, string Parent, string Name)> Spans { get; } = new();
 
     public ConcurrentDictionary<string, bool> Metrics { get; } = new();
@@ -59,7 +59,7 @@ internal sealed class Collector : IAsyncDisposable
 
     private async Task TakeGrpcAsync(HttpContext context)
     {
-        // Five octets come before the message: whether it is compressed, and its length.
+        // A gRPC message has a prefix of five octets: the compression flag and the length.
         var body = await BodyOfAsync(context);
         var isTrace = context.Request.Path == GrpcPath + "trace.v1.TraceService/Export";
         var isKnown = isTrace || context.Request.Path == GrpcPath + "metrics.v1.MetricsService/Export";

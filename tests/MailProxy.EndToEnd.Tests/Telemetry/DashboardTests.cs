@@ -11,7 +11,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Telemetry;
 
-/// <summary>The shipped alerts and dashboards: Prometheus' own checker reads the alerts, and each panel of a dashboard finds data of a cluster.</summary>
+/// <summary>Tests the shipped alerts and dashboards. promtool checks the alerts, and each dashboard panel must find data from a real cluster.</summary>
 [Collection(nameof(DevClusterCollection))]
 public sealed partial class DashboardTests(DevClusterFixture cluster)
 {
@@ -47,7 +47,7 @@ public sealed partial class DashboardTests(DevClusterFixture cluster)
         Assert.True(missing.Count > 25);
         var user = cluster.TakeUser();
 
-        // A rate needs two values, and a quantile needs logins between them.
+        // A rate needs two samples, and a quantile needs logins between them.
         for (var second = 0; second < 60 && missing.Count > 0; second++)
         {
             await UseAsync(user);
@@ -81,11 +81,11 @@ public sealed partial class DashboardTests(DevClusterFixture cluster)
         ];
     }
 
-    // What Grafana puts in for its variables.
+    // Substitutes the variables as Grafana does.
     private static string Fill(string expression) => expression.Replace("$__rate_interval", "1m", StringComparison.Ordinal)
         .Replace("$store", ".*", StringComparison.Ordinal).Replace("$proxy", ".*", StringComparison.Ordinal);
 
-    // Logins, one of them with a wrong password, an HTTP request and a message.
+    // Generates traffic: a login, a login with a wrong password, an HTTP request and a message.
     private async Task UseAsync(string user)
     {
         foreach (var password in new[] { "secret", "wrong" })

@@ -6,7 +6,7 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Telemetry;
 
-/// <summary>Debian's Prometheus, which reads the metrics of a node each second.</summary>
+/// <summary>Debian's Prometheus, which scrapes a node's metrics every second.</summary>
 internal sealed class PrometheusServer : WatchedProcess
 {
     private readonly HttpClient _http = new();
@@ -36,7 +36,7 @@ internal sealed class PrometheusServer : WatchedProcess
         return server;
     }
 
-    /// <summary>Returns the present values of a query, without those that are not a number.</summary>
+    /// <summary>Returns the current values of a query, except NaN.</summary>
     public async Task<IReadOnlyList<double>> QueryAsync(string query)
     {
         var url = string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{_port.Port}/api/v1/query?query={Uri.EscapeDataString(query)}");

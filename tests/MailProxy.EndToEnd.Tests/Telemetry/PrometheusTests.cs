@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Telemetry;
 
-/// <summary>Prometheus' own checker reads the metrics of a node that has served mail.</summary>
+/// <summary>promtool checks the metrics of a node that has served mail.</summary>
 [Collection(nameof(DevClusterCollection))]
 public sealed partial class PrometheusTests(DevClusterFixture cluster)
 {
@@ -41,7 +41,7 @@ public sealed partial class PrometheusTests(DevClusterFixture cluster)
 
         Assert.DoesNotContain(user, text, StringComparison.Ordinal);
 
-        // Each metric is in the manual, under its name in the code.
+        // docs/telemetry.md must list each metric, under the name that it has in the code.
         var documented = MetricName().Matches(ShippedFile.Read("docs", "telemetry.md")).Select(name => name.Groups[1].Value.Replace('.', '_')).ToList();
         Assert.All(OwnMetric().Matches(text), metric => Assert.Contains(documented, name => metric.Groups[1].Value.StartsWith(name, StringComparison.Ordinal)));
     }

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Telemetry;
 
-/// <summary>Metrics and traces reach an OpenTelemetry collector, and a login's trace goes on in the service that checks the password.</summary>
+/// <summary>Metrics and traces reach an OpenTelemetry collector, and a login's trace continues in the service that checks the password.</summary>
 public sealed class TelemetryExportTests : IDisposable
 {
     private readonly TempDirectory _folder = new();
@@ -34,7 +34,7 @@ public sealed class TelemetryExportTests : IDisposable
                 await client.SeeAsync("a OK");
             }
 
-            // What was not sent yet is sent at the end.
+            // The proxy flushes its remaining telemetry when it shuts down.
             proxy.Process.Interrupt();
             Assert.True(await proxy.Process.ExitAsync() == 0, proxy.Process.Output);
             Assert.DoesNotContain("Telemetry does not reach", proxy.Process.Output, StringComparison.Ordinal);

@@ -7,7 +7,9 @@ internal static class ConversationChecks
 {
     private static readonly int[] PieceSizes = [1, 2, 3, 5, 7, 30, int.MaxValue];
 
-    /// <summary>Checks the stand after each step, for pieces of all sizes: B for boundary, "-" for busy, O for opaque.</summary>
+    /// <summary>
+    /// Checks the conversation's state after each step, with the data cut into pieces of each size. B means boundary, "-" busy, and O opaque.
+    /// </summary>
     public static void Stands<T>(string script, string expected)
         where T : struct, IConversation
     {

@@ -5,7 +5,7 @@ namespace MailProxy.Protocols.Tests.Conversations;
 
 public sealed class Pop3ConversationTests
 {
-    // The goodbye answers a command that is held back, so each script ends with an extra command.
+    // POP3 has no unsolicited responses. The proxy's closing message answers a command that it holds back, so each script ends with an extra command.
     [Theory]
     [InlineData("C: STAT\\r\\n\nS: |+OK 0 0\\r\\n|\nC: NOOP\\r\\n\nS: +OK\\r\\n|\nC: NOOP\\r\\n")]
     [InlineData("C: RETR 1\\r\\n\nS: |+OK 12 octets\\r\\nx\\r\\n..\\r\\n.y\\r\\n.\\r\\n|\nC: NOOP\\r\\n")]

@@ -4,8 +4,8 @@ using MailProxy.Protocols.Conversations;
 namespace MailProxy.Protocols.Tests.Conversations;
 
 /// <summary>
-/// A conversation as text. Each line begins with <c>C:</c> or <c>S:</c>, followed by Latin-1 text with <c>\r</c> and <c>\n</c> as escapes. A bar in the store's
-/// text marks a place where a goodbye may be sent.
+/// A conversation as text. Each line begins with <c>C:</c> or <c>S:</c>, followed by Latin-1 text with <c>\r</c> and <c>\n</c> as escapes. A "|" in the store's
+/// text marks a boundary: a position where the proxy may insert its closing message, such as BYE.
 /// </summary>
 internal sealed class Script
 {
@@ -37,13 +37,13 @@ internal sealed class Script
         }
     }
 
-    /// <summary>Octets of both sides.</summary>
+    /// <summary>The total number of octets from client and store.</summary>
     public int Length => _steps.Sum(step => step.Octets.Length);
 
-    /// <summary>The boundaries, as octets of the store before them.</summary>
+    /// <summary>The boundaries, as offsets in the store's data.</summary>
     public IReadOnlySet<int> Boundaries => _boundaries;
 
-    /// <summary>The stand after each step, for pieces of a size.</summary>
+    /// <summary>Returns the conversation's state after each step, with the data cut into pieces of this size.</summary>
     public List<ConversationStand> Stands<T>(int pieceSize)
         where T : struct, IConversation
     {
@@ -62,7 +62,7 @@ internal sealed class Script
         return stands;
     }
 
-    /// <summary>Ends the conversation after a number of octets. Returns how many octets went to the client, and the last stand.</summary>
+    /// <summary>Ends the conversation after a number of octets. Returns how many octets went to the client, and the final state.</summary>
     public (int ToClient, ConversationStand Stand) EndAt<T>(int position, int pieceSize)
         where T : struct, IConversation
     {
@@ -97,7 +97,7 @@ internal sealed class Script
     private static int Show<T>(ref T conversation, bool isFromClient, ReadOnlySpan<byte> octets)
         where T : struct, IConversation
     {
-        // Octets that may pass unseen do so, except the last one, as in large transfers.
+        // As in large transfers, skip the octets that the tracker does not need to inspect. The last of them is always inspected.
         var unseen = isFromClient ? conversation.UnseenFromClient : conversation.UnseenFromStore;
         if (unseen > octets.Length)
         {

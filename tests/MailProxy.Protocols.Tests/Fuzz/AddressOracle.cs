@@ -11,7 +11,7 @@ internal static partial class AddressOracle
     /// <summary>IPv6-full, IPv6-comp, IPv6v4-full or IPv6v4-comp.</summary>
     public static bool IsIPv6(string text)
     {
-        // An IPv4 tail stands for two groups.
+        // An IPv4 address at the end counts as two groups.
         var colon = text.LastIndexOf(':');
         var tail = text[(colon + 1)..];
         if (colon >= 0 && tail.Contains('.'))

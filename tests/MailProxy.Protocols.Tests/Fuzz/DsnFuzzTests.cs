@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.Protocols.Tests.Fuzz;
 
-/// <summary>The parameters of RFC 3461, compared with regular expressions.</summary>
+/// <summary>Fuzzes the DSN parameters of RFC 3461, with regular expressions as the oracle.</summary>
 public sealed partial class DsnFuzzTests
 {
     private static readonly string[] Words =

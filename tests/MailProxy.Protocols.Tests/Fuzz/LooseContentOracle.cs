@@ -3,10 +3,12 @@ using System.Text.RegularExpressions;
 
 namespace MailProxy.Protocols.Tests.Fuzz;
 
-/// <summary>Normalizes submitted mail line by line, with the complete text at hand.</summary>
+/// <summary>A reference implementation that normalizes submitted mail line by line. It sees the whole text at once.</summary>
 internal static partial class LooseContentOracle
 {
-    /// <summary>Returns the content, the end of the message (null if there is none), and whether an end was missed.</summary>
+    /// <summary>
+    /// Returns the content, the end position (null if there is none), and whether a line with only a dot was ignored for lack of CRLFs around it.
+    /// </summary>
     public static (string Content, int? End, bool HasMissedEnd) Read(string text, bool isDotted)
     {
         var content = new StringBuilder();
@@ -33,7 +35,7 @@ internal static partial class LooseContentOracle
             isBehindCrLf = ending.Length > 1;
         }
 
-        // CRs at the end may still become a line end. In BDAT they are one.
+        // Trailing CRs may still become part of a line ending. In BDAT they count as a line ending.
         var rest = text[position..];
         var shown = rest.TrimEnd('\r');
         content.Append(Blanked(Undotted(shown, isDotted))).Append(!isDotted && shown != rest ? "\r\n" : "");

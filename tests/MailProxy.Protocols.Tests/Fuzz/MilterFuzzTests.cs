@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.Protocols.Tests.Fuzz;
 
-/// <summary>Milters' packets and message headers, compared with regular expressions.</summary>
+/// <summary>Fuzzes milter packets and message headers, with regular expressions as the oracle.</summary>
 public sealed class MilterFuzzTests
 {
     private static readonly string[] Words =
@@ -33,7 +33,7 @@ public sealed class MilterFuzzTests
                 Assert.Equal(
                     ReadStatus.NeedMore, MilterPacket.TryRead(RandomCuts.Sequence(octets[..random.Next(expected.Length)], random), Limit, out _, out _));
 
-                // Writing it gives the same octets.
+                // Writing the parsed packet gives the same octets.
                 var written = new ArrayBufferWriter<byte>();
                 MilterPacket.Write(written, packet.Code, packet.Data);
                 Assert.Equal(Latin(octets.AsSpan(0, expected.Length)), Latin(written.WrittenSpan));
@@ -85,7 +85,7 @@ public sealed class MilterFuzzTests
             {
                 Assert.Equal(told, (wanted.Version, (uint)wanted.Actions, (uint)wanted.Steps));
 
-                // Writing it gives the same octets, without the milter's list of macros.
+                // Writing the parsed options gives the same octets, without the milter's list of macros.
                 var written = new ArrayBufferWriter<byte>();
                 wanted.Write(written);
                 Assert.Equal("\0\0\0\x0D" + Latin(octets.AsSpan(0, 13)), Latin(written.WrittenSpan));

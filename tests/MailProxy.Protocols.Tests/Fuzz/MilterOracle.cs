@@ -3,7 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace MailProxy.Protocols.Tests.Fuzz;
 
-/// <summary>libmilter's packets and replies with regular expressions, octets as Latin-1. There is no RFC: see sendmail/libmilter/docs and mfdef.h.</summary>
+/// <summary>
+/// Parses libmilter's packets and replies with regular expressions. Octets are represented as Latin-1. There is no RFC: see sendmail/libmilter/docs and
+/// mfdef.h.
+/// </summary>
 internal static partial class MilterOracle
 {
     /// <summary>The packet at the start of the text, and its length including the length field.</summary>
@@ -21,7 +24,7 @@ internal static partial class MilterOracle
             : (ReadStatus.Done, text[4], text.Substring(5, (int)length - 1), (int)length + 4);
     }
 
-    /// <summary>Null if the reply is invalid.</summary>
+    /// <summary>Parses a reply. Returns null if it is invalid.</summary>
     public static (uint Index, string Text, string More, string Octets)? Reply(char code, string data)
     {
         var match = Form().Match($"{code}{data}");
@@ -30,7 +33,7 @@ internal static partial class MilterOracle
                 match.Groups["octets"].Value);
     }
 
-    /// <summary>Null if there is no agreement.</summary>
+    /// <summary>Returns the negotiated options, or null if the negotiation fails.</summary>
     public static (uint Version, uint Actions, uint Steps)? Agree(char code, string data, uint version, uint actions, uint steps)
     {
         if (code != 'O' || data.Length < 12)
@@ -50,7 +53,7 @@ internal static partial class MilterOracle
         uint.Parse(string.Concat(text.Take(4).Select(octet => ((int)octet).ToString("X2", CultureInfo.InvariantCulture))), NumberStyles.HexNumber,
             CultureInfo.InvariantCulture);
 
-    // Data after verbs without data is ignored, as in libmilter.
+    // If a reply code takes no data, any data after it is ignored, as in libmilter.
     [GeneratedRegex(
         """
         \A(?:

@@ -25,7 +25,8 @@ internal static class PathOracle
     private static readonly Regex NeedsNoQuotes = new($@"\A{DotString}\z");
 
     /// <summary>
-    /// Null if the path is invalid. Otherwise whether it is within the limits of RFC 5321 4.5.3.1, its normal form, and the parameters in order.
+    /// Returns null if the path is invalid. Otherwise returns whether it is within the limits of RFC 5321 4.5.3.1, its normal form, and the parameters in
+    /// order.
     /// </summary>
     public static (bool IsShort, string Address, (string, string)[] Parameters)? Read(byte[] argument, SmtpPathKind kind)
     {

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace MailProxy.Protocols.Tests.Fuzz;
 
-/// <summary>SMTP replies (RFC 5321 4.2.1), line by line.</summary>
+/// <summary>A reference parser for SMTP replies (RFC 5321 4.2.1) that works line by line.</summary>
 internal static partial class ReplyOracle
 {
     public static (ReadStatus Status, int Code, int Length, string[] Lines) Read(string text, int limit)

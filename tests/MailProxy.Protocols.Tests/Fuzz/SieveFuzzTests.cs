@@ -6,10 +6,10 @@ using Xunit;
 
 namespace MailProxy.Protocols.Tests.Fuzz;
 
-/// <summary>ManageSieve's lines of clients and servers, compared with regular expressions.</summary>
+/// <summary>Fuzzes ManageSieve lines from clients and servers, with regular expressions as the oracle.</summary>
 public sealed class SieveFuzzTests
 {
-    // Small, so that mutations exceed them.
+    // The limits are small, so that mutated inputs exceed them.
     private static readonly SieveLimits Limits = new(Octets: 160, Tokens: 8);
 
     private static readonly string[] Words =
@@ -42,11 +42,11 @@ public sealed class SieveFuzzTests
             return $"{status} {Math.Min(expected.Length / 16, 8)}";
         }
 
-        // An incomplete line needs more.
+        // A truncated line must give NeedMore.
         Assert.Equal(
             ReadStatus.NeedMore, SieveLineReader.TryRead(RandomCuts.Sequence(octets[..random.Next(expected.Length)], random), Limits, form, out _, out _));
 
-        // The same tokens in their simplest form are read alike.
+        // Writing the tokens in their simplest form and reading them back must give the same tokens.
         var written =
             string.Join(
                 ' ', expected.Tokens.Select(

@@ -4,7 +4,9 @@ using MailProxy.Protocols.Sieve;
 
 namespace MailProxy.Protocols.Tests.Fuzz;
 
-/// <summary>RFC 5804 4 and 1.3, octets as Latin-1. A token has a letter for its kind, A(tom), T(ext) or a parenthesis, and its value.</summary>
+/// <summary>
+/// A reference parser for RFC 5804 4 and 1.3. Octets are represented as Latin-1. Each token has a value and a kind: A for atom, T for text, or a parenthesis.
+/// </summary>
 internal static partial class SieveOracle
 {
     /// <summary>The line at the start of the text. Length counts the octets read, also for an invalid line.</summary>
@@ -60,7 +62,7 @@ internal static partial class SieveOracle
         }
     }
 
-    /// <summary>Null if the line is no response.</summary>
+    /// <summary>Parses a response. Returns null if the line is not a response.</summary>
     public static (SieveResponseKind Kind, string Code, string CodeText, string Text, string? Value)? Respond(List<(char Kind, string Value)> tokens)
     {
         var shape = string.Concat(tokens.Select(token => token.Kind));
@@ -102,7 +104,7 @@ internal static partial class SieveOracle
     [GeneratedRegex(@"\AT+\z")]
     private static partial Regex Data();
 
-    // Parentheses within a code must be balanced.
+    // Parentheses within a response code must be balanced.
     [GeneratedRegex(@"\AA(?<code>\(A(?:[AT]|(?<open>\()|(?<-open>\)))*(?(open)(?!))\))?(?<text>T)?\z", RegexOptions.ExplicitCapture)]
     private static partial Regex Answer();
 }

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MailProxy.Protocols.Tests.Fuzz;
 
-/// <summary>Messages in random pieces: their end and content. The oracles see the whole text.</summary>
+/// <summary>Feeds messages in random pieces, and checks the detected end and content. The oracles see the whole text at once.</summary>
 public sealed class SmtpDataFuzzTests
 {
     private static readonly string[] Words =
@@ -91,7 +91,7 @@ public sealed class SmtpDataFuzzTests
         var sent = Latin(written.WrittenSpan);
         Assert.Equal(Regex.Replace(whole, @"(?<=\A|\n)\.", "..") + ".\r\n", sent);
 
-        // Even a peer that takes LF for a line end must not see the end too early.
+        // Even a peer that accepts a bare LF as a line ending must not see the end of the message too early.
         Assert.Equal(sent.Length, Regex.Match(sent, @"(?:\A|\n)\.\r?\n").Index + Regex.Match(sent, @"(?:\A|\n)\.\r?\n").Length);
         return $"{written.WrittenCount}";
     });

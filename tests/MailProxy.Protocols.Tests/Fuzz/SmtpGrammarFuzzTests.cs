@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MailProxy.Protocols.Tests.Fuzz;
 
-/// <summary>Everything that fits a single line, compared with regular expressions.</summary>
+/// <summary>Fuzzes the parsers of single SMTP lines, with regular expressions as the oracle.</summary>
 public sealed class SmtpGrammarFuzzTests
 {
     private static readonly string[] Words =
@@ -82,7 +82,7 @@ public sealed class SmtpGrammarFuzzTests
             return $"{status} {path?.Parameters.Count} {path?.Address.Contains('"')} {path?.Address.Contains('[')} {path?.NeedsUtf8} {path?.Address.Length / 16}";
         });
 
-    // Invalid paths become valid, and valid ones stay the same.
+    // The lenient parser repairs invalid paths, and leaves valid paths unchanged.
     [Theory]
     [InlineData(SmtpPathKind.Reverse)]
     [InlineData(SmtpPathKind.Forward)]
@@ -116,7 +116,7 @@ public sealed class SmtpGrammarFuzzTests
         Run(["a.b@c-d.example", "\"a b\\\"\"@x.example", "a@[192.0.2.1]", "a@[IPv6:2001:db8::1]", "d\xC3\xA9j\xC3\xA0@vu.example", "Postmaster", "@r1.x:a@b"],
             static (octets, _) =>
     {
-        // The same as a path in brackets, but without a source route, parameters and Postmaster.
+        // A mailbox has the syntax of a path without its brackets. Source routes, parameters and a bare Postmaster are not allowed.
         var path = PathOracle.Read([.. "TO:<"u8, .. octets, .. ">"u8], SmtpPathKind.Forward);
         var expected = path is { Parameters.Length: 0 } && path.Value.Address.Contains('@') && octets[0] != '@' ? path : null;
         var status = SmtpPath.TryParseMailbox(octets, out var address);
@@ -159,7 +159,7 @@ public sealed class SmtpGrammarFuzzTests
                 Assert.Equal((expected.Code, expected.Length), (reply.Code, (int)buffer.Slice(0, end).Length));
                 Assert.Equal(expected.Lines.Select(line => Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(line))), reply.Lines);
 
-                // Writing it gives a single reply with the same text, except for control characters.
+                // Writing the parsed reply gives a single reply with the same text, except for control characters.
                 var written = Encoding.UTF8.GetBytes(SmtpReplyWriter.Format(reply.Code, reply.Lines));
                 Assert.Equal(ReadStatus.Done, SmtpReply.TryRead(new ReadOnlySequence<byte>(written), int.MaxValue, out var again, out _));
                 Assert.Equal(reply.Lines.Select(line => Regex.Replace(line, @"\p{Cc}", "?")), again!.Lines);

@@ -5,7 +5,7 @@ namespace MailProxy.Protocols.Tests.Fuzz;
 /// <summary>The argument of XCLIENT as Postfix documents it.</summary>
 internal static partial class XclientOracle
 {
-    /// <summary>Null if it is invalid, otherwise the known attributes by name.</summary>
+    /// <summary>Returns the known attributes by name, or null if the argument is invalid.</summary>
     public static IEnumerable<(string Name, string Value)>? Read(string text)
     {
         var match = Whole().Match(text);

@@ -3,12 +3,12 @@ using System.Text.RegularExpressions;
 
 namespace MailProxy.Protocols.Tests.Fuzz;
 
-/// <summary>RFC 3461 4.</summary>
+/// <summary>A reference decoder for xtext (RFC 3461 4).</summary>
 internal static partial class XtextOracle
 {
     private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
 
-    /// <summary>Null if the xtext or its UTF-8 is invalid.</summary>
+    /// <summary>Returns null if the xtext or its UTF-8 is invalid.</summary>
     public static string? Decode(string text)
     {
         if (!Whole().IsMatch(text))

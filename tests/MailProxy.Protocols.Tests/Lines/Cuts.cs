@@ -3,10 +3,10 @@ using System.Text;
 
 namespace MailProxy.Protocols.Tests.Lines;
 
-/// <summary>The ways in which the same octets may arrive.</summary>
+/// <summary>Cuts the same octets into segments in all the ways in which they may arrive.</summary>
 internal static class Cuts
 {
-    /// <summary>Latin-1, so that a test can write every octet.</summary>
+    /// <summary>Uses Latin-1, so that a test can write any octet.</summary>
     public static byte[] Octets(string text) => Encoding.Latin1.GetBytes(text);
 
     public static string Text(ReadOnlySpan<byte> octets) => Encoding.Latin1.GetString(octets);
@@ -15,7 +15,7 @@ internal static class Cuts
 
     public static IEnumerable<ReadOnlySequence<byte>> Of(string text) => Of(Octets(text));
 
-    /// <summary>Whole, cut in two at every place, and one by one.</summary>
+    /// <summary>Returns the octets in one segment, cut in two at every position, and as one segment per octet.</summary>
     public static IEnumerable<ReadOnlySequence<byte>> Of(byte[] octets)
     {
         yield return new ReadOnlySequence<byte>(octets);

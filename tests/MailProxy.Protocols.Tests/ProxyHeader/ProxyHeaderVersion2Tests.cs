@@ -43,7 +43,7 @@ public sealed class ProxyHeaderVersion2Tests
     [InlineData(0x00, 4_080)]
     public void The_rest_of_a_local_header_is_ignored(int family, int length)
     {
-        // The octets are no valid address or TLV.
+        // These octets are not a valid address or TLV.
         var rest = Enumerable.Repeat((byte)0xFF, length).ToArray();
         var buffer = new ReadOnlySequence<byte>([.. Header(0x20, (byte)family, rest), .. "QUIT"u8]);
         Assert.Equal(ReadStatus.Done, ProxyHeaderReader.TryRead(buffer, out var forwarded, out var end));
@@ -95,7 +95,7 @@ public sealed class ProxyHeaderVersion2Tests
     [Fact]
     public void The_checksum_is_verified()
     {
-        // Computed with a separate implementation (reflected polynomial 0x82F63B78) over the header with a zero field.
+        // The checksum is computed by a separate implementation (reflected polynomial 0x82F63B78), over the header with the checksum field set to zero.
         var header = Header(0x21, 0x11, [.. Addresses, 3, 0, 4, 0, 0, 0, 0]);
         var crc = uint.MaxValue;
         foreach (var octet in header)

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.Protocols.Tests.Smtp;
 
-/// <summary>The expected addresses are those in the log of Postfix 3.7 for the same arguments.</summary>
+/// <summary>The expected addresses are what Postfix 3.7 logs for the same arguments.</summary>
 public sealed class LoosePathTests
 {
     [Theory]
@@ -124,7 +124,7 @@ public sealed class LoosePathTests
         Assert.Equal("100", path.Parameters["SIZE"]);
     }
 
-    // Replies to tickets, and returned mail with the recipient in its address (VERP, SRS).
+    // Long local parts occur in replies to ticket systems, and in bounce addresses that encode the recipient (VERP, SRS).
     [Theory]
     [InlineData(65, ReadStatus.Done)]
     [InlineData(244, ReadStatus.Done)]

@@ -10,7 +10,9 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Accept;
 
-/// <summary>A load balancer in front of a listener. Only on sockets: peers on the memory transport have no address that could be trusted.</summary>
+/// <summary>
+/// A load balancer in front of a listener. These tests need sockets, because peers on the memory transport have no address that could be trusted.
+/// </summary>
 public abstract class ProxyHeaderSuite(RigTransport on)
 {
     private static readonly IPEndPoint Client = new(IPAddress.Parse("192.0.2.7"), 52011);
@@ -49,7 +51,7 @@ public abstract class ProxyHeaderSuite(RigTransport on)
         await using var store = await rig.StoreAsync("store-1", 143);
         var client = await rig.ConnectAsync(MailProtocol.Imap, ListenerTlsMode.Implicit);
 
-        // Header and ClientHello arrive together: the TLS bytes must not be lost, nor read as part of the header.
+        // The PROXY header and the ClientHello arrive together. The TLS bytes must not be lost or read as part of the header.
         client.Connection.Transport.Output.Write(Octets(form));
         await client.BecomeEncryptedAsync(rig.ClientTls);
         await client.ExpectAsync("* OK *");
@@ -142,7 +144,7 @@ public abstract class ProxyHeaderSuite(RigTransport on)
         }
         catch (System.Net.Sockets.SocketException)
         {
-            // The connection was closed before the client knew that it was connected.
+            // The proxy closed the connection before the client's connect call returned.
         }
 
         await rig.Log.SeeAsync("peer_not_trusted");

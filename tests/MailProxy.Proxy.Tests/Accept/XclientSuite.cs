@@ -7,7 +7,8 @@ using Xunit;
 namespace MailProxy.Proxy.Tests.Accept;
 
 /// <summary>
-/// Another proxy in front of a listener, which names its client. Only on sockets: peers on the memory transport have no address that could be trusted.
+/// Another proxy in front of a listener names its client by XCLIENT. These tests need sockets, because peers on the memory transport have no address that could
+/// be trusted.
 /// </summary>
 public abstract class XclientSuite(RigTransport on)
 {
@@ -100,7 +101,7 @@ public abstract class XclientSuite(RigTransport on)
         await rig.Log.SeeAsync("client 192.0.2.7:52011, user -");
     }
 
-    // A second client must not take over the first one's login.
+    // Otherwise a second client could take over the first client's login.
     [Fact]
     public async Task Xclient_is_refused_after_login()
     {

@@ -119,7 +119,7 @@ public abstract class FailureLogSuite(RigTransport on)
         return client;
     }
 
-    // The session's own line is at Debug, after its end.
+    // Asserts that the failure has exactly one log line above Debug. It first waits for the Debug line that each session writes at its end.
     private static async Task OneLineAsync(ProxyRig rig, DialogueClient client, LogLevel level, string end)
     {
         await client.EndAsync();

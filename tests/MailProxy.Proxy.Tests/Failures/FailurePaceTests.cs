@@ -30,7 +30,7 @@ public sealed class FailurePaceTests
             ],
             _log.Entries.Select(entry => (entry.Level, entry.Text)));
 
-        // After a minute without failures, the next ones get lines again.
+        // After a minute without failures, new failures are logged individually again.
         _time.Advance(Minute);
         Assert.Equal(2, _log.Entries.Count);
         Assert.Equal(5, LinesOf(ProxyFailure.StoreUnreachable, "store-1", 6));

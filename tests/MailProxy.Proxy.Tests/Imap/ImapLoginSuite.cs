@@ -277,7 +277,7 @@ public abstract class ImapLoginSuite(RigTransport on)
         var client = await rig.ConnectAsync(MailProtocol.Imap);
         await client.ExpectAsync("* OK *");
 
-        // First a store without a listener, then one that is offline by its checks, then a store that does not exist.
+        // First a store that does not listen, then a store that fails its health checks, then a store that does not exist.
         foreach (var user in new[] { "alice", "bob", "erik" })
         {
             await client.SendLineAsync($"a LOGIN {user}@example.org secret");

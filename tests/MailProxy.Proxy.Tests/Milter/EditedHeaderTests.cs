@@ -34,7 +34,7 @@ public sealed class EditedHeaderTests
         Assert.True(header.IsEdited);
     }
 
-    // As Postfix has it.
+    // The positions are the same as in Postfix.
     [Theory]
     [InlineData("0", "X0|Ours|Received|Subject|Received")]
     [InlineData("1", "Ours|X1|Received|Subject|Received")]

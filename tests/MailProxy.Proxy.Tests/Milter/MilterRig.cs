@@ -4,7 +4,7 @@ using MailProxy.Testing;
 
 namespace MailProxy.Proxy.Tests.Milter;
 
-/// <summary>A proxy with milters, and the commands that show them a message.</summary>
+/// <summary>A proxy with milters, and helpers that send it a message.</summary>
 public abstract class MilterRig(RigTransport on)
 {
     private protected ProxyRig Rig(params ScriptedMilter[] milters)

@@ -5,9 +5,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Milter;
 
-/// <summary>
-/// How long a sender waits for the answer to its message. The clock is moved once, to the moment when the answer is due.
-/// </summary>
+/// <summary>Tests how long a sender waits for the reply to its message. Each test advances the clock once, to the moment when the reply is due.</summary>
 public abstract class MilterTimeSuite(RigTransport on) : MilterRig(on)
 {
     private static readonly TimeSpan Little = TimeSpan.FromSeconds(2);
@@ -27,14 +25,14 @@ public abstract class MilterTimeSuite(RigTransport on) : MilterRig(on)
         await first.SeeUntilAsync('E');
         rig.Time.Advance(rig.Milter.MessageTimeout + Little);
 
-        // The first milter may fail; the second must answer.
+        // A failure of the first milter is tolerated. The second is required, and it has no time left.
         await client.ExpectAsync("451 4.7.1 *");
         await store.AssertCutAsync();
         Assert.Equal(
             2, rig.Log.Entries.Count(
                 entry => entry.Text.Contains("all milters together have 50 s for a message (Milter:MessageTimeout)", StringComparison.Ordinal)));
 
-        // The limit was for the message, not for the session.
+        // The timeout ended only the message. The session continues.
         await client.SendLineAsync("NOOP");
         await client.ExpectAsync("250 *");
     }
@@ -86,7 +84,7 @@ public abstract class MilterTimeSuite(RigTransport on) : MilterRig(on)
         await SendAsync(client);
         await store.AssertCutAsync();
 
-        // It does not greet, for less time than a store may take.
+        // The store sends no greeting. The timeout for the message's reply expires before the timeout for the greeting.
         var silent = await listener.AcceptOneAsync();
         rig.Time.Advance(rig.Limits.RelayVerdict + Little);
         await client.ExpectAsync("451 4.4.2 *");

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Milter;
 
-/// <summary>A milter on loopback that records what it is sent, and answers as the test says.</summary>
+/// <summary>A milter on loopback that records what it receives, and answers as the test specifies.</summary>
 internal sealed class ScriptedMilter : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
@@ -26,28 +26,31 @@ internal sealed class ScriptedMilter : IAsyncDisposable
         _accepting = AcceptAsync();
     }
 
-    /// <summary>The address for the configuration.</summary>
+    /// <summary>The milter's address, for the proxy's configuration.</summary>
     public string Address => _listener.LocalEndpoint.ToString()!;
 
-    /// <summary>Steps that it does not want, or does not answer.</summary>
+    /// <summary>The protocol steps that the milter skips or does not answer.</summary>
     public MilterSteps Steps { get; set; }
 
-    /// <summary>The actions that it asks for.</summary>
+    /// <summary>The actions that the milter requests in the negotiation.</summary>
     public MilterActions Actions { get; set; } = (MilterActions)0xFF;
 
-    /// <summary>The replies to a command (by its letter): packets, each a letter with its data. Empty: no reply. Not set: <c>c</c>, continue.</summary>
+    /// <summary>
+    /// The reply packets for each command letter. Each packet is a letter followed by its data. An empty array means no reply. The default is <c>c</c>
+    /// (continue).
+    /// </summary>
     public Dictionary<char, string[]> Answers { get; } = [];
 
-    /// <summary>After this command it closes the connection.</summary>
+    /// <summary>The command after which the milter closes the connection.</summary>
     public char DiesOn { get; set; }
 
-    /// <summary>Connections so far.</summary>
+    /// <summary>The number of connections so far.</summary>
     public int Connections { get; private set; }
 
-    /// <summary>The next packet that it got, with bars for NULs, without macros.</summary>
+    /// <summary>Returns the next packet that the milter received, with "|" for each NUL. Macro packets are skipped.</summary>
     public async Task<string> SeeAsync() => await _seen.Reader.ReadAsync().AsTask().WaitAsync(Patience);
 
-    /// <summary>All packets up to a command.</summary>
+    /// <summary>Returns all packets up to and including this command.</summary>
     public async Task<IReadOnlyList<string>> SeeUntilAsync(char command)
     {
         var seen = new List<string>();

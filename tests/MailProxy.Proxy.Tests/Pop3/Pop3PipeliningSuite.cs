@@ -4,10 +4,10 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Pop3;
 
-/// <summary>A POP3 store with frequent logins is asked whether it accepts USER and PASS together (RFC 2449 6.6).</summary>
+/// <summary>If a POP3 store gets frequent logins, the proxy asks whether it may pipeline USER and PASS (RFC 2449 6.6).</summary>
 public abstract class Pop3PipeliningSuite(RigTransport on)
 {
-    // Pop3Pipelining asks at the tenth login.
+    // Pop3Pipelining asks for the store's capabilities at the tenth login.
     private const int Before = 9;
 
     private const string Offered = "+OK\r\nUIDL\r\nPIPELINING\r\n.\r\n";
@@ -64,7 +64,7 @@ public abstract class Pop3PipeliningSuite(RigTransport on)
         }
     }
 
-    // Another server now answers at this address. It discards commands that come too early, or closes.
+    // A different server has taken over this address. It discards pipelined commands, or closes the connection.
     [Theory]
     [InlineData("+OK\r\n")]
     [InlineData("")]
@@ -101,7 +101,7 @@ public abstract class Pop3PipeliningSuite(RigTransport on)
         }
     }
 
-    // The password must not have come together with the name.
+    // The store refuses USER. The proxy must not have pipelined PASS with it.
     private static async Task BeRefusedAfterTheNameAsync(ProxyRig rig, ScriptedStore store)
     {
         var (client, proxy) = await BeginAsync(rig, store);

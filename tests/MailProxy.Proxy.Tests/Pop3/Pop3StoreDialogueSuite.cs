@@ -17,7 +17,7 @@ namespace MailProxy.Proxy.Tests.Pop3;
 /// <summary>Tests the store dialogue directly, because clients on the memory transport have no IP address to send.</summary>
 public abstract class Pop3StoreDialogueSuite(RigTransport on)
 {
-    // As Dovecot does it: XCLIENT is offered in the greeting, before STLS, and not in CAPA.
+    // Like Dovecot, the store offers XCLIENT in its greeting before STLS, and not in CAPA.
     [Theory]
     [InlineData("+OK Updated")]
     [InlineData("-ERR You are not from trusted IP")]
@@ -56,7 +56,7 @@ public abstract class Pop3StoreDialogueSuite(RigTransport on)
         Assert.True((await welcome).IsDone);
     }
 
-    // The dialogue until STLS has finished.
+    // Runs the dialogue until STLS has finished.
     private static async Task<(Task<Outcome<StoreWelcome>> Welcome, DialogueClient Store)> StartAsync(ProxyRig rig, string greeting)
     {
         var listener = await rig.StoreAsync("store-1", 110);

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Relay;
 
-/// <summary>Idle connections to stores.</summary>
+/// <summary>Tests the reuse of idle connections to stores.</summary>
 public abstract class IdleConnectionSuite(RigTransport on)
 {
     [Fact]
@@ -16,7 +16,7 @@ public abstract class IdleConnectionSuite(RigTransport on)
         await NameAliceAsync(client);
         await proxy.ExpectAsync("MAIL FROM:<me@example.net>");
 
-        // Both commands came before the first reply (RFC 2920 3.1).
+        // The proxy pipelines both commands before the first reply (RFC 2920 3.1).
         await proxy.ExpectAsync("RCPT TO:<alice@example.org>");
         await proxy.SendAsync("250 2.1.0 OK\r\n250 2.1.5 OK\r\n");
         await FinishAsync(client, proxy);
@@ -80,7 +80,7 @@ public abstract class IdleConnectionSuite(RigTransport on)
         await proxy.ExpectGoneAsync();
     }
 
-    // One message for Alice, on a new connection; the client stays connected.
+    // Delivers one message to Alice on a new connection. The client stays connected.
     private static async Task<(DialogueClient Client, DialogueClient Store)> DeliverAsync(ProxyRig rig, ScriptedStore store)
     {
         var client = await rig.ConnectAsync(MailProtocol.Mx);
@@ -93,7 +93,7 @@ public abstract class IdleConnectionSuite(RigTransport on)
         await FinishAsync(client, proxy);
         await client.SendLineAsync("NOOP");
 
-        // When the next command is answered, the connection is idle.
+        // Once this NOOP is answered, the connection to the store is idle.
         await client.ExpectAsync("250 *");
         return (client, proxy);
     }

@@ -7,8 +7,8 @@ using Xunit;
 namespace MailProxy.Proxy.Tests.Relay;
 
 /// <summary>
-/// One message for 50 recipients on three stores, of which one reads slowly and one dies at half of it, over sockets. Small (8 MB, 2 MB/s) with the other
-/// tests; with MAILPROXY_SCALE=1 100 MB at 100 kB/s, which takes 17 minutes; the figures of docs/performance.md.
+/// Sends one message over sockets to 50 recipients on three stores. One store reads slowly, and one dies halfway through. Normally the message has 8 MB and is
+/// read at 2 MB/s. With MAILPROXY_SCALE=1 it has 100 MB and is read at 100 kB/s. That takes 17 minutes, and gives the figures in docs/performance.md.
 /// </summary>
 [Collection(nameof(SoakCollection))]
 public sealed class LargeMessageTests(ITestOutputHelper output)
@@ -19,7 +19,7 @@ public sealed class LargeMessageTests(ITestOutputHelper output)
     private static readonly int Size = IsFull ? 100_000_000 : 8_000_000;
     private static readonly int Pace = IsFull ? 100_000 : 2_000_000;
 
-    // Memory after a full collection, minus that before the message: the transaction, the buffers of the test itself, and the pools.
+    // The limit for the heap's growth during the message, measured after a full GC. It includes the transaction, the test's own buffers, and the pools.
     private static readonly long MostMemory = 2 * 1024 * 1024;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);
@@ -43,7 +43,7 @@ public sealed class LargeMessageTests(ITestOutputHelper output)
         var talk = new MailSender(await rig.ConnectAsync(isLmtp ? MailProtocol.Lmtp : MailProtocol.Mx), isLmtp, static reply => reply) { Patience = Patience };
         await talk.OpenAsync();
 
-        // Creates everything that is made only once, before the measurement.
+        // Warm up, so that one-time allocations are not measured.
         Assert.All(await talk.SendAsync([.. numbers.Select(ManyUsers.AddressOf)], "a small one", 100_000), code => Assert.Equal(250, code));
         dying.Break(StoreStep.MidData, StoreTrouble.Resets, after: Size / 2);
         var (heap, resident) = (GC.GetTotalMemory(forceFullCollection: true), ResidentNow());
@@ -66,7 +66,7 @@ public sealed class LargeMessageTests(ITestOutputHelper output)
             var isLost = users.StoreOf(number) == 2;
             Assert.Equal(isLmtp && !isLost ? 250 : 451, codes[number]);
 
-            // By SMTP no store gets the end of a message that must be repeated.
+            // With SMTP, the sender must repeat the message for all recipients, so no store gets the final dot.
             Assert.Equal(isLmtp && !isLost ? 1 : 0, stores[users.StoreOf(number) - 1].CopiesOf(ManyUsers.AddressOf(number), "the large one"));
         }
 

@@ -56,7 +56,7 @@ public sealed class PartialDeliveriesTests
         _time.Advance(TimeSpan.FromHours(20));
         Assert.False(deliveries.Has(Sender, First, Alice));
 
-        // The expired entry is removed, too.
+        // The expired entry is also removed from memory.
         deliveries.Remember(Sender, Second, [Alice]);
         deliveries.Forget(Sender, Second, [Alice]);
         Assert.True(deliveries.IsEmpty);

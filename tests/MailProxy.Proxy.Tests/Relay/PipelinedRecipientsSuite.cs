@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Relay;
 
-/// <summary>Recipients that the client names together (RFC 2920).</summary>
+/// <summary>Recipients that the client pipelines (RFC 2920).</summary>
 public abstract class PipelinedRecipientsSuite(RigTransport on)
 {
     [Fact]
@@ -50,7 +50,7 @@ public abstract class PipelinedRecipientsSuite(RigTransport on)
         await using var second = await rig.StoreAsync("store-2", 24);
         var client = await OpenAsync(rig);
 
-        // The quick store has an idle connection from an earlier message, so that moving the clock below ends no limit there.
+        // Give the quick store an idle connection from an earlier message, so that advancing the clock below triggers no timeout there.
         await client.SendAsync("MAIL FROM:<me@example.net>\r\nRCPT TO:<bob@example.org>\r\nDATA\r\n");
         var quick = await second.AcceptLmtpAsync();
         await quick.TakeRecipientAsync("bob@example.org");
@@ -90,7 +90,7 @@ public abstract class PipelinedRecipientsSuite(RigTransport on)
         await accepted[2].ExpectAsync("RCPT TO:<carl@example.org>");
         await accepted[2].SendLineAsync("452 4.2.2 full");
 
-        // The first store does not answer before the second is done.
+        // The first store does not answer until the second is done.
         await accepted[0].ExpectAsync("RSET");
         await accepted[1].ExpectAsync("RSET");
         await accepted[1].SendLineAsync("250 OK");
@@ -163,7 +163,7 @@ public abstract class PipelinedRecipientsSuite(RigTransport on)
         await client.SendLineAsync("RSET");
         await client.ExpectAsync("250 *");
 
-        // Otherwise an alias on both stores could never get mail.
+        // A first recipient may span several stores. Otherwise an alias with members on both stores could never get mail.
         await client.SendAsync("MAIL FROM:<me@example.net>\r\nRCPT TO:<team@example.org>\r\nRCPT TO:<alice@example.org>\r\n");
         (var one, two) = await StoreScripts.AcceptLmtpAsync(first, second);
         await one.TakeRecipientAsync("alice@example.org");

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Relay;
 
-/// <summary>ESMTP extensions: what is offered, and what each store gets.</summary>
+/// <summary>Tests which ESMTP extensions the proxy offers, and what each store gets.</summary>
 public abstract class RelayExtensionSuite(RigTransport on)
 {
     private const string Plain = "250-store\r\n250 PIPELINING\r\n";

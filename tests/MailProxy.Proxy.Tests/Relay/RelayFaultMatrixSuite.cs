@@ -7,8 +7,8 @@ using Xunit;
 namespace MailProxy.Proxy.Tests.Relay;
 
 /// <summary>
-/// A store breaks at every step in every way, with one recipient and with two at different stores, by SMTP and LMTP. Recipients whose mail was accepted have it
-/// once, the others do not, the sender's repeat completes it, and no connection remains.
+/// A store fails at every step in every way, by SMTP and LMTP, with one recipient and with two at different stores. Each accepted recipient must have the
+/// message once, and the others not at all. The sender's retry must complete the delivery, and no connection may remain.
 /// </summary>
 public abstract class RelayFaultMatrixSuite(RigTransport on)
 {
@@ -17,7 +17,7 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
     private const string First = "the first";
     private const string Second = "the second";
 
-    // More than a connection in memory holds, so that a store that does not read is found before the end.
+    // More than an in-memory connection can buffer, so that the proxy notices a store that does not read before the message ends.
     private const int LongMessage = 200 * 1024;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
@@ -51,7 +51,7 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
     {
         await using var rig = new ProxyRig(on);
 
-        // The sender's limits must not end while the clock runs for a store.
+        // The sender's timeouts must not expire while the test advances the clock to time out a store.
         rig.Limits.RelayIdle = rig.Limits.RelayEnvelope = rig.Limits.RelayMessage = TimeSpan.FromHours(20);
         string[] offers = ["PIPELINING", "8BITMIME", .. isChunked ? ["CHUNKING"] : Array.Empty<string>()];
         rig.Router.AddStore("store-1", step == StoreStep.Tls ? StoreTlsMode.StartTls : StoreTlsMode.None);
@@ -67,7 +67,7 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
             _ => rig.Limits.StoreLogin / 8,
         };
 
-        // The clock moves only while the broken store hangs and the good one has nothing to do, so no other limit ends.
+        // Advance the clock only while the broken store hangs and the good store is idle, so that no other timeout expires.
         async Task<string> HearAsync(Task<string> reply)
         {
             if (isStalling)
@@ -128,7 +128,7 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
         Assert.InRange(codes[0], 400, 499);
         if (codes.Count > 1)
         {
-            // By SMTP all accepted recipients share one verdict.
+            // With SMTP, all accepted recipients share one reply to the message.
             var isJoint = !isLmtp && step >= StoreStep.Data;
             Assert.Equal(isJoint ? 451 : 250, codes[1]);
         }
@@ -142,12 +142,12 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
         }
         else if (step == StoreStep.Data)
         {
-            // If the fault is known before the end, no store gets the message.
+            // If the fault is known before the end of the message, no store gets the message.
             Assert.Equal(0, copies);
         }
     }
 
-    // Idle connections are closed after some time.
+    // Advances the clock until the proxy closes its idle connections.
     private static async Task RestAsync(ProxyRig rig, Task until)
     {
         var since = TimeProvider.System.GetTimestamp();
@@ -167,7 +167,7 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
         {
             usage = (rig.Transport as LinuxTransport)?.Usage;
 
-            // Two reactors watch each of the three listeners.
+            // Each of the two reactors watches the three listeners, which makes 6.
             if (bad.Live + good.Live + rig.Node.Limits.Count == 0 && (usage is null || usage is { Watched: 6, BuffersRented: 0 }))
             {
                 return;

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Relay;
 
-/// <summary>Mail to other domains: aliases with members there, and the login at the relay.</summary>
+/// <summary>Mail to other domains: aliases with external members, and the proxy's login at the smarthost.</summary>
 public abstract class RelayOutsideSuite(RigTransport on)
 {
     private const string Team = "team@example.org";
@@ -136,7 +136,7 @@ public abstract class RelayOutsideSuite(RigTransport on)
         return smarthost;
     }
 
-    // Up to the relay's EHLO reply after TLS.
+    // Runs the dialogue up to the smarthost's EHLO reply after TLS.
     private static async Task<DialogueClient> DialAsync(ProxyRig rig, string offer)
     {
         var smarthost = await SmarthostAsync(rig);

@@ -7,7 +7,7 @@ namespace MailProxy.Proxy.Tests.Relay;
 /// <summary>A store that reads a message slowly, but never stops for too long.</summary>
 public abstract class RelayPaceSuite(RigTransport on)
 {
-    // Fifty reads of a store that reads 16 KiB at once.
+    // A store that reads 16 KiB at a time needs fifty reads for this.
     private const int Filling = 800 * 1024;
 
     [Theory]
@@ -19,10 +19,10 @@ public abstract class RelayPaceSuite(RigTransport on)
         await using var rig = new ProxyRig(on);
         rig.Limits.RelayPace = pace;
 
-        // The limit for the whole message is not tested here, and must not end on a busy machine.
+        // The timeout for the whole message is not tested here, and must not expire on a busy machine.
         rig.Limits.RelayVerdict = TimeSpan.FromHours(20);
 
-        // Only the slow store's reads move the clock, so no other limit can end on a busy machine.
+        // Only the slow store's reads advance the clock, so no other timeout can expire on a busy machine.
         async ValueTask ReadSlowlyAsync(long octets, CancellationToken stop)
         {
             await Beat.WaitAsync(5, stop);

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Relay;
 
-/// <summary>Messages that their sender repeats, because it did not get 250.</summary>
+/// <summary>Messages that the sender sends again because it did not get a 250.</summary>
 public abstract class RelayRepeatSuite(RigTransport on)
 {
     private const string Message = "Subject: disk is full\r\n\r\n/var 100%\r\n.\r\n";
@@ -99,7 +99,7 @@ public abstract class RelayRepeatSuite(RigTransport on)
     [Fact]
     public async Task A_client_that_closed_before_the_answer_will_repeat_but_not_a_client_that_still_reads()
     {
-        // Connections in memory have no reset, so both clients look the same.
+        // In-memory connections have no reset, so the proxy cannot tell the two clients apart.
         Assert.SkipWhen(on == RigTransport.Memory, "needs sockets");
         foreach (var isListening in (bool[])[true, false])
         {
@@ -145,7 +145,7 @@ public abstract class RelayRepeatSuite(RigTransport on)
         await proxy.SendAsync("250 2.1.5 stored\r\n552 5.2.2 Mailbox full\r\n");
         await client.ExpectAsync("451 4.4.0 *");
 
-        // The full mailbox gets a separate transaction. The other recipient has the message, so the store does not get its end.
+        // On the retry, the full mailbox is deferred to a separate transaction. Alice already has the message, so the store does not get its final dot.
         await client.SendAsync("MAIL FROM:<me@example.net>\r\nRCPT TO:<alice@example.org>\r\nRCPT TO:<postmaster@example.org>\r\n");
         await proxy.ExpectAsync("MAIL FROM:<me@example.net>");
         await proxy.SendLineAsync("250 OK");
@@ -161,7 +161,7 @@ public abstract class RelayRepeatSuite(RigTransport on)
         await client.ExpectAsync("250 2.0.0 *");
         await proxy.AssertCutAsync();
 
-        // The sender got 250, so the same message is a new one now.
+        // The sender got a 250, so an identical message counts as a new message.
         await client.SendAsync("MAIL FROM:<me@example.net>\r\nRCPT TO:<alice@example.org>\r\n");
         proxy = await store.AcceptLmtpAsync();
         await proxy.TakeRecipientAsync("alice@example.org");
@@ -188,7 +188,7 @@ public abstract class RelayRepeatSuite(RigTransport on)
         await proxy.SendAsync("250 2.1.5 stored\r\n452 4.2.2 over quota\r\n");
         await client.ExpectAsync("451 4.4.0 *");
 
-        // A recipient that may have the message gets a separate transaction, which can be dropped.
+        // A recipient who may already have the message gets a separate transaction, which the proxy can abort.
         await client.SendAsync(Both);
         var (first, second) = (proxy, store.AcceptLmtpAsync());
         await first.ExpectAsync("MAIL FROM:<me@example.net>");
@@ -253,7 +253,7 @@ public abstract class RelayRepeatSuite(RigTransport on)
             await two.SendLineAsync(attempt == 1 ? "452 4.2.2 over quota" : "250 2.1.5 stored");
             await client.ExpectAsync(attempt == 1 ? "451 4.4.0 *" : "250 2.0.0 *");
 
-            // A mail program repeats it a moment later, with another Date and Message-ID.
+            // A mail program resends the message a moment later, with a different Date and Message-ID.
             rig.Time.Advance(TimeSpan.FromSeconds(5));
         }
 
@@ -281,7 +281,7 @@ public abstract class RelayRepeatSuite(RigTransport on)
         var client = await rig.ConnectAsync(protocol);
         if (on != RigTransport.Memory)
         {
-            // Closes at once, like a real client.
+            // Close the connection at once, like a real client.
             await client.DisposeAsync();
             client = new DialogueClient(await new PortableTransport().ConnectAsync(rig.Server!.BoundEndPoint, CancellationToken.None));
         }
@@ -300,7 +300,7 @@ public abstract class RelayRepeatSuite(RigTransport on)
         return store;
     }
 
-    // Alice is at a store with XREPEAT, Bob at a store without.
+    // Alice's store supports XREPEAT, our LMTP extension for announcing a repeated message. Bob's store does not.
     private async Task<(DialogueClient Client, DialogueClient One, DialogueClient Two, string Attempt)> OpenAsync(
         ProxyRig rig, MailProtocol protocol, ScriptedStore? first = null, params string[] recipients)
     {

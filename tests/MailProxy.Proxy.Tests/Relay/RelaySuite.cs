@@ -48,7 +48,7 @@ public abstract class RelaySuite(RigTransport on)
         await client.SendLineAsync("DATA");
         await proxy.ExpectAsync("DATA");
 
-        // The store has not sent 354 yet, so it gets nothing (RFC 2920 3.1).
+        // The store has not sent 354 yet, so it gets no content (RFC 2920 3.1).
         await client.ExpectAsync("354 *");
         await client.SendAsync("Subject: x\r\n\r\n");
         await client.SendAsync("body\r\n.\r\n");

@@ -12,7 +12,7 @@ internal sealed class Brake(int octetsPerSecond)
     /// <summary>For <see cref="CountingStore.Brake"/>.</summary>
     public async ValueTask WaitAsync(long octets, CancellationToken cancellationToken)
     {
-        // Fewer octets than before: a new message has begun.
+        // A smaller count than at the last call means that a new message has begun.
         _since = octets < _before || _since == 0 ? Stopwatch.GetTimestamp() : _since;
         _before = octets;
         while (Stopwatch.GetElapsedTime(_since).TotalSeconds < (double)octets / octetsPerSecond)

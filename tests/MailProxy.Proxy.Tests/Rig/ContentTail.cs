@@ -9,10 +9,10 @@ internal sealed class ContentTail
 
     private byte[] _tail = [];
 
-    /// <summary>Octets so far.</summary>
+    /// <summary>The number of octets so far.</summary>
     public long Length { get; private set; }
 
-    /// <summary>Without the line end.</summary>
+    /// <summary>The last line, without its line ending.</summary>
     public string LastLine
     {
         get

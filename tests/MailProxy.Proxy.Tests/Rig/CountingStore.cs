@@ -9,9 +9,8 @@ using Microsoft.AspNetCore.Connections;
 namespace MailProxy.Proxy.Tests.Rig;
 
 /// <summary>
-/// An LMTP store that serves by itself, counts the copies that it has acknowledged, and breaks where it is told to, on the first connection that gets
-/// there. A message that it took before from the same sender for the same recipient, with the same body, is acknowledged and not stored again, as by
-/// the reference store.
+/// An LMTP store that runs without a script, and counts the copies that it has acknowledged. It can be told to fail at a step, on the first connection that
+/// reaches the step. Like MailProxy's own store, it acknowledges a duplicate without storing it again. A duplicate has the same sender, recipient and body.
 /// </summary>
 internal sealed class CountingStore : IAsyncDisposable
 {
@@ -32,42 +31,42 @@ internal sealed class CountingStore : IAsyncDisposable
         _serving = ServeAllAsync();
     }
 
-    /// <summary>What it offers behind LHLO, besides STARTTLS.</summary>
+    /// <summary>The extensions in the LHLO reply, apart from STARTTLS.</summary>
     public IReadOnlyList<string> Offers { get; init; } = ["PIPELINING", "8BITMIME", "SIZE 1000000000"];
 
-    /// <summary>For STARTTLS; null: not offered.</summary>
+    /// <summary>The settings for STARTTLS. If null, STARTTLS is not offered.</summary>
     public TlsServerSettings? Tls { get; init; }
 
-    /// <summary>Waits between two pieces of a message, given the octets so far.</summary>
+    /// <summary>Called between two pieces of a message to slow down reading. It gets the number of octets so far.</summary>
     public Func<long, CancellationToken, ValueTask>? Brake { get; init; }
 
-    /// <summary>Connections now.</summary>
+    /// <summary>The number of open connections.</summary>
     public int Live => Volatile.Read(ref _live);
 
-    /// <summary>Ends when the trouble has begun.</summary>
+    /// <summary>Completes when the planned failure has begun.</summary>
     public Task ReachedAsync => _reached.Task;
 
-    /// <summary>Commands that came, but content.</summary>
+    /// <summary>The commands received, without message content.</summary>
     public ConcurrentQueue<string> Commands { get; } = new();
 
     private (StoreStep Step, StoreTrouble Trouble) Plan { get; set; }
 
-    /// <summary>Breaks once, at this step of whichever connection gets there first.</summary>
-    /// <param name="step">Where.</param>
-    /// <param name="trouble">How.</param>
-    /// <param name="after">For <see cref="StoreStep.MidData"/>: octets of the message that come before.</param>
+    /// <summary>Fails once, on the first connection that reaches this step.</summary>
+    /// <param name="step">The step at which to fail.</param>
+    /// <param name="trouble">The kind of failure.</param>
+    /// <param name="after">For <see cref="StoreStep.MidData"/>, the number of message octets to read before failing.</param>
     public void Break(StoreStep step, StoreTrouble trouble, long after = 1)
     {
         (Plan, _after) = ((step, trouble), after);
         Volatile.Write(ref _isArmed, 1);
     }
 
-    /// <summary>A store that stands still reads again.</summary>
+    /// <summary>Lets a stalled store read again.</summary>
     public void Release() => _released.TrySetResult();
 
-    /// <summary>Copies of a message in a mailbox.</summary>
-    /// <param name="mailbox">As RCPT named it.</param>
-    /// <param name="body">Its last line, which tells it from others.</param>
+    /// <summary>Returns the number of copies of a message in a mailbox.</summary>
+    /// <param name="mailbox">The address as given in RCPT.</param>
+    /// <param name="body">The message's last line, which identifies it.</param>
     public int CopiesOf(string mailbox, string body) => _stored.GetValueOrDefault($"{mailbox} {body}");
 
     public async ValueTask DisposeAsync()
@@ -109,7 +108,7 @@ internal sealed class CountingStore : IAsyncDisposable
                 when (exception is IOException or ConnectionAbortedException or ConnectionResetException or OperationCanceledException
                     or InvalidOperationException)
             {
-                // The proxy cut it, we did, or the test is over.
+                // The proxy or this store closed the connection, or the test is over.
             }
         }
 
@@ -124,14 +123,14 @@ internal sealed class CountingStore : IAsyncDisposable
         }
     }
 
-    /// <summary>One connection.</summary>
+    /// <summary>Serves one connection.</summary>
     private sealed class Talk(CountingStore store, ConnectionContext connection)
     {
         private readonly List<string> _recipients = [];
         private string _sender = "";
         private ContentTail? _chunks;
 
-        // It has said no, and is well otherwise.
+        // True if the store has only deferred a command, so that the connection continues.
         private bool _goesOn;
 
         public async Task RunAsync(CancellationToken stop)
@@ -246,7 +245,7 @@ internal sealed class CountingStore : IAsyncDisposable
                 await (store.Brake?.Invoke(_chunks.Length, stop) ?? ValueTask.CompletedTask);
             }
 
-            // RFC 3030 2: a chunk is refused when all of it was read.
+            // RFC 3030 2: a chunk may be refused only after all of it has been read.
             if (await IsBrokenAsync(StoreStep.Data, stop) || (_chunks.Length >= store._after && await IsBrokenAsync(StoreStep.MidData, stop)))
             {
                 return _goesOn;
@@ -271,7 +270,7 @@ internal sealed class CountingStore : IAsyncDisposable
             return true;
         }
 
-        // True: the connection is of no use any more. A store that defers goes on.
+        // Fails if this is the planned step, and then returns true. If the failure is only a deferral, the connection continues.
         private async ValueTask<bool> IsBrokenAsync(StoreStep step, CancellationToken stop)
         {
             if (store.Plan.Step != step || Interlocked.CompareExchange(ref store._isArmed, 0, 1) == 0)

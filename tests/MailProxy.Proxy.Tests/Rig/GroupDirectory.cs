@@ -3,10 +3,10 @@ using MailProxy.Directory;
 
 namespace MailProxy.Proxy.Tests.Rig;
 
-/// <summary>One address of ours that stands for users and for addresses elsewhere; everybody else of our domain does not exist.</summary>
-/// <param name="address">The group's.</param>
-/// <param name="users">Its members here, each with a home.</param>
-/// <param name="elsewhere">Its members elsewhere.</param>
+/// <summary>A directory with one group address, whose members are local users and external addresses. No other local address exists.</summary>
+/// <param name="address">The group's address.</param>
+/// <param name="users">The local members, each with a home store.</param>
+/// <param name="elsewhere">The external members.</param>
 internal sealed class GroupDirectory(string address, (string Name, string Home)[] users, params string[] elsewhere) : IUserDirectory
 {
     public string? Unreadiness => null;

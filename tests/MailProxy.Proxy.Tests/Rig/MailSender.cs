@@ -4,12 +4,12 @@ using MailProxy.Testing;
 namespace MailProxy.Proxy.Tests.Rig;
 
 /// <summary>Sends whole messages on one connection, and returns the answer for each recipient.</summary>
-/// <param name="client">Connected; the greeting is not read yet.</param>
-/// <param name="isLmtp">Each recipient has its own answer.</param>
+/// <param name="client">A connected client that has not read the greeting yet.</param>
+/// <param name="isLmtp">True for LMTP, where each recipient gets a separate reply.</param>
 /// <param name="hear">Waits for a reply. A test may advance its clock meanwhile.</param>
 internal sealed class MailSender(DialogueClient client, bool isLmtp, Func<Task<string>, Task<string>> hear)
 {
-    /// <summary>For the answer to a message; a slow store may take long.</summary>
+    /// <summary>The timeout for the reply to a message. A slow store may take long.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(20);
 
     public async Task OpenAsync()
@@ -21,7 +21,7 @@ internal sealed class MailSender(DialogueClient client, bool isLmtp, Func<Task<s
 
     /// <summary>Sends a message. Returns the final reply code of each recipient.</summary>
     /// <param name="body">The last line of the message.</param>
-    /// <param name="filling">How many octets come before it.</param>
+    /// <param name="filling">The number of octets before the last line.</param>
     public async Task<IReadOnlyList<int>> SendAsync(IReadOnlyList<string> recipients, string body, int filling = 0)
     {
         await client.SendLineAsync("MAIL FROM:<me@example.net>");
@@ -66,7 +66,7 @@ internal sealed class MailSender(DialogueClient client, bool isLmtp, Func<Task<s
         await client.DisposeAsync();
     }
 
-    // Sends with patience: while a store is slow, the proxy does not read.
+    // Sends with a long timeout, because the proxy does not read while a store is slow.
     private async Task<string> FirstReplyAsync(string body, int filling)
     {
         var piece = string.Concat(Enumerable.Repeat(new string('x', 76) + "\r\n", 200));

@@ -2,15 +2,15 @@ using MailProxy.Directory;
 
 namespace MailProxy.Proxy.Tests.Rig;
 
-/// <summary>Any number of users. The store of <c>user-7@example.org</c> follows from the number.</summary>
-/// <param name="stores">How many stores there are: store-1, store-2 ...</param>
+/// <summary>A directory with any number of users. The number in a name like <c>user-7@example.org</c> determines the user's store.</summary>
+/// <param name="stores">The number of stores. They are named store-1, store-2 and so on.</param>
 internal sealed class ManyUsers(int stores) : IUserDirectory
 {
     public string? Unreadiness => null;
 
     public static string AddressOf(int number) => $"user-{number}@example.org";
 
-    /// <summary>The number of a user's store, from 1.</summary>
+    /// <summary>The number of a user's store, counted from 1.</summary>
     public int StoreOf(int number) => (number % stores) + 1;
 
     public ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken) =>

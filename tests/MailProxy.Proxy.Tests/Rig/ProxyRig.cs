@@ -33,7 +33,7 @@ internal sealed class ProxyRig : IAsyncDisposable
     private FileUserDirectory? _directory;
     private ProxyNode? _node;
 
-    /// <summary>Counts users' sessions on all nodes; null: none.</summary>
+    /// <summary>Counts users' sessions across all nodes. If null, there is no shared count.</summary>
     public ISharedSessions? SharedSessions { get; set; }
 
     public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
@@ -49,10 +49,10 @@ internal sealed class ProxyRig : IAsyncDisposable
 
     public SaslMechanisms Mechanisms { get; set; } = SaslMechanisms.Passwords;
 
-    /// <summary>Which name of a client certificate is the user's.</summary>
+    /// <summary>Selects which name in a client certificate is the user name.</summary>
     public CertificateNameRule CertificateName { get; set; }
 
-    /// <summary>If set, clients are asked for a certificate, which is verified against these.</summary>
+    /// <summary>If set, clients are asked for a certificate, which is verified against these CAs.</summary>
     public System.Security.Cryptography.X509Certificates.X509Certificate2Collection? ClientAuthorities { get; set; }
 
     public LimitOptions Limits { get; } = new() { FailureDelay = TimeSpan.Zero };
@@ -61,7 +61,7 @@ internal sealed class ProxyRig : IAsyncDisposable
 
     public StoreLegOptions Stores { get; } = new() { Login = StoreLoginMethod.Master, MasterUser = "proxy" };
 
-    /// <summary>False: the proxy has no account at the stores.</summary>
+    /// <summary>If false, the proxy has no master account at the stores.</summary>
     public bool HasMaster { get; set; } = true;
 
     /// <summary>Signs tokens for <c>token</c> logins.</summary>
@@ -73,13 +73,15 @@ internal sealed class ProxyRig : IAsyncDisposable
 
     public MilterOptions Milter { get; } = new();
 
-    /// <summary>True: address lookups in the directory fail.</summary>
+    /// <summary>If true, address lookups in the directory fail.</summary>
     public bool DirectoryIsAway { get; set; }
 
     /// <summary>TLS settings for clients of the rig.</summary>
     public TlsClientSettings ClientTls => _authority.ClientSettings();
 
-    /// <summary>TLS settings for scripted stores, with a certificate for the name that the proxy expects. Without an id: for <see cref="ClientTls"/>.</summary>
+    /// <summary>
+    /// TLS settings for a scripted store, with a certificate for the name that the proxy expects. Without an id, the certificate suits <see cref="ClientTls"/>.
+    /// </summary>
     public TlsServerSettings StoreTls(string? id = null) =>
         id is null || _closed is not null ? _authority.ServerSettings() : _authority.ServerSettings(AddressOf(id));
 
@@ -92,10 +94,10 @@ internal sealed class ProxyRig : IAsyncDisposable
         Router.AddStore("store-2");
     }
 
-    /// <summary>New listeners require a PROXY header.</summary>
+    /// <summary>Whether new listeners expect a PROXY header.</summary>
     public ProxyHeaderMode ProxyHeader { get; set; }
 
-    /// <summary>For new listeners: the peers that may name the client they speak for.</summary>
+    /// <summary>The peers that new listeners trust to pass on a client's address.</summary>
     public List<string> TrustedPeers { get; set; } = [];
 
     /// <summary>Connects a client to a new listener. The first client starts the proxy.</summary>
@@ -120,7 +122,7 @@ internal sealed class ProxyRig : IAsyncDisposable
         return client;
     }
 
-    /// <summary>The node, once a client has connected.</summary>
+    /// <summary>The node. It exists once a client has connected.</summary>
     public ProxyNode Node => _node!;
 
     /// <summary>The settings that the node started with.</summary>
@@ -142,13 +144,13 @@ internal sealed class ProxyRig : IAsyncDisposable
         return store;
     }
 
-    /// <summary>The store in the form of the proxy's configuration: <c>host:port</c>.</summary>
+    /// <summary>Returns the store's <c>host:port</c>, as written in the proxy's configuration.</summary>
     public string HostAndPortOf(string id, int port) => $"{AddressOf(id)}:{_ports.GetValueOrDefault((id, port), port)}";
 
-    /// <summary>The store's address as a directory without store ids names it.</summary>
+    /// <summary>Returns the store's address as a directory would give it that knows no store ids.</summary>
     public StoreAddress StoreAddressOf(string id, int port) => new(AddressOf(id), _ports.GetValueOrDefault((id, port), port));
 
-    /// <summary>Lets the clock run until the task is done, but for <paramref name="most"/> at most.</summary>
+    /// <summary>Advances the clock until the task is done, but by no more than <paramref name="most"/>.</summary>
     public async Task AdvanceUntilAsync(Task done, TimeSpan most)
     {
         for (var passed = TimeSpan.Zero; !done.IsCompleted && passed < most; passed += TimeSpan.FromSeconds(0.5))
@@ -164,7 +166,7 @@ internal sealed class ProxyRig : IAsyncDisposable
     {
         for (var i = _parts.Count - 1; i >= 0; i--)
         {
-            // With a fake clock a waiting session would never end, and a failed test would hang instead of failing.
+            // Use a real timeout. With the fake clock a waiting session would never end, and a failed test would hang.
             await _parts[i].DisposeAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(30));
         }
 

@@ -4,7 +4,7 @@ using MailProxy.Proxy.Login.StoreLogin;
 
 namespace MailProxy.Proxy.Tests.Rig;
 
-/// <summary>Signs tokens whose text says what they are for.</summary>
+/// <summary>Creates fake tokens that show their store, user and protocol in plain text.</summary>
 internal sealed class ReadableTokenSigner : IStoreTokenSigner
 {
     public Secret Sign(string store, string user, string protocol, string sessionId) =>

@@ -4,13 +4,13 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Rig;
 
-/// <summary>The usual beginning of a transaction with two stores, and the usual end of one that must leave nothing.</summary>
+/// <summary>Helpers that begin a transaction with two stores, and check that an aborted transaction delivers nothing.</summary>
 internal static class RelayScripts
 {
-    /// <summary>More lines than the relay gathers before it passes anything on.</summary>
+    /// <summary>More lines than the relay buffers before it forwards anything.</summary>
     public static string APiece { get; } = string.Concat(Enumerable.Repeat(new string('x', 76) + "\r\n", 500));
 
-    /// <summary>Names Alice, who lives on store-1, and Bob, who lives on store-2; both are taken.</summary>
+    /// <summary>Sends RCPT for Alice (on store-1) and Bob (on store-2). Both are accepted.</summary>
     public static async Task<(DialogueClient One, DialogueClient Two)> NameAliceAndBobAsync(this ProxyRig rig, DialogueClient client)
     {
         var first = await rig.StoreAsync("store-1", 24);
@@ -26,7 +26,7 @@ internal static class RelayScripts
         return (one, two);
     }
 
-    /// <summary>The connection ends, and whatever came, the end of a message did not.</summary>
+    /// <summary>Asserts that the store's connection ends without the final dot of a message.</summary>
     public static async Task AssertCutAsync(this DialogueClient store)
     {
         try
@@ -38,7 +38,7 @@ internal static class RelayScripts
         }
         catch (ConnectionResetException)
         {
-            // Cut, as it should be.
+            // The connection was reset, as expected.
         }
     }
 }

@@ -1,6 +1,6 @@
 namespace MailProxy.Proxy.Tests.Rig;
 
-/// <summary>The transport of a <c>ProxyRig</c>. Every dialogue test runs on each.</summary>
+/// <summary>The transport of a <c>ProxyRig</c>. Every dialogue test runs on each transport.</summary>
 public enum RigTransport
 {
     /// <summary>Pipes in this process.</summary>
@@ -9,9 +9,9 @@ public enum RigTransport
     /// <summary>.NET's sockets and SslStream.</summary>
     Portable,
 
-    /// <summary>io_uring where it is allowed, splice(2) and OpenSSL. Where it cannot run, its tests are skipped with the reason.</summary>
+    /// <summary>The Linux transport: splice(2), OpenSSL, and io_uring where it is allowed. If it cannot run, its tests are skipped with the reason.</summary>
     Linux,
 
-    /// <summary>The same with epoll.</summary>
+    /// <summary>The Linux transport with epoll instead of io_uring.</summary>
     Epoll,
 }

@@ -8,7 +8,9 @@ namespace MailProxy.Proxy.Tests.Rig;
 
 internal static class RigTransports
 {
-    /// <summary>A new transport for one rig. Always two reactors, so that connections meet on the same one and on different ones.</summary>
+    /// <summary>
+    /// Creates a transport for one rig. The default is two reactors, so that two connections are sometimes on the same reactor and sometimes not.
+    /// </summary>
     public static IMailTransport Create(RigTransport on, TimeProvider time, int reactors = 2) => on switch
     {
         RigTransport.Memory => new MemoryTransport(time),

@@ -8,10 +8,10 @@ internal sealed class ScriptedSharedSessions : ISharedSessions
     private readonly Lock _gate = new();
     private readonly List<SessionPlace> _in = [];
 
-    /// <summary>The answer to new sessions; null: the count cannot be reached.</summary>
+    /// <summary>The answer for new sessions. Null means that the shared count cannot be reached.</summary>
     public SessionCap? Verdict { get; set; } = SessionCap.None;
 
-    /// <summary>Sessions that were counted and have not left.</summary>
+    /// <summary>The number of sessions that were counted and have not ended.</summary>
     public int Count
     {
         get

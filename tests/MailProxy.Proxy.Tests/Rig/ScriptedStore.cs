@@ -30,7 +30,7 @@ internal sealed class ScriptedStore : IAsyncDisposable
     /// <summary>The next connection from the proxy.</summary>
     public async Task<DialogueClient> AcceptOneAsync() => new(await _accepted.Reader.ReadAsync().AsTask().WaitAsync(Patience));
 
-    /// <summary>The same without a time limit, for stores that run in the background.</summary>
+    /// <summary>Accepts the next connection without a timeout, for stores that run in the background.</summary>
     public ValueTask<ConnectionContext> AcceptConnectionAsync(CancellationToken cancellationToken) => _accepted.Reader.ReadAsync(cancellationToken);
 
     public async ValueTask DisposeAsync()
@@ -44,7 +44,7 @@ internal sealed class ScriptedStore : IAsyncDisposable
     {
         while (await _listener.AcceptAsync() is { } connection)
         {
-            // Keep a reference: the garbage collector closes sockets that are not referenced, in the middle of any test.
+            // Keep a reference. Otherwise the garbage collector could close the socket in the middle of a test.
             _connections.Add(connection);
             await _accepted.Writer.WriteAsync(connection);
         }

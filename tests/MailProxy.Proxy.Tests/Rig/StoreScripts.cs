@@ -2,7 +2,7 @@ using MailProxy.Testing;
 
 namespace MailProxy.Proxy.Tests.Rig;
 
-/// <summary>The dialogues of well-behaved stores, so that tests contain only what is special.</summary>
+/// <summary>The standard dialogues of well-behaved stores, so that each test contains only its special case.</summary>
 internal static class StoreScripts
 {
     /// <summary>An IMAP store that accepts a master login.</summary>
@@ -35,7 +35,7 @@ internal static class StoreScripts
         return proxy;
     }
 
-    /// <summary>An LMTP store until MAIL.</summary>
+    /// <summary>Plays an LMTP store up to the MAIL command.</summary>
     public static async Task<DialogueClient> AcceptLmtpAsync(this ScriptedStore store, string mail = "MAIL FROM:*")
     {
         var proxy = await store.AcceptOneAsync();
@@ -49,7 +49,7 @@ internal static class StoreScripts
         return proxy;
     }
 
-    /// <summary>The same for two stores that are asked at once: neither gets MAIL before both have answered LHLO.</summary>
+    /// <summary>Plays two LMTP stores concurrently, because neither gets MAIL until both have answered LHLO.</summary>
     public static async Task<(DialogueClient One, DialogueClient Two)> AcceptLmtpAsync(ScriptedStore one, ScriptedStore two)
     {
         var first = one.AcceptLmtpAsync();

@@ -9,10 +9,10 @@ namespace MailProxy.Proxy.Tests.Rig;
 
 /// <summary>Routes users by a table that the test writes.</summary>
 /// <param name="addressOf">The address of a store.</param>
-/// <param name="portOf">The real port of a store for a well-known one.</param>
+/// <param name="portOf">Maps a store's well-known port to its real port.</param>
 internal sealed class TableRouter(Func<string, string> addressOf, Func<string, int, int> portOf) : IRouter
 {
-    // Created anew for each use, because a scripted store may start later than its entry. Its health is kept, as in the catalog.
+    // Each store is created anew on every use, because a scripted store may start after it was added. Its health state is kept, as in the real catalog.
     private readonly Dictionary<string, Func<StoreNode>> _stores = [];
     private readonly Dictionary<string, StoreHealth> _health = [];
     private readonly Dictionary<string, PlaceUses> _uses = [];
@@ -25,7 +25,7 @@ internal sealed class TableRouter(Func<string, string> addressOf, Func<string, i
 
     public event Action<RouteChange>? Changed;
 
-    /// <summary>Completes when a login waits for a hold and has set its time limit.</summary>
+    /// <summary>Completes when a login of a held user (one who is being moved) has set its timeout and is waiting.</summary>
     public Task HeldLoginWaitsAsync => _heldLoginWaits.Task;
 
     public IReadOnlyCollection<StoreNode> Stores => [.. _stores.Values.Select(make => make())];
@@ -34,10 +34,10 @@ internal sealed class TableRouter(Func<string, string> addressOf, Func<string, i
 
     public TimeSpan ViewAge => TimeSpan.Zero;
 
-    /// <summary>Of all stores.</summary>
+    /// <summary>The PROXY header setting of all stores.</summary>
     public StoreProxyHeader ProxyHeader { get; set; }
 
-    /// <param name="also">Ids of scripted stores that serve as further addresses of this one.</param>
+    /// <param name="also">The ids of scripted stores that act as additional addresses of this store.</param>
     public void AddStore(
         string id, StoreTlsMode tls = StoreTlsMode.None, string? login = "master", StoreState state = StoreState.Online, bool submission = false,
         params string[] also)
@@ -76,7 +76,7 @@ internal sealed class TableRouter(Func<string, string> addressOf, Func<string, i
         }
     }
 
-    /// <summary>The server of <see cref="KeepOnFirstServer"/> keeps its name and gets another address.</summary>
+    /// <summary>Gives the server of <see cref="KeepOnFirstServer"/> a new address. Its name stays the same.</summary>
     public void ChangeServerAddress(string id, string address)
     {
         lock (_lock)
@@ -94,7 +94,7 @@ internal sealed class TableRouter(Func<string, string> addressOf, Func<string, i
 
     public StoreHealth HealthOf(string id) => _health[id];
 
-    /// <summary>Counts the sessions at the server of <see cref="KeepOnFirstServer"/>.</summary>
+    /// <summary>Returns the session counter for the server of <see cref="KeepOnFirstServer"/>.</summary>
     public PlaceUses UsesOf(string id) => _uses[id];
 
     public void Pin(string user, string store)
@@ -103,7 +103,7 @@ internal sealed class TableRouter(Func<string, string> addressOf, Func<string, i
         Announce(new RouteChange([user]));
     }
 
-    /// <summary>Changes the table without an event.</summary>
+    /// <summary>Changes a user's route without raising the change event.</summary>
     public void PinSilently(string user, string store)
     {
         lock (_lock)
@@ -112,7 +112,7 @@ internal sealed class TableRouter(Func<string, string> addressOf, Func<string, i
         }
     }
 
-    /// <summary>Announces a change.</summary>
+    /// <summary>Raises the change event.</summary>
     public void Announce(RouteChange change) => Changed?.Invoke(change);
 
     public void Hold(string user, bool isHeld)
@@ -126,7 +126,7 @@ internal sealed class TableRouter(Func<string, string> addressOf, Func<string, i
         Announce(new RouteChange([user]));
     }
 
-    /// <summary>A hold by a move. <see cref="Hold"/> ends it.</summary>
+    /// <summary>Makes the user's logins wait, as a move does. Call <see cref="Hold"/> to release the user.</summary>
     public void HoldForMove(string user, string move)
     {
         lock (_lock)
@@ -148,7 +148,8 @@ internal sealed class TableRouter(Func<string, string> addressOf, Func<string, i
                 : node is null ? RouteOutcome.NoRoute
                 : node.State == StoreState.Offline ? RouteOutcome.StoreOffline
                 : RouteOutcome.Routed;
-            // The node's list of sessions subscribes once. A waiting login sets its time limit, subscribes, and then reads the route.
+            // The node's session list is always subscribed, so a second subscriber is a waiting login. It sets its timeout, subscribes, and then reads the
+            // route.
             if (outcome == RouteOutcome.Held && Changed?.GetInvocationList().Length > 1)
             {
                 _heldLoginWaits.TrySetResult();

@@ -87,7 +87,7 @@ public abstract class UserSessionsSuite(RigTransport on)
         Assert.Equal(on == RigTransport.Memory ? 1 : 2, rig.Node.CountedUsers);
         leaving.Connection.Abort();
 
-        // Only the Linux transport notices at once that a client has gone while nothing is read from it.
+        // Only the Linux transport notices at once that a client has disconnected while the proxy is not reading from it.
         silent.Connection.Abort();
         await NobodyIsCountedAsync(rig);
     }
@@ -248,7 +248,7 @@ public abstract class UserSessionsSuite(RigTransport on)
                 await client.ExpectAsync("+OK*");
                 break;
             default:
-                // A relay session: the user's store takes no submission.
+                // The proxy serves this session itself, because the user's store does not offer submission.
                 await client.ExpectAsync("235 2.7.0 *");
                 break;
         }

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Sessions;
 
-/// <summary>OAUTHBEARER (RFC 7628) and XOAUTH2 with the client, in each protocol.</summary>
+/// <summary>OAUTHBEARER (RFC 7628) and XOAUTH2 between client and proxy, in each protocol.</summary>
 public abstract class BearerLoginSuite(RigTransport on)
 {
     private const string Good = "good-token";
@@ -90,7 +90,7 @@ public abstract class BearerLoginSuite(RigTransport on)
         await imap.SendLineAsync(answer);
         await imap.ExpectAsync("a NO [AUTHENTICATIONFAILED] *");
 
-        // Nothing of the failed attempt is left for the next.
+        // The failed attempt leaves no state that affects the next attempt.
         await imap.SendLineAsync($"b AUTHENTICATE XOAUTH2 {Message("XOAUTH2")}");
         await store.AcceptImapLoginAsync();
         await imap.ExpectAsync("b OK *");

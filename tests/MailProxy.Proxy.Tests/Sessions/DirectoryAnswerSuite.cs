@@ -9,7 +9,7 @@ using Xunit;
 namespace MailProxy.Proxy.Tests.Sessions;
 
 /// <summary>
-/// What a directory may say besides yes and no: a store's address, another name and password for the store, and the text and delay of a refusal.
+/// What a directory can return besides yes or no: a store's address, a different name and password for the store, and the text and delay of a refusal.
 /// </summary>
 public abstract class DirectoryAnswerSuite(RigTransport on)
 {

@@ -100,7 +100,7 @@ public abstract class ExternalSuite(RigTransport on)
 
     private static X509Extension Names(string email)
     {
-        // SubjectAlternativeNameBuilder rejects invalid names. A CA does not always reject them.
+        // Encode the name by hand. SubjectAlternativeNameBuilder rejects invalid names, but a CA does not always reject them.
         var writer = new System.Formats.Asn1.AsnWriter(System.Formats.Asn1.AsnEncodingRules.DER);
         using (writer.PushSequence())
         {

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Sessions;
 
-/// <summary>Spliced sessions that must end: what their clients get, and what they must never get.</summary>
+/// <summary>Logged-in sessions that the proxy must end. Tests which closing line (goodbye) the clients get, and what they must never get.</summary>
 public abstract class GoodbyeSuite(RigTransport on)
 {
     private const string Moved = "Your mailbox has moved, please connect again.";
@@ -206,7 +206,7 @@ public abstract class GoodbyeSuite(RigTransport on)
 
     private static void Move(ProxyRig rig) => rig.Router.Pin("alice@example.org", "store-2");
 
-    // The thread that ends the session writes the line.
+    // Polls, because the thread that ends the session writes the log line.
     private static async Task LogSaysAsync(ProxyRig rig, string text)
     {
         while (!rig.Log.Entries.Any(entry => entry.Text.Contains(text, StringComparison.Ordinal)))
@@ -228,7 +228,7 @@ public abstract class GoodbyeSuite(RigTransport on)
         await client.SendLineAsync("a LOGIN alice@example.org secret");
         var proxy = await store.AcceptImapLoginAsync();
         await client.ExpectAsync("a OK *");
-        // If an answer came back, the session was spliced.
+        // An answer to a NOOP proves that the proxy already passes data through to the store.
         await client.SendLineAsync("z NOOP");
         await proxy.ExpectAsync("z NOOP");
         await proxy.SendLineAsync("z OK");

@@ -97,7 +97,7 @@ public abstract class HalfCloseSuite(RigTransport on)
         await client.ExpectUntilAsync("354 *");
         await client.ExpectAsync(answer);
 
-        // The proxy waits a second to see whether the client is still there: one that had given up would send the message again.
+        // The proxy waits a second to see whether the client is still there. A client that has given up would send the message again.
         var goodbye = client.ExpectAsync("221 *");
         for (; !goodbye.IsCompleted; await Task.WhenAny(goodbye, Beat.WaitAsync(20)))
         {
@@ -121,7 +121,7 @@ public abstract class HalfCloseSuite(RigTransport on)
         await proxy.SendLineAsync("* OK [CAPABILITY IMAP4rev1 SASL-IR AUTH=PLAIN] store");
         await proxy.ExpectAsync("L AUTHENTICATE PLAIN *");
 
-        // An end that arrives together with the command is only seen at the next read.
+        // Half-close only at this point. If the FIN arrived together with the command, the proxy would see it only at its next read.
         await client.EndAsync();
         var begin = rig.Time.GetUtcNow();
         var gone = proxy.ExpectGoneAsync();

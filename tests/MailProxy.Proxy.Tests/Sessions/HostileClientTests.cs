@@ -4,13 +4,13 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Sessions;
 
-/// <summary>One reactor, one client that tries to block it, and another client that must still be served. Nothing is timed: only the order counts.</summary>
+/// <summary>One client tries to block the only reactor, and another client must still be served. The tests check only the order of events, not times.</summary>
 public sealed class HostileClientTests
 {
-    // Far more than one turn of a reactor may serve.
+    // Far more commands than a reactor may serve for one connection in one turn.
     private const int Flood = 100_000;
 
-    // This many round trips must fit in between.
+    // The other client must complete this many round trips during the flood.
     private const int Turns = 20;
 
     [Fact]
@@ -120,7 +120,7 @@ public sealed class HostileClientTests
         }
     }
 
-    // The number of pieces sent. Ends when told to, even while sending is blocked.
+    // Sends data until it is stopped, even if a send is blocked then. Returns the number of pieces sent.
     private static async Task<int> PourAsync(DialogueClient store, CancellationToken stop)
     {
         var piece = new byte[64 * 1024];

@@ -50,7 +50,7 @@ public abstract class LimitSuite(RigTransport on)
         await ExpectGreetingAsync(await rig.ConnectAsync(MailProtocol.Mx));
         if (on == RigTransport.Memory)
         {
-            // Clients without addresses count for the total only.
+            // Clients without an address count only towards the total.
             await ExpectGreetingAsync(await rig.ConnectAgainAsync());
             return;
         }
@@ -75,7 +75,7 @@ public abstract class LimitSuite(RigTransport on)
         }
         catch (SocketException exception) when (exception.SocketErrorCode == SocketError.ConnectionReset)
         {
-            // The connection may be closed while the client still connects.
+            // The proxy may close the connection while the client is still connecting.
         }
     }
 

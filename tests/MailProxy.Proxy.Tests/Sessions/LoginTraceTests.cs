@@ -96,7 +96,7 @@ public sealed class LoginTraceTests : IDisposable
         }
     }
 
-    // The span ends just after the client has its answer.
+    // Polls, because the span ends just after the client has its answer.
     private async Task<Activity> SeeLoginAsync(string told)
     {
         Activity? login = null;

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Sessions;
 
-/// <summary>What a proxy does for a user who is being moved, and when it reports that the user is gone.</summary>
+/// <summary>What a proxy does for a user who is being moved, and when it reports that the user has no sessions left.</summary>
 public abstract class MovingUserSuite(RigTransport on)
 {
     private const string Alice = "alice@example.org";
@@ -21,7 +21,7 @@ public abstract class MovingUserSuite(RigTransport on)
         await client.SendLineAsync("b NOOP");
         await proxy.ExpectAsync("b NOOP");
 
-        // No command is under way, so the goodbye comes at once.
+        // No command is in progress, so the proxy sends its BYE at once.
         await proxy.SendLineAsync("b OK");
         await client.ExpectAsync("b OK");
         var left = WhenLeft(rig);
@@ -56,7 +56,7 @@ public abstract class MovingUserSuite(RigTransport on)
         await client.ExpectAsync("\\* BYE *");
     }
 
-    // While a login counts at a server, its user cannot move to another server.
+    // As long as a login is counted at a server, its user cannot move to another server.
     [Fact]
     public async Task A_login_that_client_and_store_leave_is_not_counted_for_ever()
     {
@@ -108,7 +108,7 @@ public abstract class MovingUserSuite(RigTransport on)
             await client.ExpectAsync("a OK *");
         }
 
-        // The first answer may be read before the twentieth session is spliced.
+        // The client may read the answer to its login before the twentieth session is spliced. The session must already be counted then.
         Assert.Equal(20, rig.Node.LinkedSessions);
         var left = WhenLeft(rig);
         rig.Router.HoldForMove(Alice, "m1");

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Sessions;
 
-/// <summary>What a refused login causes besides its answer: a log line, and the address that it counts for.</summary>
+/// <summary>The side effects of a refused login: the log line, and the address against which the failure is counted.</summary>
 public sealed class RefusedLoginTests
 {
     [Theory]

@@ -176,7 +176,7 @@ public abstract class ScramSuite(RigTransport on) : IAsyncDisposable
         await client.ExpectAsync("a NO [UNAVAILABLE] *");
     }
 
-    /// <summary>A rig with a directory as a node builds it, with keys in doveadm's format.</summary>
+    /// <summary>Returns a rig whose directory is built as in a real node. It has SCRAM keys in doveadm's format.</summary>
     private protected async Task<ProxyRig> RigAsync(params string[] mechanisms)
     {
         var rig = new ProxyRig(on) { Mechanisms = new SaslMechanisms(mechanisms.Length > 0 ? mechanisms : ["SCRAM-SHA-256", "SCRAM-SHA-1"]) };

@@ -139,7 +139,7 @@ public abstract class SieveStoreDialogueSuite(RigTransport on) : IAsyncDisposabl
 
     private LearntSieveExtensions Scripts { get; } = new();
 
-    // The dialogue until STARTTLS has finished.
+    // Runs the dialogue until STARTTLS has finished.
     private async Task<(Task<Outcome<StoreWelcome>> Welcome, DialogueClient Store)> StartAsync(
         ProxyRig rig, string inClear, StoreLoginMethod method = StoreLoginMethod.Master, string secret = "")
     {

@@ -6,18 +6,18 @@ using Xunit;
 namespace MailProxy.Proxy.Tests.Soak;
 
 /// <summary>
-/// An IMAP client that sends commands until it gets a goodbye. It checks that everything it reads is a complete answer, or the goodbye and the end before any
-/// part of an answer.
+/// An IMAP client that sends commands until the proxy says BYE. It checks that every answer is complete. The BYE may only come in place of a whole answer, and
+/// the connection must end after it.
 /// </summary>
 internal sealed class GoodbyeClient(DialogueClient connection, int seed)
 {
     private readonly Random _chance = new(seed);
     private readonly TaskCompletionSource _isIn = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Completes when the client is logged in. Before that, a moving user is routed again and gets no goodbye.</summary>
+    /// <summary>Completes when the client is logged in. If the user moves earlier, the login is routed again and gets no BYE.</summary>
     public Task IsIn => _isIn.Task;
 
-    /// <summary>True: it got the goodbye. False: the connection was closed without one.</summary>
+    /// <summary>Returns true if the client got the BYE, and false if the connection was closed without it.</summary>
     public async Task<bool> RunAsync()
     {
         await LogInAsync();
@@ -29,7 +29,7 @@ internal sealed class GoodbyeClient(DialogueClient connection, int seed)
         }
         catch (Exception exception) when (exception is ConnectionResetException or ConnectionAbortedException or IOException)
         {
-            // The memory transport refuses writes to a closed peer, even if a goodbye is still to be read.
+            // The memory transport refuses writes to a closed peer, even if there is still a BYE to read.
             return await HearsGoodbyeAsync();
         }
 
@@ -126,7 +126,7 @@ internal sealed class GoodbyeClient(DialogueClient connection, int seed)
         return true;
     }
 
-    // Null: the goodbye and the end of the connection.
+    // Returns the first line of an answer, or null if the proxy said BYE and closed the connection.
     private async Task<string?> FirstLineAsync()
     {
         var line = await WholeLineAsync();

@@ -8,7 +8,7 @@ namespace MailProxy.Proxy.Tests.Soak;
 /// <summary>An IMAP store for <see cref="GoodbyeClient"/> that answers in pieces of any size.</summary>
 internal static class GoodbyeStore
 {
-    /// <summary>Text that looks like the end of an answer.</summary>
+    /// <summary>Returns a body whose text looks like the end of an IMAP response.</summary>
     public static string Body(int size)
     {
         var text = new StringBuilder(size + 32);

@@ -40,7 +40,7 @@ public sealed class GoodbyeTests(ITestOutputHelper output)
             await serving;
         }
 
-        // Sessions without a place for the goodbye in time are closed, which never happens here because the clock stands still.
+        // A session is closed without a BYE if its response does not end in time. That cannot happen here, because the fake clock is stopped.
         output.WriteLine($"{heard} of {Waves * SessionsPerWave} heard the goodbye");
         Assert.Equal(Waves * SessionsPerWave, heard);
     }

@@ -7,7 +7,7 @@ internal static class OpenDescriptors
 {
     private const string Folder = "/proc/self/fd";
 
-    /// <summary>Empty where there is no /proc.</summary>
+    /// <summary>Returns the counts, or nothing on a system without /proc.</summary>
     public static IReadOnlyDictionary<string, int> Count()
     {
         if (!System.IO.Directory.Exists(Folder))
@@ -40,7 +40,7 @@ internal static class OpenDescriptors
         }
     }
 
-    // Files belong to the runtime (assemblies, /dev/null ...).
+    // Returns null for files, because they belong to the runtime (assemblies, /dev/null and so on).
     private static string? KindOf(string descriptor)
     {
         try
@@ -53,7 +53,7 @@ internal static class OpenDescriptors
         }
         catch (IOException)
         {
-            // The descriptor that reads the folder is closed already.
+            // The descriptor that was used to list the folder is already closed.
             return null;
         }
     }

@@ -10,7 +10,7 @@ internal sealed class SoakClient(SoakProxy proxy, Random random, SoakTally tally
 {
     private const int Largest = 4 * 1024 * 1024;
 
-    // No session may take longer: it hangs, and the test fails.
+    // A session that takes longer counts as hung, and fails the test.
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     public async Task RunAsync()
@@ -29,7 +29,7 @@ internal sealed class SoakClient(SoakProxy proxy, Random random, SoakTally tally
         }
         catch (Exception exception) when (exception is IOException or SocketException or AuthenticationException or ObjectDisposedException)
         {
-            // The store closed early, or the user was moved: not an error of the proxy.
+            // The store closed early, or the user was moved. Neither is an error of the proxy.
             tally.Add("cut off");
         }
     }
@@ -132,7 +132,7 @@ internal sealed class SoakClient(SoakProxy proxy, Random random, SoakTally tally
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 
-    // A moved user gets the goodbye instead of an answer, never in the middle of one.
+    // A moved user gets a BYE instead of an answer, but never in the middle of an answer.
     private static async Task<string?> ReadFirstLineAsync(SoakSocket client, CancellationToken patience)
     {
         var line = await client.ReadLineAsync(patience);

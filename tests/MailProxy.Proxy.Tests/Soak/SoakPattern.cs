@@ -1,6 +1,6 @@
 namespace MailProxy.Proxy.Tests.Soak;
 
-/// <summary>Bytes that depend on their position, so that lost, doubled or swapped bytes are noticed.</summary>
+/// <summary>Bytes that depend on their position, so that lost, duplicated or reordered bytes are detected.</summary>
 internal static class SoakPattern
 {
     // A prime, so that no buffer size is a multiple of it.
@@ -8,9 +8,9 @@ internal static class SoakPattern
 
     private static readonly byte[] Octets = [.. Enumerable.Range(0, 64 * 1024 + Period).Select(at => (byte)(at % Period))];
 
-    /// <summary>The bytes from this position, at most <paramref name="count"/>.</summary>
+    /// <summary>Returns up to <paramref name="count"/> bytes of the pattern, starting at this position.</summary>
     public static ReadOnlyMemory<byte> From(int at, int count) => Octets.AsMemory(at % Period, Math.Min(count, 64 * 1024));
 
-    /// <summary>True when these are the bytes of this position.</summary>
+    /// <summary>True if the bytes match the pattern at this position.</summary>
     public static bool IsAt(int at, ReadOnlySpan<byte> octets) => octets.SequenceEqual(From(at, octets.Length).Span);
 }

@@ -1,6 +1,6 @@
 namespace MailProxy.Proxy.Tests.Soak;
 
-/// <summary>Random pauses of clients and stores. No test waits for anything this way.</summary>
+/// <summary>Random pauses of clients and stores. They are never used to wait for an event.</summary>
 internal static class SoakPause
 {
     public static async Task OfAsync(int milliseconds, CancellationToken cancellationToken)

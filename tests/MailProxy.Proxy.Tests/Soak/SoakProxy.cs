@@ -18,7 +18,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Soak;
 
-/// <summary>A proxy with the real clock, two IMAP listeners and two stores, one of each with TLS.</summary>
+/// <summary>A proxy with the real clock, two IMAP listeners and two stores. One listener and one store use TLS.</summary>
 internal sealed class SoakProxy : IAsyncDisposable
 {
     // Enough to keep two reactors busy with several sessions each.
@@ -78,10 +78,10 @@ internal sealed class SoakProxy : IAsyncDisposable
 
     public EndPoint Encrypted => _servers[1].BoundEndPoint;
 
-    /// <summary>What the Linux transport watches without any connection: two reactors and two listeners.</summary>
+    /// <summary>The number of sockets that the Linux transport watches when there is no connection. Each of its two reactors watches each listener.</summary>
     public int WatchedByListeners => 2 * _servers.Count;
 
-    /// <summary>Logged bugs.</summary>
+    /// <summary>The errors in the log, which indicate bugs.</summary>
     public IEnumerable<string> Faults =>
         _log.Entries.Where(entry => entry.Level >= LogLevel.Error).Select(entry => $"{entry.Text} {entry.Exception}");
 

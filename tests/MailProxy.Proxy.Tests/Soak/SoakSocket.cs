@@ -75,7 +75,10 @@ internal sealed class SoakSocket(Socket socket) : IDisposable
         return null;
     }
 
-    /// <summary>Reads this many bytes of the pattern. Null, or what came instead. Throws <see cref="EndOfStreamException"/>.</summary>
+    /// <summary>
+    /// Reads this many bytes. Returns null if they match the pattern, and otherwise describes what arrived. Throws <see cref="EndOfStreamException"/> at an
+    /// early end.
+    /// </summary>
     public async Task<string?> ReadPatternAsync(int octets, CancellationToken cancellationToken)
     {
         for (var at = 0; at < octets;)
@@ -113,12 +116,12 @@ internal sealed class SoakSocket(Socket socket) : IDisposable
         socket.Shutdown(SocketShutdown.Send);
     }
 
-    /// <summary>The next close is a reset.</summary>
+    /// <summary>Makes the next close send a reset.</summary>
     public void WillReset() => socket.LingerState = new LingerOption(enable: true, seconds: 0);
 
     public void Dispose()
     {
-        // Close only the descriptor, because disposing SslStream would send a close_notify first.
+        // Close the socket first, because disposing SslStream would send a close_notify.
         socket.Dispose();
         _tls?.Dispose();
         _network.Dispose();

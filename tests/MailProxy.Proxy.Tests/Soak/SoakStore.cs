@@ -7,8 +7,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace MailProxy.Proxy.Tests.Soak;
 
 /// <summary>
-/// An IMAP store with login and four commands. <c>GET n</c> sends bytes, <c>PUT n</c> reads them, <c>CUT n</c> closes in the middle of them, and <c>STUCK n</c>
-/// does not read for n milliseconds and closes. It closes one connection in eight before the login.
+/// An IMAP store with a login and four commands. <c>GET n</c> sends n bytes, and <c>PUT n</c> reads n bytes. <c>CUT n</c> closes in the middle of the bytes.
+/// <c>STUCK n</c> stops reading for n milliseconds and then closes. The store closes one connection in eight before the login.
 /// </summary>
 internal sealed class SoakStore : IAsyncDisposable
 {

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Soak;
 
-/// <summary>Counts what the clients of the soak test went through.</summary>
+/// <summary>Counts the actions and outcomes of the soak test's clients.</summary>
 internal sealed class SoakTally
 {
     private readonly ConcurrentDictionary<string, int> _counts = new(StringComparer.Ordinal);
@@ -11,10 +11,10 @@ internal sealed class SoakTally
 
     public void Add(string kind) => _counts.AddOrUpdate(kind, 1, static (_, count) => count + 1);
 
-    /// <summary>Wrong bytes are always an error, even if the connection broke later.</summary>
+    /// <summary>Records wrong bytes. They are always an error, even if the connection broke later.</summary>
     public void Wrong(string what) => _wrong.Enqueue(what);
 
-    /// <summary>Passes if every kind of client ran, some finished normally, and nobody got wrong bytes.</summary>
+    /// <summary>Asserts that every kind of client ran, that some finished normally, and that none got wrong bytes.</summary>
     public void AssertMuchHappened()
     {
         Assert.Empty(_wrong);

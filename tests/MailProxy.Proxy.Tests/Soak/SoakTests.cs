@@ -6,7 +6,7 @@ using Xunit;
 namespace MailProxy.Proxy.Tests.Soak;
 
 /// <summary>
-/// Sessions through a real proxy on real sockets, with clients and stores that close at any moment. When all have left, nothing may remain.
+/// Sessions through a real proxy on real sockets, with clients and stores that close at any moment. When all have disconnected, no resource may be left over.
 /// MAILPROXY_SOAK_SECONDS sets the duration (docs/performance.md).
 /// </summary>
 [Collection(nameof(SoakCollection))]
@@ -18,7 +18,7 @@ public sealed class SoakTests(ITestOutputHelper output)
         int.TryParse(Environment.GetEnvironmentVariable("MAILPROXY_SOAK_SECONDS"), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
             ? seconds : DefaultSeconds);
 
-    // Longer than the longest time limit of a session, so that the last ones can end.
+    // Longer than the longest timeout of a session, so that the last sessions can end.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     [Theory]
@@ -53,7 +53,7 @@ public sealed class SoakTests(ITestOutputHelper output)
             Assert.Empty(proxy.Faults);
         }
 
-        // The finalizers of the test's own sockets may run late. The product must not need any.
+        // Wait, because the finalizers of the test's own sockets may run late. The product must not depend on finalizers.
         await OpenDescriptors.SettleAsync(before, Patience, output.WriteLine);
     }
 }

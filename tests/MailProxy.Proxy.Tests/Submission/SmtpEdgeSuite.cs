@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Submission;
 
-/// <summary>Wrong and unusual input at the three listeners that accept mail.</summary>
+/// <summary>Invalid and unusual input at the three listeners that accept mail: MX, LMTP and submission.</summary>
 public abstract class SmtpEdgeSuite(RigTransport on)
 {
     private static readonly string Alice = Convert.ToBase64String(Encoding.UTF8.GetBytes("\0alice@example.org\0secret"));
@@ -85,7 +85,7 @@ public abstract class SmtpEdgeSuite(RigTransport on)
             await client.ExpectAsync("500 5.5.2 Lines end in CRLF and hold no NUL.");
             if (line.StartsWith("MAIL", StringComparison.Ordinal))
             {
-                // The second half is a separate line, and no transaction is open.
+                // The RCPT after the bare LF is read as a separate command, and no transaction is open.
                 await client.ExpectAsync("503 5.5.1 MAIL comes first.");
             }
         }
@@ -244,7 +244,7 @@ public abstract class SmtpEdgeSuite(RigTransport on)
             await client.SendLineAsync($"AUTH PLAIN {Alice}");
             await client.ExpectAsync("235 *");
 
-            // The login's limit ends after its answer; a second answer shows that it has ended.
+            // The login timeout is cancelled only after the reply to AUTH. The reply to this NOOP proves that it was cancelled.
             await client.SendLineAsync("NOOP");
             await client.ExpectAsync("250 *");
         }
@@ -263,7 +263,7 @@ public abstract class SmtpEdgeSuite(RigTransport on)
         return proxy;
     }
 
-    // The store may have got a part of the message, but not its end.
+    // The store may have received part of the message, but must not get the final dot.
     private static async Task AssertNoEndAsync(DialogueClient store)
     {
         try

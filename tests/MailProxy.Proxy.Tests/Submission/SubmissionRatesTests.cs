@@ -19,7 +19,7 @@ public sealed class SubmissionRatesTests
         Assert.Equal(0, await TakenAsync(rates, Alice, 10));
         Assert.Equal(10, await TakenAsync(rates, "bob@example.org", 10));
 
-        // Half an hour into the next hour, half of the ten still count.
+        // Half an hour into the next hour, five of the previous hour's ten messages still count.
         _time.Advance(TimeSpan.FromMinutes(31));
         Assert.Equal(5, await TakenAsync(rates, Alice, 10));
         _time.Advance(TimeSpan.FromHours(2));
@@ -65,7 +65,7 @@ public sealed class SubmissionRatesTests
     [Fact]
     public async Task A_refusal_by_the_shared_count_is_subtracted_from_the_right_hour()
     {
-        // The first is refused. While its question is open, a second is accepted.
+        // The shared count refuses the first message. While that request is pending, two hours pass and a second message is accepted.
         SubmissionRates? rates = null;
         var isFirst = true;
         rates = new SubmissionRates(
@@ -87,7 +87,7 @@ public sealed class SubmissionRatesTests
             _time);
         Assert.False(await rates.TakeAsync(SubmissionCount.Messages, Alice, 2));
 
-        // One of the present hour still counts, so there is room for one more only.
+        // The second message still counts in the current hour, so only one more is allowed.
         Assert.True(await rates.TakeAsync(SubmissionCount.Messages, Alice, 2));
         Assert.False(await rates.TakeAsync(SubmissionCount.Messages, Alice, 2));
     }

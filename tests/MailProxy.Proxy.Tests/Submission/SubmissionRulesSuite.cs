@@ -196,7 +196,7 @@ public abstract class SubmissionRulesSuite(RigTransport on)
         await proxy.AssertCutAsync();
     }
 
-    // Up to the relay's EHLO reply.
+    // Runs the dialogue up to the smarthost's EHLO reply.
     private static async Task<DialogueClient> NameFriendAsync(DialogueClient client, ScriptedStore smarthost)
     {
         await client.SendLineAsync("MAIL FROM:<alice@example.org>");

@@ -89,7 +89,7 @@ public sealed class LoginTranscriptTests
         Assert.False(await watch.Lines.WaitToReadAsync());
     }
 
-    // The node starts with its first client.
+    // Connects a client first, because the rig starts the node with its first client.
     private static async Task<LoginWatch> WatchAsync(ProxyRig rig, string? user)
     {
         var first = await rig.ConnectAsync(MailProtocol.Imap);

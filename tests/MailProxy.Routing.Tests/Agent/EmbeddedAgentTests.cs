@@ -99,7 +99,7 @@ public sealed class EmbeddedAgentTests
             await Task.WhenAll(Enumerable.Range(0, 50).Select(i => consul.Kv.PutAsync($"p/k{i}", "v"u8.ToArray(), None)));
             await consul.Kv.DeleteAsync("p/gone", None);
 
-            // On disk when it was answered, not when the agent stops.
+            // A write must be on disk when it is answered, and not only when the agent stops.
             var lengthNow = new FileInfo(file).Length;
             index = (await consul.Kv.ListAsync("p/", default, None)).Index;
             Assert.True(lengthNow > 0);
@@ -136,7 +136,7 @@ public sealed class EmbeddedAgentTests
         await using var agent = await StartAsync(file);
         using var consul = Client(agent);
 
-        // A folder where the new file would be written: root, too, cannot open that.
+        // Put a folder where the new file would be written. Even root cannot open that as a file.
         System.IO.Directory.CreateDirectory(file + ".new");
         var error = await Assert.ThrowsAsync<ConsulException>(() => consul.Kv.PutAsync("k", "v"u8.ToArray(), None));
         Assert.Equal(500, error.StatusCode);
@@ -163,7 +163,7 @@ public sealed class EmbeddedAgentTests
         await agent.DisposeAsync();
         var early = await Record.ExceptionAsync(() => blocked.WaitAsync(TimeSpan.FromSeconds(20)));
 
-        // Either answered with the old index, or (accepted too late to be read) refused: never left hanging.
+        // The query must never hang. It is answered with the old index, or it fails because it was accepted too late to be read.
         Assert.True(early is null ? (await blocked).Index == index : early is ConsulException, early?.ToString());
     }
 

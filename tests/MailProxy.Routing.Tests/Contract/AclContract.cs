@@ -68,7 +68,7 @@ public sealed class AclContract(ConsulTargets targets) : IClassFixture<ConsulTar
         Assert.Empty((await root.Kv.ListAsync(prefix, default, None)).Value);
         Assert.Null((await writer.Txn.ApplyAsync([Set("mine/a")], None)).Errors);
 
-        // A tree goes only where all of it may.
+        // A tree can be deleted only if the token may delete every key in it.
         await root.Kv.PutAsync(prefix + "other/b", "v"u8.ToArray(), None);
         await DeniedAsync(() => writer.Kv.DeleteTreeAsync(prefix, None), prefix);
         await writer.Kv.DeleteTreeAsync(prefix + "mine/", None);

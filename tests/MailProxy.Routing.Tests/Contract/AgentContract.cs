@@ -27,7 +27,7 @@ public sealed class AgentContract(ConsulTargets targets) : IClassFixture<ConsulT
         await consul.Agent.UpdateCheckAsync("service:" + service.Id, new CheckUpdate("passing", "fine"), None);
         Assert.Equal("passing", await StatusAsync(consul, service, s => s != "critical"));
 
-        // Registered again, it keeps its state: a store that repeats itself every minute does not flap.
+        // A service that registers again keeps its state, so a store that re-registers every minute does not flap.
         await consul.Agent.RegisterServiceAsync(service, None);
         Assert.Equal("passing", await StatusAsync(consul, service, s => s is not null));
 
@@ -146,7 +146,7 @@ public sealed class AgentContract(ConsulTargets targets) : IClassFixture<ConsulT
         return Status(await HealthAsync(consul, service, h => wanted(Status(h))));
     }
 
-    // By blocking queries: registration is local first and is synchronised later, as a real agent does it.
+    // Waits with blocking queries, because an agent registers a service locally first and syncs it to the catalog later.
     private static async Task<ServiceHealth?> HealthAsync(ConsulClient consul, ServiceDefinition service, Func<ServiceHealth?, bool> wanted)
     {
         ulong index = 0;

@@ -9,7 +9,7 @@ namespace MailProxy.Routing.Tests.Contract;
 /// <summary>A real Consul agent on loopback. It keeps its data in its own folder, so it can be stopped and started again.</summary>
 internal sealed class ConsulProcess : IAsyncDisposable
 {
-    /// <summary>Path of the program; null: CONSUL_BINARY is not set.</summary>
+    /// <summary>The path of the Consul program, or null if CONSUL_BINARY is not set.</summary>
     public static readonly string? Binary = Environment.GetEnvironmentVariable("CONSUL_BINARY") is { Length: > 0 } path ? path : null;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -19,7 +19,7 @@ internal sealed class ConsulProcess : IAsyncDisposable
     private Process? _process;
 
     /// <param name="token">A token with all rights.</param>
-    /// <param name="join">Port of the server to join; null: this is a server.</param>
+    /// <param name="join">The port of the server to join, or null if this agent is the server.</param>
     public ConsulProcess(string token, int? join)
     {
         Http = HeldPort.Take();
@@ -35,7 +35,7 @@ internal sealed class ConsulProcess : IAsyncDisposable
 
     public int Serf { get; }
 
-    /// <summary>Returns when the agent answers and there is a leader.</summary>
+    /// <summary>Starts the agent, and waits until it answers and there is a leader.</summary>
     public async Task StartAsync()
     {
         var start = new ProcessStartInfo(Binary!, ["agent", "-config-file", _config]) { RedirectStandardOutput = true, RedirectStandardError = true };
@@ -84,7 +84,7 @@ internal sealed class ConsulProcess : IAsyncDisposable
         _folder.Dispose();
     }
 
-    // The first write that needs the leader and this node's own registration.
+    // Creates a session as a test. That needs both a leader and this node's own registration.
     private static async Task<bool> IsReadyAsync(ConsulClient consul)
     {
         try
@@ -124,7 +124,7 @@ internal sealed class ConsulProcess : IAsyncDisposable
             ports["grpc_tls"] = -1;
         }
 
-        // The management token's setting had another name up to 1.10.
+        // The setting for the management token was called "master" up to Consul 1.10.
         var tokens =
             new Dictionary<string, string> { ["agent"] = token, ["default"] = "", [version >= new Version(1, 11) ? "initial_management" : "master"] = token };
         var settings = new Dictionary<string, object>
@@ -139,7 +139,7 @@ internal sealed class ConsulProcess : IAsyncDisposable
             ["acl"] = new Dictionary<string, object> { ["enabled"] = true, ["default_policy"] = "deny", ["tokens"] = tokens },
             ["performance"] = new Dictionary<string, int> { ["raft_multiplier"] = 1 },
 
-            // A lost agent is noticed within a second or two instead of ten.
+            // With these settings, a failed agent is detected within a second or two instead of ten.
             ["gossip_lan"] = new Dictionary<string, object>
             {
                 ["probe_interval"] = "200ms",

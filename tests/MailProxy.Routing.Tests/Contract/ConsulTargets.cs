@@ -30,7 +30,7 @@ public sealed class ConsulTargets : IAsyncLifetime
     public static TheoryData<ConsulTarget> Restartable =>
         ConsulProcess.Binary is null ? [ConsulTarget.Embedded] : [ConsulTarget.Embedded, ConsulTarget.Started];
 
-    /// <summary>A new prefix with a slash at its end, because a real Consul keeps the keys of earlier runs.</summary>
+    /// <summary>Returns a unique key prefix that ends in a slash. It must be unique, because a real Consul keeps the keys of earlier runs.</summary>
     public static string NewPrefix() => $"mailproxy-contract/{Guid.NewGuid():N}/";
 
     /// <summary>A new agent for one test, with a second node that can fail.</summary>
@@ -51,7 +51,7 @@ public sealed class ConsulTargets : IAsyncLifetime
 
     public ConsulClient Client(ConsulTarget target) => new(Options(target), null, TimeProvider.System);
 
-    /// <summary>A client whose token has these rules. Skips the test if the target has no ACLs, or none that the test may change.</summary>
+    /// <summary>Returns a client whose token has these rules. Skips the test if the target has no ACLs, or if the test may not change them.</summary>
     public async Task<ConsulClient> ClientAsync(ConsulTarget target, string rules)
     {
         using var policy =

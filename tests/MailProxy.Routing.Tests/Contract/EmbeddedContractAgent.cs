@@ -3,7 +3,7 @@ using MailProxy.Routing.Consul;
 
 namespace MailProxy.Routing.Tests.Contract;
 
-/// <summary>The embedded agent, whose only node plays both parts.</summary>
+/// <summary>The embedded agent. Its only node acts as both the server and the client agent.</summary>
 internal sealed class EmbeddedContractAgent : IContractAgent
 {
     private const string Token = "embedded-management";

@@ -164,7 +164,8 @@ public sealed class KvContract(ConsulTargets targets) : IClassFixture<ConsulTarg
         {
             using var response = await targets.SendRawAsync(target, HttpMethod.Get, "/v1/kv/" + path);
 
-            // Go's server answers, and its version decides: 307 from Go 1.26 on, and encoded dots may be taken as part of the key, which is not there.
+            // Go's HTTP server handles these paths, so the answer depends on its version. From Go 1.26 on, the redirect is a 307. Encoded dots may also be
+            // taken as part of the key, which gives a 404.
             if (path.Contains('%', StringComparison.Ordinal) && target != ConsulTarget.Embedded && response.StatusCode == HttpStatusCode.NotFound)
             {
                 continue;

@@ -14,7 +14,7 @@ using Xunit;
 
 namespace MailProxy.Routing.Tests.Contract;
 
-/// <summary>The policies that docs/routing.md gives are enough for each role, on a Consul that denies everything else.</summary>
+/// <summary>The ACL policies in docs/routing.md are sufficient for each role, on a Consul that denies everything else.</summary>
 public sealed partial class PolicyContract(ConsulTargets targets) : IClassFixture<ConsulTargets>
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -76,7 +76,7 @@ public sealed partial class PolicyContract(ConsulTargets targets) : IClassFixtur
         Assert.DoesNotContain(log.Warnings, warning => warning.Contains("denied", StringComparison.OrdinalIgnoreCase));
     }
 
-    // Told by the comment at their top.
+    // Reads the policies from docs/routing.md. The comment at the top of each policy identifies its role.
     private static Dictionary<string, string> Documented([CallerFilePath] string here = "")
     {
         var page = File.ReadAllText(Path.Combine(Path.GetDirectoryName(here)!, "../../../docs/routing.md"));

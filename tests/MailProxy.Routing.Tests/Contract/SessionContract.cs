@@ -125,7 +125,7 @@ public sealed class SessionContract(ConsulTargets targets) : IClassFixture<Consu
     [Theory, MemberData(nameof(Targets))]
     public async Task A_transaction_has_a_limit_of_operations(ConsulTarget target)
     {
-        // 128 is the limit of newer servers, 64 that of older ones.
+        // A transaction may have 128 operations on newer Consul servers, and 64 on older ones.
         var operations = Enumerable.Range(0, 129).Select(i => new { KV = new { Verb = "get-tree", Key = ConsulTargets.NewPrefix() } });
         using var body = new StringContent(JsonSerializer.Serialize(operations));
         using var response = await targets.SendRawAsync(target, HttpMethod.Put, "/v1/txn", body);

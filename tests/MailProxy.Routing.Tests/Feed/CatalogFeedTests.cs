@@ -65,13 +65,13 @@ public sealed class CatalogFeedTests
         await rig.CatalogAsync(FeedRig.Store("s1"), FeedRig.Store("s2"));
         rig.Time.Advance(TimeSpan.FromDays(1));
 
-        // Believed, so that the watch goes on blocking and sees at once when a store is back.
+        // The empty answer is accepted, so that the watch keeps using blocking queries and sees at once when a store is back.
         Assert.Equal(WatchVerdict.Believed, await rig.CatalogAsync());
         Assert.Equal(2, rig.Router.Stores.Count);
         Assert.Contains("no longer lists any mail-store", Assert.Single(rig.Catalog.Problems), StringComparison.Ordinal);
         Assert.Single(rig.Log.Warnings);
 
-        // A fresh Consul knows who has registered again and nobody else yet.
+        // A fresh Consul knows only the stores that have registered again so far.
         await rig.CatalogAsync(FeedRig.Store("s1"));
         Assert.Equal(2, rig.Router.Stores.Count);
         Assert.Contains("Consul no longer lists s2", Assert.Single(rig.Catalog.Problems), StringComparison.Ordinal);
@@ -177,7 +177,7 @@ public sealed class CatalogFeedTests
         Assert.Equal(StoreState.Online, rig.Router.View.Stores["s2"].State);
         Assert.True(rig.Router.View.Stores["s2"].Candidates[0].MayDial(StoreService.Imap));
 
-        // Nothing has changed in Consul: the next query finds out.
+        // Nothing changes in Consul. The next query notices that the time to keep the vanished store is over.
         rig.Time.Advance(TimeSpan.FromSeconds(1));
         await rig.Catalog.ReadAsync(default, CancellationToken.None);
         Assert.Equal(["s1"], rig.Router.View.Stores.Keys);

@@ -9,7 +9,9 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace MailProxy.Routing.Tests.Feed;
 
-/// <summary>Feeds with a scripted server for reads of single keys. Tests pass the answers to lists directly.</summary>
+/// <summary>
+/// The feeds that load routes from Consul. A scripted server answers reads of single keys. Tests pass the results of list queries in directly.
+/// </summary>
 internal sealed class FeedRig
 {
     public FeedRig()
@@ -20,7 +22,7 @@ internal sealed class FeedRig
         Feeds = RoutingFeeds.Create("mail-store", context);
         foreach (var feed in Feeds.OfType<IWatchSource<IReadOnlyList<KvPair>>>())
         {
-            // All but the pins start empty and loaded.
+            // All feeds except the one for pins (per-user routes) start as loaded and empty.
             if (feed != Pins)
             {
                 feed.TakeAsync(new ConsulAnswer<IReadOnlyList<KvPair>>([], 1), CancellationToken.None).AsTask().GetAwaiter().GetResult();
@@ -60,7 +62,7 @@ internal sealed class FeedRig
         Checks = [new HealthCheck { CheckId = "service:" + id, Status = status, Output = "said\nso", ServiceId = id }],
     };
 
-    /// <summary>The same on a node of its own, with a weight.</summary>
+    /// <summary>Returns the store's entry on the given Consul node, with a weight.</summary>
     public static ServiceHealth On(string node, ServiceHealth store, int weight = 1) =>
         store with { Node = store.Node with { Node = node }, Service = store.Service with { Weights = new ServiceWeights { Passing = weight } } };
 

@@ -81,7 +81,7 @@ public sealed class PinFeedTests
         Assert.Equal("s2", rig.Router.Route($"c@{known}", null).StoreId);
         Assert.True(changes[0].Concerns($"a@{known}"));
 
-        // The form that the directory has says something itself.
+        // If there are keys for both forms of the domain, the form that the directory uses wins.
         await rig.PinsAsync(FeedRig.Pair($"mp/users/a@{written}", "s1"), FeedRig.Pair($"mp/users/a@{known}", "s2"));
         Assert.Equal("s2", rig.Router.Route($"a@{known}", null).StoreId);
     }
@@ -244,7 +244,7 @@ public sealed class PinFeedTests
         Assert.Empty(rig.Pins.Problems);
     }
 
-    // An operator may stop an empty Consul, and import a backup after its next start.
+    // An operator may stop an empty Consul, and import a backup only after its next start.
     [Fact]
     public async Task While_Consul_is_away_missing_entries_are_not_dropped()
     {

@@ -2,8 +2,8 @@ using System.Net;
 
 namespace MailProxy.Routing.Tests.Feed;
 
-/// <summary>Gives every read of a single key the same answer, by <c>/v1/kv</c> or in a transaction.</summary>
-/// <param name="answer">As <c>/v1/kv</c> answers it.</param>
+/// <summary>Gives the same answer to every read of a single key, whether by <c>/v1/kv</c> or in a transaction.</summary>
+/// <param name="answer">The answer in the format of <c>/v1/kv</c>.</param>
 internal sealed class SingleKeyHandler(Func<(int Status, string Body)> answer) : HttpMessageHandler
 {
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

@@ -42,7 +42,7 @@ public sealed class SlotFeedTests
         Assert.Equal("s2", rig.Router.Route("a@x", null).StoreId);
         Assert.Empty(rig.Slots.Problems);
 
-        // A node that was away when it was written sees the next one only.
+        // A node that was down when the count changed sees only a later table, and must accept that too.
         var next = rig.Router.View.Slots!.With([new SlotMove(0, "s2", "s1")]);
         Assert.Null(SlotChange.CountProblem(4, next));
     }

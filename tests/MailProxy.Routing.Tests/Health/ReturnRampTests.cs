@@ -105,7 +105,7 @@ public sealed class ReturnRampTests : IDisposable
         Assert.Equal(10, _store.Health.Waiting);
     }
 
-    // Each proxy has such a ramp for each server, and the server has users of its own.
+    // The ramp is slow because every proxy has its own ramp for each server, and the server already has other users.
     [Fact]
     public async Task A_server_takes_over_users_one_by_one_for_two_seconds()
     {

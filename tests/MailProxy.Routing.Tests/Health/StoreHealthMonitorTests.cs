@@ -141,7 +141,7 @@ public sealed class StoreHealthMonitorTests : IDisposable
             LeaveUnanswered(0, 1);
         }
 
-        // Nor does that user beside all but one of the others.
+        // That user plus other users are not enough either, as long as the total is one below the threshold.
         LeaveUnanswered(1, _options.SilentUsers - 2);
         Assert.False(Imap.IsDown);
     }
@@ -214,7 +214,7 @@ public sealed class StoreHealthMonitorTests : IDisposable
         await UntilAsync(() => CandidateOrder.ForLogin(_store, StoreService.Imap, "alice").Count == 1);
         Assert.True(Imap.IsDown);
 
-        // That was the one. Asking for the order, as people do, takes none.
+        // Alice's login used up the one trial. A query for the order, as an operator makes it, gets no trial.
         Assert.Empty(CandidateOrder.ForLogin(_store, StoreService.Imap, "bob"));
         Assert.Empty(CandidateOrder.Of(_store, StoreService.Imap, "bob"));
         LeaveUnanswered(0, 1);
@@ -284,7 +284,7 @@ public sealed class StoreHealthMonitorTests : IDisposable
         };
         listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) =>
         {
-            // The store of this class only: its tests run one after the other.
+            // Count only this class's store. The tests of this class run one after another.
             if (tags.ToArray().Any(tag => tag is { Key: "mailproxy.store", Value: "watched" }))
             {
                 sums[instrument.Name] = sums.GetValueOrDefault(instrument.Name) + value;
@@ -316,7 +316,7 @@ public sealed class StoreHealthMonitorTests : IDisposable
         }
     }
 
-    // So many others are tried at once.
+    // Uses up the trial logins that other users get immediately.
     private void SpendSpareTrials()
     {
         for (var i = 0; i < _options.ReturnLogins; i++)
@@ -333,7 +333,7 @@ public sealed class StoreHealthMonitorTests : IDisposable
         }
     }
 
-    // The result of the last one is taken in on a thread of its own, so the clock may have to move more than once.
+    // The previous probe's result is processed on another thread, so the clock may have to be advanced more than once.
     private async Task<TaskCompletionSource<string?>> NextProbeAsync()
     {
         using var patience = new CancellationTokenSource(Patience);
@@ -341,7 +341,7 @@ public sealed class StoreHealthMonitorTests : IDisposable
         while (!_probe.Asked.Reader.TryRead(out probe))
         {
             patience.Token.ThrowIfCancellationRequested();
-            // A probe begins within this call, or it is not its time.
+            // If a probe is due, it begins within this call.
             _time.Advance(_options.ProbeEvery / 4);
             await Task.Yield();
         }

@@ -1,4 +1,4 @@
 namespace MailProxy.Routing.Tests.Moves;
 
-/// <summary>The command died here.</summary>
+/// <summary>Simulates the death of the move command at this point.</summary>
 internal sealed class CrashException : Exception;

@@ -4,7 +4,7 @@ using MailProxy.Routing.Rules;
 
 namespace MailProxy.Routing.Tests.Moves;
 
-/// <summary>The lock on the move of a <see cref="MoveWorld"/>.</summary>
+/// <summary>An in-memory lock on the move in a <see cref="MoveWorld"/>.</summary>
 internal sealed class MemoryMoveHandle(MoveWorld world) : IMoveHandle
 {
     public MoveRecord Move { get; private set; } = world.Record!;

@@ -5,7 +5,7 @@ using MailProxy.Testing;
 
 namespace MailProxy.Routing.Tests.Moves;
 
-/// <summary>An embedded agent, a ledger of moves, and proxies that confirm them.</summary>
+/// <summary>An embedded Consul agent, the records of moves in it, and proxies that confirm the moves.</summary>
 internal sealed class MoveCluster : IAsyncDisposable
 {
     public const string Alice = "alice@example.org";
@@ -30,7 +30,7 @@ internal sealed class MoveCluster : IAsyncDisposable
     public static MoveRecord NewMove(string from = "store-1", string to = "store-2", string by = "op@one") =>
         new(Guid.NewGuid().ToString("N"), Alice, from, to, MoveStep.Copying, new DateTimeOffset(2026, 11, 27, 12, 0, 0, TimeSpan.Zero), by);
 
-    /// <summary>Starts a proxy that confirms moves. Its routes are loaded on return.</summary>
+    /// <summary>Starts a proxy that confirms moves, and waits until its routes are loaded.</summary>
     public async Task<(RoutingService Node, ScriptedPresence Presence)> NodeAsync(string id)
     {
         var presence = new ScriptedPresence();
@@ -42,7 +42,7 @@ internal sealed class MoveCluster : IAsyncDisposable
         return (node, presence);
     }
 
-    /// <summary>Waits until exactly these proxies have not confirmed.</summary>
+    /// <summary>Waits until exactly these proxies are the ones that have not confirmed.</summary>
     public static async Task WaitForUnconfirmedAsync(IMoveHandle handle, params string[] wanted)
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
@@ -57,7 +57,7 @@ internal sealed class MoveCluster : IAsyncDisposable
 
     public async Task<string?> SessionOfAsync(string key) => (await _cluster.Consul.Kv.GetAsync(key, default, CancellationToken.None)).Value?.Session;
 
-    /// <summary>Ends the session of the command that works on a move, as if the command had been killed.</summary>
+    /// <summary>Ends the Consul session of the command that runs a move, as if the command had been killed.</summary>
     public async Task KillDriverAsync(string move) =>
         await _cluster.Consul.Session.DestroyAsync((await SessionOfAsync($"mailproxy/moves/{move}"))!, CancellationToken.None);
 

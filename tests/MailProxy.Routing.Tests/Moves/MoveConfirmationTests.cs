@@ -99,7 +99,7 @@ public sealed class MoveConfirmationTests
         var nodes = new[] { await moves.NodeAsync("proxy-1"), await moves.NodeAsync("proxy-2") };
         foreach (var (node, presence) in nodes)
         {
-            // A proxy's sessions end when it hears of the hold.
+            // Simulate that the user's sessions end when the proxy learns that a move holds the user.
             presence.Come(MoveCluster.Alice);
             node.Router.Changed += _ =>
             {

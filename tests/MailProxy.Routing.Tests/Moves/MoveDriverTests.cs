@@ -7,7 +7,7 @@ namespace MailProxy.Routing.Tests.Moves;
 
 public sealed class MoveDriverTests
 {
-    // One copy before the hold, however slow the machine is. Repeated copies have their own test.
+    // Copy only once before the user is locked out, however slow the machine is. Repeated copies have their own test.
     private static readonly MoveTimes Times = new() { Hold = TimeSpan.FromSeconds(20), Retry = TimeSpan.Zero, Look = TimeSpan.FromMilliseconds(5), Rounds = 1 };
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class MoveDriverTests
         AssertLivesAt(world, "store-2");
     }
 
-    // A crash before or after every operation of the first run, then of the second, which resumes or aborts. The third run does not crash.
+    // The first run crashes before or after each operation in turn. So does the second run, which resumes or aborts the move. The third run does not crash.
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -140,7 +140,7 @@ public sealed class MoveDriverTests
         Assert.False(world.SourceServes || world.TargetServes);
     }
 
-    // The command dies while it sends the fence request, which arrives while another command undoes the move.
+    // The command dies while it tells the old store to refuse the user for good (the fence). That request arrives while another command undoes the move.
     [Theory]
     [InlineData("drop")]
     [InlineData("release")]

@@ -6,8 +6,8 @@ using Xunit;
 namespace MailProxy.Routing.Tests.Moves;
 
 /// <summary>
-/// Two stores, a pin and a record in memory, which survive the death of a command. Mail arrives whenever a store serves the user. After every change it
-/// checks that no two stores serve the user.
+/// An in-memory model of a move: two stores, the user's route (pin) and the move's record. They survive the death of a command. Mail arrives whenever a store
+/// serves the user. After every change, the model checks that at most one store serves the user.
 /// </summary>
 internal sealed class MoveWorld : IStoreMover
 {
@@ -21,7 +21,7 @@ internal sealed class MoveWorld : IStoreMover
 
     public Pin Pin { get; set; } = new("store-1");
 
-    /// <summary>The command dies at this operation, counted from 1; 0: never.</summary>
+    /// <summary>The operation at which the command dies, counted from 1. With 0 it never dies.</summary>
     public int CrashAt { get; set; }
 
     /// <summary>Whether the command dies after the operation or before it.</summary>
@@ -48,7 +48,7 @@ internal sealed class MoveWorld : IStoreMover
 
     public bool TargetServes => TargetMail is not null;
 
-    /// <summary>All mail that was accepted.</summary>
+    /// <summary>The number of messages that were accepted.</summary>
     public int Taken => _mail;
 
     /// <summary>Runs an operation, unless it fails or the command dies.</summary>
@@ -80,7 +80,9 @@ internal sealed class MoveWorld : IStoreMover
     /// <summary>Begins the next run of the command.</summary>
     public void NextRun(int crashAt = 0, bool crashAfter = false) => (_operations, CrashAt, CrashAfter) = (0, crashAt, crashAfter);
 
-    /// <summary>The dead command's hold runs out, and a proxy that does not know the hold delivers mail.</summary>
+    /// <summary>
+    /// The old store's temporary lock on the user (the hold) expires after the command has died. A proxy that knows nothing of the move then delivers mail.
+    /// </summary>
     public void LoseHold()
     {
         Hold = null;
@@ -90,7 +92,7 @@ internal sealed class MoveWorld : IStoreMover
         }
     }
 
-    /// <summary>A fence request that the dead command sent during the current hold arrives after this operation.</summary>
+    /// <summary>Simulates a delayed fence request, which the dead command sent during the current hold. It arrives after the named operation.</summary>
     public void FenceLate(string after) => _lateFence = (after, Hold!);
 
     private void ArriveLate(string what)
@@ -101,7 +103,7 @@ internal sealed class MoveWorld : IStoreMover
         }
     }
 
-    // What proxies do: by the pin, and only to a store that takes it.
+    // Delivers as the proxies do: to the store that the user's pin names, and only if that store accepts mail.
     private void Deliver()
     {
         if (Pin.State == PinState.Held)
@@ -119,7 +121,7 @@ internal sealed class MoveWorld : IStoreMover
         }
     }
 
-    /// <summary>Called with the number of each copy, from 0. Lets a test delay copies.</summary>
+    /// <summary>Called before each copy with its number, counted from 0. A test can delay copies with it.</summary>
     public Action<int>? BeforeCopy { get; set; }
 
     public Task CheckAsync(MoveRecord move, CancellationToken cancellationToken) => Task.CompletedTask;

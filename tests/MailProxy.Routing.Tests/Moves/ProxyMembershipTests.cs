@@ -31,13 +31,13 @@ public sealed class ProxyMembershipTests
             await time.PassPauseAsync();
         }
 
-        // Four proxies may ask three times a second in all, their five watches of 30 s included.
+        // Four proxies together may send three requests per second to Consul, including their five watches of 30 s each.
         await time.SeePauseAsync();
         Assert.Equal(1, handler.Count("PUT /v1/kv/"));
         Assert.InRange(handler.Count("PUT /v1/session/renew/"), 9, 11);
         Assert.Equal(handler.All, 2 + handler.Count("PUT /v1/session/renew/"));
 
-        // What it routes by is told within a second.
+        // The proxy reports a new version of its routes within a second.
         Volatile.Write(ref routes, new AppliedRoutes(6, 0, null));
         time.Advance(TimeSpan.FromSeconds(1));
         await time.SeePauseAsync();

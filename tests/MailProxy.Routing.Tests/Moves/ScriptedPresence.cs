@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace MailProxy.Routing.Tests.Moves;
 
-/// <summary>Users who have sessions, as the test sets them.</summary>
+/// <summary>The users who have sessions, as set by the test.</summary>
 internal sealed class ScriptedPresence : IUserPresence
 {
     private readonly ConcurrentDictionary<string, bool> _present = new();

@@ -50,7 +50,7 @@ public sealed class ConsulKeyTests
                     return true;
                 }
 
-                // As HttpClient sends it: Uri removes dot segments, decodes and encodes as it sees fit.
+                // Build the URL as HttpClient does. Uri removes dot segments, and may decode and encode characters.
                 var sent = new Uri(new Uri("http://consul:8500/"), "/v1/kv/" + ConsulKey.Escape(key));
                 return sent.Query.Length == 0 && sent.Fragment.Length == 0 && Uri.UnescapeDataString(sent.AbsolutePath) == "/v1/kv/" + key;
             },

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MailProxy.Routing.Tests.Parsing;
 
-/// <summary>With a server that requires a client certificate, and whose certificate has one of Consul's own names.</summary>
+/// <summary>Tests TLS to a server that requires a client certificate, and whose certificate has one of Consul's internal names.</summary>
 public sealed class ConsulTlsTests : IDisposable
 {
     private const string ServerName = "server.dc1.consul";

@@ -2,14 +2,14 @@ using MailProxy.Routing.Places;
 
 namespace MailProxy.Routing.Tests.Places;
 
-/// <summary>Any proxy of a <see cref="PlaceModel"/>, when it changes the table.</summary>
+/// <summary>The proxy of a <see cref="PlaceModel"/> that changes the table of user groups and their servers. Any proxy can have this role.</summary>
 internal sealed class ModelCoordinator(ModelTables tables, int proxies, bool hasFence, bool isPinned, ModelRule without)
 {
     private static readonly DateTimeOffset Later = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     private readonly Dictionary<(int Table, int Epoch, int Confirmed, int Servers), List<(int Table, int Kept)>> _decisions = [];
 
-    /// <summary>After it has written a table.</summary>
+    /// <summary>Returns the state after the coordinator has written a table.</summary>
     public ModelState Written(ModelState state, (int Table, int Kept) decision)
     {
         for (var server = 0; server < 2; server++)
@@ -22,7 +22,7 @@ internal sealed class ModelCoordinator(ModelTables tables, int proxies, bool has
         return state with { History = tables.Append(state.History, decision.Table) };
     }
 
-    /// <summary>All that it may want, whatever it sees.</summary>
+    /// <summary>Returns every decision that the coordinator could make, for all possible views of the cluster.</summary>
     public List<(int Table, int Kept)> Decisions(ModelState state, int now)
     {
         var confirmed = Confirmed(state);
@@ -52,7 +52,7 @@ internal sealed class ModelCoordinator(ModelTables tables, int proxies, bool has
         return found;
     }
 
-    /// <summary>A table to write, and which commands it still waits for, in bits.</summary>
+    /// <summary>Returns the id of the table to write, and a bit mask of the fence and lift commands that the table still waits for.</summary>
     public (int Table, int Kept) Decision(PlaceTable? before, PlaceTable table)
     {
         var kept = 0;
@@ -68,7 +68,7 @@ internal sealed class ModelCoordinator(ModelTables tables, int proxies, bool has
         return (tables.Intern(table), kept);
     }
 
-    /// <summary>The epoch that every member has confirmed.</summary>
+    /// <summary>The newest epoch (table version) that every member proxy has confirmed.</summary>
     public int Confirmed(ModelState state)
     {
         var least = int.MaxValue;
@@ -80,8 +80,10 @@ internal sealed class ModelCoordinator(ModelTables tables, int proxies, bool has
         return least;
     }
 
-    /// <summary>What it sees.</summary>
-    /// <param name="listed">0, 1: both, with all weight on A or B; 2: only B; 3: both with the same weight.</param>
+    /// <summary>Builds the coordinator's view of the cluster.</summary>
+    /// <param name="listed">
+    /// The servers in Consul's catalog. 0: both, with all weight on A. 1: both, with all weight on B. 2: only B. 3: both, with equal weights.
+    /// </param>
     public PlaceScene Scene(ModelState state, int now, int confirmed, int silent, int listed, bool isPatient, int pace, bool isWellInformed)
     {
         var table = tables.ById(tables.LastId(state.History));

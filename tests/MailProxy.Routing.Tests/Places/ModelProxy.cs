@@ -1,21 +1,24 @@
 namespace MailProxy.Routing.Tests.Places;
 
-/// <summary>A proxy.</summary>
-/// <param name="View">The table that it goes by, in the history.</param>
-/// <param name="Saved">The table that it has confirmed, and may go back to after a crash.</param>
+/// <summary>The state of one proxy in the model.</summary>
+/// <param name="View">The history index of the table that the proxy routes by.</param>
+/// <param name="Saved">The history index of the table that the proxy has confirmed. It may fall back to this table after a crash.</param>
 /// <param name="Work">
-/// Sessions of the user, in bits: 1, 2 = on A, B; 4, 8 = the same, but the user could use any; 16 to 128 = the proxy has let go of these, and the server
-/// has not finished.
+/// The user's sessions as a bit mask. 1 and 2: a session on A or B. 4 and 8: a session on A or B that began when the user could use any server. 16 to 128: the
+/// same four cases after the proxy has closed the session, while the server is still working on it.
 /// </param>
-/// <param name="IsQuiet">It has started again, and does not wait for what servers still do for its former process. Only if that rule is left out.</param>
+/// <param name="IsQuiet">
+/// True if the proxy has restarted and does not wait for servers to finish the sessions of its previous process. This happens only if <see
+/// cref="ModelRule.Former"/> is left out.
+/// </param>
 internal readonly record struct ModelProxy(int View, int Saved, bool IsMember, int Work, bool IsQuiet)
 {
     public const int MaxView = 7;
 
-    /// <summary>Servers that may do something for the user.</summary>
+    /// <summary>A bit mask of the servers that may be working for the user.</summary>
     public int Busy => (Work | Work >> 2 | Work >> 4 | Work >> 6) & 3;
 
-    /// <summary>After a server has finished what the proxy has let go of.</summary>
+    /// <summary>Returns the state after a server has finished the sessions that the proxy closed.</summary>
     public ModelProxy Finished(int server)
     {
         var work = Work & ~(0b0101_0000 << server);

@@ -1,26 +1,26 @@
 namespace MailProxy.Routing.Tests.Places;
 
-/// <summary>A rule that the model can leave out, to show that it would be missed.</summary>
+/// <summary>A safety rule that the model can leave out, to show that the rule is necessary.</summary>
 public enum ModelRule
 {
     None,
 
-    /// <summary>A change is finished when every member has confirmed it.</summary>
+    /// <summary>A change is finished only when every member proxy has confirmed it.</summary>
     Confirmed,
 
-    /// <summary>A proxy confirms when nothing is left on servers that must not have the user.</summary>
+    /// <summary>A proxy confirms only when it has no sessions left on servers that must not have the user.</summary>
     Settled,
 
-    /// <summary>After a crash a proxy confirms only when servers have finished what its former process left.</summary>
+    /// <summary>After a crash, a proxy confirms only when the servers have finished the sessions of its previous process.</summary>
     Former,
 
-    /// <summary>A silent server loses its places when its fence command has ended.</summary>
+    /// <summary>An unresponsive server loses its users only after the fence command has cut it off from the storage.</summary>
     Fenced,
 
-    /// <summary>A server comes back when every member knows that its places are elsewhere.</summary>
+    /// <summary>A server comes back only when every member proxy knows that its users are elsewhere.</summary>
     Taken,
 
-    /// <summary>Every write names the index of the table that was read.</summary>
+    /// <summary>Every write is a compare-and-set on the index of the table that was read.</summary>
     Index,
 
     /// <summary>A proxy never goes back to an older table.</summary>
@@ -29,12 +29,12 @@ public enum ModelRule
     /// <summary>The table is on disk before it is confirmed.</summary>
     Disk,
 
-    /// <summary>A proxy counts until it has said goodbye.</summary>
+    /// <summary>A proxy's confirmation is required until the proxy has finished its sessions and left the cluster.</summary>
     Member,
 
-    /// <summary>What ran on a server before the fence does not run after it.</summary>
+    /// <summary>Sessions that ran on a server before it was fenced do not continue after the fence is lifted.</summary>
     Reborn,
 
-    /// <summary>A lift that is older than the fence does nothing.</summary>
+    /// <summary>A late command to lift the fence has no effect if it is older than the current fence.</summary>
     Named,
 }

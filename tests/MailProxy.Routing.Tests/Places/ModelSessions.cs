@@ -7,10 +7,10 @@ internal sealed class ModelSessions(ModelTables tables, bool isPinned, ModelRule
 {
     private readonly Dictionary<(int Table, int Work, int Silent), bool> _settled = [];
 
-    /// <summary>The server has not finished what was open.</summary>
+    /// <summary>Marks all open sessions as closed by the proxy, but not yet finished by the server.</summary>
     public static int LetGo(int work) => (work | work << 4) & 0b1111_0000;
 
-    /// <summary>After it has heard of a table: sessions that have to move are ended.</summary>
+    /// <summary>Returns the proxy's state after it has received a table. It ends the sessions that must move.</summary>
     public ModelProxy Hear(ModelState state, ModelProxy proxy, int epoch)
     {
         var route = tables.Route(state.History, epoch);
@@ -32,7 +32,7 @@ internal sealed class ModelSessions(ModelTables tables, bool isPinned, ModelRule
         }
     }
 
-    /// <summary>Whether it may confirm the table that it goes by.</summary>
+    /// <summary>True if the proxy may confirm the table that it routes by.</summary>
     public bool MayConfirm(ModelState state, ModelProxy proxy)
     {
         if (without == ModelRule.Settled)
@@ -40,7 +40,7 @@ internal sealed class ModelSessions(ModelTables tables, bool isPinned, ModelRule
             return true;
         }
 
-        // Nobody waits for the answer of a server that is dead or fenced.
+        // The proxy does not wait for a server that is dead or fenced.
         var (work, silent) = (proxy.Work, 0);
         for (var server = 0; server < 2; server++)
         {

@@ -1,10 +1,12 @@
 namespace MailProxy.Routing.Tests.Places;
 
-/// <summary>A state of <see cref="PlaceModel"/>, packed, because there are many.</summary>
-/// <param name="History">The tables of places that somebody may still go by, of <see cref="ModelTables"/>. The last is what Consul has.</param>
-/// <param name="Servers">Four bits for each: <see cref="ModelServer"/>, and whether its fence and lift commands have ended.</param>
-/// <param name="Decided">A change that a coordinator has decided on and not written yet; 0: none.</param>
-/// <param name="Proxies">16 bits for each: <see cref="ModelProxy"/>.</param>
+/// <summary>A state of <see cref="PlaceModel"/>. It is packed into a few integers, because there are many states.</summary>
+/// <param name="History">
+/// The id in <see cref="ModelTables"/> of the list of tables that some proxy may still route by. The last table is the one in Consul.
+/// </param>
+/// <param name="Servers">Four bits for each server: its <see cref="ModelServer"/> state, and whether its fence and lift commands have ended.</param>
+/// <param name="Decided">A change that a coordinator has decided on but not written yet, or 0 for none.</param>
+/// <param name="Proxies">16 bits for each proxy: a packed <see cref="ModelProxy"/>.</param>
 internal readonly record struct ModelState(int History, int Servers, int Decided, ulong Proxies)
 {
     private const int Bits = 16;
@@ -23,10 +25,10 @@ internal readonly record struct ModelState(int History, int Servers, int Decided
     public ModelState With(int server, ModelServer what, bool isFenceDone, bool isLiftDone) =>
         this with { Servers = (Servers & ~(15 << (4 * server))) | (((int)what | (isFenceDone ? 4 : 0) | (isLiftDone ? 8 : 0)) << (4 * server)) };
 
-    /// <summary>Those of these servers that can still finish something.</summary>
+    /// <summary>Returns the servers in this bit mask that are up, and so can still finish a session.</summary>
     public int Unfinished(int servers) => servers & ((At(0) == ModelServer.Up ? 1 : 0) | (At(1) == ModelServer.Up ? 2 : 0));
 
-    /// <summary>Proxies are alike: states that differ only in their order are one.</summary>
+    /// <summary>Sorts the proxies. They are interchangeable, so states that differ only in their order count as one state.</summary>
     public ModelState Sorted(int proxies)
     {
         var state = this;

@@ -1,10 +1,10 @@
 namespace MailProxy.Routing.Tests.Places;
 
 /// <summary>An event of <see cref="PlaceModel"/>.</summary>
-/// <param name="What">A server, a table of the history, or the number of a table, as the kind needs it.</param>
+/// <param name="What">The event's argument. Depending on the kind, it is a server, a history index or a table id.</param>
 internal readonly record struct ModelStep(ModelStepKind Kind, int Proxy, int What, ModelState After)
 {
-    /// <summary>What happened.</summary>
+    /// <summary>Describes the event.</summary>
     public string Text(ModelTables tables)
     {
         var (proxy, server) = ($"p{Proxy + 1}", ModelTables.Names[What & 1]);

@@ -8,8 +8,8 @@ using MailProxy.Routing.Rules;
 namespace MailProxy.Routing.Tests.Places;
 
 /// <summary>
-/// The tables of places in a model, and the route that each gives the user. Equal tables have one number. Epochs count from the oldest table that somebody
-/// goes by, so any number of changes has few states.
+/// The model's tables of user groups and their servers, and the route that each table gives the user. Equal tables share one id. Epochs are counted from the
+/// oldest table still in use, so the number of states stays small however many changes happen.
 /// </summary>
 internal sealed class ModelTables
 {
@@ -28,7 +28,7 @@ internal sealed class ModelTables
     private readonly StoreNode _store;
     private readonly Dictionary<string, PlaceUses> _uses = Names.Append("").ToDictionary(name => name, _ => new PlaceUses(() => { }));
 
-    /// <param name="isPinned">The user is pinned to A.</param>
+    /// <param name="isPinned">True if the user is pinned to server A.</param>
     public ModelTables(bool isPinned)
     {
         _isPinned = isPinned;
@@ -37,7 +37,7 @@ internal sealed class ModelTables
             .With(new StoreHealth(), [.. Names.Select(name => new StoreCandidate(name, ports, new StoreHealth(), server: name))]);
     }
 
-    /// <param name="table">Null: the store has none.</param>
+    /// <param name="table">The first table, or null if the store has none yet.</param>
     public int Start(PlaceTable? table) => HistoryOf([Intern(table)]);
 
     public int Last(int history) => _histories[history].Length - 1;
@@ -52,15 +52,15 @@ internal sealed class ModelTables
 
     public PlaceTable? ById(int table) => _tables[table].Table;
 
-    /// <summary>The number of a table that a coordinator wants to write.</summary>
+    /// <summary>Returns the id of a table that a coordinator wants to write.</summary>
     public int Intern(PlaceTable? table) => Intern(table, 0, isLast: true);
 
-    /// <summary>The history after a new table was written.</summary>
+    /// <summary>Returns the history after a new table was written.</summary>
     public int Append(int history, int table)
     {
         if (!_appended.TryGetValue((history, table), out var next))
         {
-            // Only the newest is ever finished, so what the older ones say about that makes no difference.
+            // Only the newest table's change is ever finished. Drop the Lift and Taken fields of the previous table, because they make no difference any more.
             var old = _histories[history];
             _appended[(history, table)] = next = HistoryOf([.. old[..^1], Intern(_tables[old[^1]].Table, 0, isLast: false), table]);
         }
@@ -68,7 +68,7 @@ internal sealed class ModelTables
         return next;
     }
 
-    /// <summary>The history without tables that nobody can go back to.</summary>
+    /// <summary>Returns the history without the tables that no proxy can fall back to.</summary>
     public int Trim(int history, int count)
     {
         if (!_trimmed.TryGetValue((history, count), out var next))
@@ -81,7 +81,7 @@ internal sealed class ModelTables
         return next;
     }
 
-    /// <summary>Whether a session has to look at its route when a proxy hears of a table.</summary>
+    /// <summary>True if a session must check its route again when its proxy receives a new table.</summary>
     public bool Concerns(int history, int before, int after, int place)
     {
         var (old, now) = (_histories[history][before], _histories[history][after]);
@@ -145,10 +145,10 @@ internal sealed class ModelTables
 }
 
 /// <summary>Where a table sends the user.</summary>
-/// <param name="Server">-1: any of <paramref name="Able"/>.</param>
-/// <param name="Able">In bits.</param>
+/// <param name="Server">The server's index, or -1 for any server in <paramref name="Able"/>.</param>
+/// <param name="Able">A bit mask of the servers that the user may use.</param>
 internal readonly record struct ModelRoute(bool IsRouted, int Server, bool IsMoving, int Able)
 {
-    /// <summary>A session that was routed to this server has to end.</summary>
+    /// <summary>True if a session that was routed to this server must end.</summary>
     public bool HasMovedFrom(int server) => IsMoving || (IsRouted && Server >= 0 && Server != server);
 }

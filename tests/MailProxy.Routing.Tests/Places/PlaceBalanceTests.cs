@@ -12,7 +12,7 @@ public sealed class PlaceBalanceTests
         var after = PlaceTables.Scene(table).With("mail-3", 2).Settled().Table!;
         Assert.Equal([1024, 1024, 2048], after.Shares());
 
-        // Who has changed server is with the new one: the two old ones exchanged nothing.
+        // Every user group that changed servers is on the new server. The two old servers exchanged nothing.
         Assert.All(
             Enumerable.Range(0, table.Count).Where(place => after.OwnerOf(place) != table.OwnerOf(place)), place => Assert.Equal(2, after.OwnerOf(place)));
     }

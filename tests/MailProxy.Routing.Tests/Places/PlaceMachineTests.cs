@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MailProxy.Routing.Tests.Places;
 
-/// <summary>What <see cref="PlaceModelTests"/> cannot show with two servers.</summary>
+/// <summary>Cases that <see cref="PlaceModelTests"/> cannot cover, because its model has only two servers.</summary>
 public sealed class PlaceMachineTests
 {
     [Fact]
@@ -15,7 +15,7 @@ public sealed class PlaceMachineTests
         var commands = PlaceMachine.Next(scene);
         Assert.Equal((PlaceStepKind.Command, "mail-1 mail-2"), (commands.Kind, string.Join(" ", commands.Servers!.Select(server => server.Name))));
 
-        // The fence of the one says nothing about the other.
+        // That mail-1 is fenced says nothing about mail-2.
         var first = PlaceMachine.Next(scene with { Fenced = new HashSet<(string, long)> { ("mail-1", leaving.Epoch) } }).Table!;
         Assert.Equal((ServerState.Gone, ServerState.Leaving), (first.Servers[0].State, first.Servers[1].State));
         Assert.All(Enumerable.Range(0, first.Count), place => Assert.NotEqual(0, first.OwnerOf(place)));
@@ -25,7 +25,7 @@ public sealed class PlaceMachineTests
     [Fact]
     public void When_most_servers_are_silent_nobody_is_fenced_and_no_place_moves()
     {
-        // They may be frozen by their storage, and would not finish what they have.
+        // The servers may be hanging on their shared storage, and then would not finish their sessions.
         var scene = PlaceTables.Scene(PlaceTables.Rest(3, place => place % 3), "mail-1", "mail-2");
         Assert.Equal(PlaceStepKind.None, PlaceMachine.Next(scene).Kind);
     }
@@ -96,7 +96,7 @@ public sealed class PlaceMachineTests
         var closing = PlaceMachine.Next(scene);
         Assert.Equal(ServerState.Closing, closing.Table!.Servers[2].State);
 
-        // One of them stays: the server is as it was.
+        // If a pinned user stays on the server for too long, the server returns to the state Up.
         var late = scene with { Table = closing.Table, Age = TimeSpan.FromSeconds(5) };
         Assert.Equal(ServerState.Up, PlaceMachine.Next(late).Table!.Servers[2].State);
         Assert.Equal(2, PlaceMachine.Next(scene.Confirmed(closing)).Table!.Servers.Count);
@@ -111,7 +111,7 @@ public sealed class PlaceMachineTests
         var gone = scene.Confirmed(closing).Settled();
         Assert.Equal(ServerState.Gone, gone.Table!.Servers[2].State);
 
-        // It is healthy, but only the operator lets it come back.
+        // The server is healthy, but it stays out until the operator sets it online.
         var later = gone with { Now = gone.Now + PlaceScene.ReturnAfter };
         Assert.Equal(PlaceStepKind.None, PlaceMachine.Next(later).Kind);
         var online = new PlaceChange(gone.Table, "proxy-1");

@@ -3,8 +3,9 @@ using MailProxy.Routing.Places;
 namespace MailProxy.Routing.Tests.Places;
 
 /// <summary>
-/// One user of one place, servers A and B, a few proxies, and Consul: everything that can happen next, by the real rules. There is no clock: whoever is
-/// frozen, cut off or slow takes no step for as long as it likes, and then goes on as if nothing had happened.
+/// A model checker for keeping a user on one server. It has one user in one user group (place), servers A and B, a few proxies, and Consul. It tries every
+/// possible next event, using the product's real rules. There is no clock. A frozen, disconnected or slow process simply takes no step for any length of time,
+/// and then continues.
 /// </summary>
 internal sealed class PlaceModel
 {
@@ -21,11 +22,11 @@ internal sealed class PlaceModel
     private readonly Dictionary<ModelState, (ModelState Before, ModelStep Step)> _came = [];
     private readonly HashSet<ModelState> _well = [];
 
-    /// <param name="proxies">How many.</param>
+    /// <param name="proxies">The number of proxies.</param>
     /// <param name="lag">How many tables a proxy may miss.</param>
-    /// <param name="hasFence">There is a fence command; false: a server that is silent is dead.</param>
-    /// <param name="isPinned">The user is pinned to A, and A may disappear from Consul's catalog.</param>
-    /// <param name="isNew">The store has just got its second server, so the user may be anywhere. False: the place is on A.</param>
+    /// <param name="hasFence">True if there is a fence command. If false, a server that does not answer is really dead.</param>
+    /// <param name="isPinned">True if the user is pinned to server A. A may then disappear from Consul's catalog.</param>
+    /// <param name="isNew">True if the store has just got its second server, so the user may be on either. If false, the user starts on A.</param>
     /// <param name="without">The rule that is left out.</param>
     public PlaceModel(int proxies, int lag, bool hasFence, bool isPinned, bool isNew = false, ModelRule without = ModelRule.None)
     {
@@ -51,10 +52,10 @@ internal sealed class PlaceModel
         }
     }
 
-    /// <summary>What was found.</summary>
+    /// <summary>The states found so far.</summary>
     public IReadOnlyCollection<ModelState> States => _came.Keys;
 
-    /// <summary>Tries every order of events. The shortest way to a user on two servers; null: there is none.</summary>
+    /// <summary>Tries every order of events. Returns the shortest sequence that puts the user on two servers, or null if there is none.</summary>
     public string? Explore()
     {
         var start = Trim(Start);
@@ -87,7 +88,7 @@ internal sealed class PlaceModel
         return null;
     }
 
-    /// <summary>From where the user does not get on in the end; null: from everywhere.</summary>
+    /// <summary>Returns the events that lead to a state from which the user is never served again, or null if there is no such state.</summary>
     public string? Stuck(int proxyAway, int serverAway)
     {
         _well.Clear();
@@ -103,10 +104,11 @@ internal sealed class PlaceModel
     }
 
     /// <summary>
-    /// Whether the user gets on in the end, from each proxy that is there. From here on nothing breaks any more, and everybody who is not away works.
+    /// True if every running proxy can eventually serve the user. It assumes that no more faults happen, and that every process that is not down makes
+    /// progress.
     /// </summary>
-    /// <param name="proxyAway">-1: none.</param>
-    /// <param name="serverAway">-1: none.</param>
+    /// <param name="proxyAway">The proxy that stays down, or -1 for none.</param>
+    /// <param name="serverAway">The server that stays down, or -1 for none.</param>
     private bool GetsOn(ModelState state, int proxyAway, int serverAway)
     {
         var seen = new HashSet<ModelState>();
@@ -146,7 +148,7 @@ internal sealed class PlaceModel
         return true;
     }
 
-    // Everybody does what is due.
+    // Lets every running process take its next step.
     private ModelState Work(ModelState state, int proxyAway, int serverAway, bool isPatient)
     {
         for (var server = 0; server < 2; server++)
@@ -190,7 +192,7 @@ internal sealed class PlaceModel
         return Trim(step.Table is { } table && now < ModelProxy.MaxView ? _coordinator.Written(state, _coordinator.Decision(scene.Table, table)) : state);
     }
 
-    /// <summary>The way to a state.</summary>
+    /// <summary>Returns the sequence of events that leads to a state.</summary>
     public string Trace(ModelState state)
     {
         var lines = new List<string>();
@@ -203,7 +205,7 @@ internal sealed class PlaceModel
         return string.Join("\n", lines.Select((line, index) => $"{index + 1}. {line}"));
     }
 
-    // When no proxy goes by the time before the first table, all is as in a world that is not new.
+    // False once no proxy depends on the time before the first table. From then on the model is the same as for an established store.
     private bool IsNew(ModelState state)
     {
         var isAnyFree = _tables.Table(state.History, 0) is not { } first || first.OwnerOf(0) == PlaceTable.None;
@@ -215,7 +217,7 @@ internal sealed class PlaceModel
         return isAnyFree;
     }
 
-    // While the place is free, users may be anywhere.
+    // While the user's group is not assigned to a server, the user may be on any server. That is not a violation.
     private bool IsOnTwoServers(ModelState state)
     {
         var busy = 0;
@@ -277,7 +279,7 @@ internal sealed class PlaceModel
             }
         }
 
-        // With Consul away it goes by the table on disk. If that is newer, or Consul answers, it is as if it heard of a newer one next.
+        // If Consul is down, a restarted proxy uses the table on disk. A newer table from disk or from Consul is modelled as a separate, later event.
         var saved = _without == ModelRule.Disk ? 0 : proxy.Saved;
         var isQuiet = _without == ModelRule.Former && proxy.Work != 0;
         Add(ModelStepKind.Restarts, proxy with { View = saved, Work = ModelSessions.LetGo(proxy.Work), IsQuiet = isQuiet }, saved);
@@ -327,7 +329,7 @@ internal sealed class PlaceModel
             return;
         }
 
-        // Also late, when every member has confirmed before the command ended.
+        // The fence may also take effect late, when every member proxy has confirmed before the command has ended.
         var isLeaving = told.State == ServerState.Leaving;
         if (!state.IsLiftDone(server) && (status != ModelServer.Fenced || (isLeaving && !state.IsFenceDone(server))))
         {
@@ -376,7 +378,7 @@ internal sealed class PlaceModel
         }
     }
 
-    // Drops tables that no proxy can go back to. So any number of changes is tried; only how far a proxy lags has a limit.
+    // Drops the tables that no proxy can fall back to. This allows any number of changes. Only the lag of a proxy is limited.
     private ModelState Trim(ModelState state)
     {
         var now = _tables.Last(state.History);

@@ -2,13 +2,14 @@ using Xunit;
 
 namespace MailProxy.Routing.Tests.Places;
 
-/// <summary>Tries every order of faults. With MAILPROXY_SCALE=1 also with three proxies, and with proxies that lag further behind.</summary>
+/// <summary>Tries every order of faults. With MAILPROXY_SCALE=1 it also tries three proxies, and proxies that lag further behind.</summary>
 public sealed class PlaceModelTests(ITestOutputHelper output)
 {
     private const int Nobody = -1;
 
     /// <summary>
-    /// Proxies, how many tables each may miss, whether there is a fence command, whether the user is pinned to a server, whether the store is new.
+    /// Columns: the number of proxies, how many tables each may miss, whether there is a fence command, whether the user is pinned to a server, and whether the
+    /// store is new.
     /// </summary>
     public static TheoryData<int, int, bool, bool, bool> Worlds
     {
@@ -40,8 +41,9 @@ public sealed class PlaceModelTests(ITestOutputHelper output)
         Assert.True(trace is null, trace);
         foreach (var (proxyAway, serverAway) in new[] { (Nobody, Nobody), (Nobody, 0), (Nobody, 1), (0, Nobody), (1, Nobody) })
         {
-            // When one server fails while the other returns, a pinned user waits for a missing proxy, or until it is forgotten. While a new store's first
-            // places are given out, a login may still go to a server that has just failed, and the other server's return waits for it.
+            // Skip two cases in which the user may have to wait. First, one server fails while the other returns. A pinned user then waits until a missing
+            // proxy is back or is forgotten. Second, a new store's users are being assigned to servers. A login may then still go to a server that has just
+            // failed, and the other server's return waits for that login.
             if ((isPinned && proxyAway != Nobody) || (isNew && serverAway != Nobody))
             {
                 continue;

@@ -29,7 +29,7 @@ public sealed class PlaceTableFormatTests
     [Fact]
     public void A_table_of_100_servers_in_any_order_stays_below_200_KiB()
     {
-        // Consul takes values of 512 KiB.
+        // Consul accepts values of up to 512 KiB.
         var value = PlaceTableFormat.Write(Any(new Random(1), 100, PlaceHash.Count));
         Assert.InRange(value.Length, 20_000, 200 * 1024);
     }

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.Routing.Tests.Places;
 
-/// <summary>Which server of a store a user gets, by the rules that every login asks.</summary>
+/// <summary>Tests which server of a store a user gets, by the rules that every login uses.</summary>
 public sealed class StorePlacementTests
 {
     private const string Alice = "alice@example.org";
@@ -15,7 +15,7 @@ public sealed class StorePlacementTests
 
     private static readonly int PlaceOfAlice = PlaceHash.PlaceOf(Alice);
 
-    // Alice's place is with mail-1, and all others with mail-2.
+    // Alice's user group (place) is on mail-1, and all other groups are on mail-2.
     private static readonly PlaceTable Table = PlaceTables.Rest(2, place => place == PlaceOfAlice ? 0 : 1);
 
     [Fact]
@@ -114,7 +114,7 @@ public sealed class StorePlacementTests
         var ports = FrozenDictionary<StoreService, int>.Empty;
         var health = new StoreHealth();
 
-        // 0: only mail-2.
+        // If servers is 0, the store has only mail-2.
         var candidates = new[] { 1, 2 }.Where(number => servers == 2 || number == 2 - servers)
             .Select(number => new StoreCandidate($"10.0.0.{number}", ports, health, server: $"mail-{number}")).ToList();
         var store = new StoreNode("store", "10.0.0.1", ports, StoreTlsMode.None, null, StoreState.Online) { IsSpreadFree = isSpreadFree }.With(health, candidates);

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace MailProxy.Routing.Tests.Plans;
 
-/// <summary>With a token that lacks a right, or an invalid value in Consul, no route changes.</summary>
+/// <summary>If the token lacks a right, or a value in Consul is invalid, no route changes.</summary>
 public sealed class DeniedWritesTests(ConsulTargets targets) : IClassFixture<ConsulTargets>
 {
     private const string Alice = "alice@example.org";

@@ -28,7 +28,7 @@ public sealed class RouteLedgersTests
         Assert.All(pins.Where(pin => pin.Key != "user7@example.org"),
             pin => Assert.True(pin.Value is { IsPlanned: true, Pin: { Store: "store-1", Moving: "store-2" } }));
 
-        // A pin that changed meanwhile stays.
+        // A pin (a user's route) that has changed in the meantime is not deleted.
         await moves.Cluster.PutAsync("mailproxy/users/user8@example.org", "store-3");
         Assert.Equal(149, await ledgers.Pins.DropAsync([.. pins], CancellationToken.None));
         Assert.Equal(["user8@example.org"], (await ledgers.Pins.ListAsync(CancellationToken.None)).Keys);
@@ -44,7 +44,7 @@ public sealed class RouteLedgersTests
 
         var index = await ledgers.Slots.WriteAsync(first, none, CancellationToken.None);
 
-        // A write whose reply was lost is not repeated.
+        // If the reply to a write was lost, the retry does not write again.
         Assert.Equal(index, await ledgers.Slots.WriteAsync(first, none, CancellationToken.None));
         var refused =
             await Assert.ThrowsAsync<MoveException>(

@@ -43,18 +43,18 @@ public sealed class RegistrationTests : IDisposable
         Assert.Equal([("imap", "10143"), ("lmtp", "10024"), ("login", "external"), ("tls", "implicit")],
             health.Service.Meta!.OrderBy(m => m.Key, StringComparer.Ordinal).Select(m => (m.Key, m.Value)));
 
-        // Lives: a report each third of the TTL.
+        // While the store is alive, it reports to Consul three times per TTL.
         for (var i = 0; i < 6; i++)
         {
             _agentTime.Advance(TimeSpan.FromSeconds(3));
             Assert.Equal(TimeSpan.FromSeconds(3), await _ownTime.PassPauseAsync());
         }
 
-        // The loop pauses again only after the last report has been answered. Were this pause passed, one more report would be under way.
+        // The loop pauses again only after its last report was answered. Do not end this pause, or another report would be in flight.
         await _ownTime.SeePauseAsync();
         Assert.Equal("passing", Status((await HealthAsync(reader))!));
 
-        // Hangs: its clock stands still.
+        // Simulate a hung store: Consul's clock advances, but the store's clock does not.
         _agentTime.Advance(TimeSpan.FromSeconds(10));
         Assert.Equal("critical", Status((await HealthAsync(reader))!));
 
@@ -116,7 +116,7 @@ public sealed class RegistrationTests : IDisposable
             await registration.NameTaken;
         }
 
-        // What stands there is the other one's.
+        // The registration in Consul still belongs to the other store.
         Assert.Equal("127.0.0.9", (await HealthAsync(reader))!.Service.Address);
     }
 

@@ -65,7 +65,7 @@ public sealed class RouteRulesTests
         Assert.DoesNotContain(RouteRules.Explain(RoutingView.Empty, "mp", "bob@example.org", "s-home"), look => look.Decides);
     }
 
-    // The explanation must never tell another story than the decision.
+    // The explanation must always agree with the decision.
     [Theory]
     [InlineData("pinned@example.org", "s-home")]
     [InlineData("held@example.org", "s-home")]

@@ -8,7 +8,7 @@ public sealed class SlotPlannerTests
 {
     private static readonly string[] Names = ["store-1", "store-2", "store-3", "store-4", "store-5"];
 
-    // A table of any size, with slots of nobody and of stores that have no weight any more; weights of 0 among them.
+    // Generates a table of any size. Some slots are unassigned or belong to stores that have no weight any more. Some weights are 0.
     private static readonly Gen<(SlotTable Table, IReadOnlyDictionary<string, int> Weights)> Cases =
         from count in Gen.Int[1, 300]
         from owners in Gen.Int[-1, Names.Length - 1].Array[count]
@@ -39,11 +39,11 @@ public sealed class SlotPlannerTests
         var moves = SlotPlanner.Rebalance(test.Table, test.Weights);
         var (before, after) = (test.Table.Counts(), test.Table.With(moves).Counts());
 
-        // What cannot be avoided with these shares: whatever a store has beyond its own.
+        // The minimum number of moves for these shares: each store must give up the slots that exceed its share.
         var least = test.Table.Count - after.Sum(share => Math.Min(share.Value, before.GetValueOrDefault(share.Key)));
         Assert.Equal(least, moves.Count);
 
-        // And no other choice of who gets the odd slots would have saved one.
+        // No other way to distribute the remainder of the slots would have saved a move.
         var sum = test.Weights.Values.Sum();
         var odd = test.Table.Count - test.Weights.Sum(weight => test.Table.Count * weight.Value / sum);
         var kept = test.Weights.Sum(weight => Math.Min(test.Table.Count * weight.Value / sum, before.GetValueOrDefault(weight.Key)));
@@ -79,7 +79,7 @@ public sealed class SlotPlannerTests
         Assert.All(moves, move => Assert.True(test.Weights[move.To] > 0));
         Assert.False(after.ContainsKey(Names[^1]));
 
-        // Nobody who took is ahead of anybody by more than the slot that made it so.
+        // Relative to its weight, no receiving store is ahead of another store by more than one slot.
         var takers = moves.Select(move => move.To).ToHashSet();
         var least = test.Weights.Where(weight => weight.Value > 0).Min(weight => (after.GetValueOrDefault(weight.Key) + 1.0) / weight.Value);
         Assert.All(takers, taker => Assert.True((double)after[taker] / test.Weights[taker] <= least + 1e-9));

@@ -17,7 +17,7 @@ public sealed class PlaceBookTests
 
     public PlaceBookTests() => _book = new PlaceBook(_keys, _router, TimeProvider.System, new RecordingLogger());
 
-    // A proxy confirms the tables that are known. Were a new one known earlier, a login could begin at the old server after the confirmation.
+    // A proxy confirms the tables that it knows. If it knew a new table earlier, a login could begin at the old server after the confirmation.
     [Fact]
     public void A_new_table_is_known_only_when_logins_use_it()
     {
@@ -52,7 +52,7 @@ public sealed class PlaceBookTests
         Assert.Equal(1, looks);
     }
 
-    // Otherwise the server of the pin could not return, this proxy would confirm nothing more, and no fenced server would ever be let back.
+    // Otherwise the server to which the user is pinned could not return. This proxy would confirm no more tables, and no fenced server would be let back in.
     [Theory]
     [InlineData(ServerState.Leaving, 1)]
     [InlineData(ServerState.Gone, 0)]

@@ -5,7 +5,7 @@ using MailProxy.Routing.Consul.Servers;
 
 namespace MailProxy.Routing.Tests.Servers;
 
-/// <summary>Servers answer unless the test says that they are silent.</summary>
+/// <summary>A probe for which every server answers, unless the test has silenced it.</summary>
 internal sealed class ScriptedServerProbe : IServerProbe
 {
     private readonly ConcurrentDictionary<string, bool> _silent = new();

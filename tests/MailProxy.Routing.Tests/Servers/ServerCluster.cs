@@ -6,7 +6,7 @@ using MailProxy.Routing.Tests.Moves;
 
 namespace MailProxy.Routing.Tests.Servers;
 
-/// <summary>An embedded agent with a store on two servers, and proxies that keep each of its users on one.</summary>
+/// <summary>An embedded Consul agent with a store that has two servers, and proxies that keep each user on one of the servers.</summary>
 internal sealed class ServerCluster : IAsyncDisposable
 {
     public const string Store = "shared";
@@ -33,7 +33,7 @@ internal sealed class ServerCluster : IAsyncDisposable
         return cluster;
     }
 
-    /// <summary>The body that registers the store on a server.</summary>
+    /// <summary>The request body that registers the store on a server.</summary>
     public static string Registration(string service, int number) => JsonSerializer.Serialize(new
     {
         Node = $"mail-{number}",
@@ -53,7 +53,7 @@ internal sealed class ServerCluster : IAsyncDisposable
         return proxy;
     }
 
-    /// <summary>The server of a user, after every place has one.</summary>
+    /// <summary>Waits until the user has a server, and returns it.</summary>
     public static async Task<string> ServerOfAsync(RoutingService proxy, string user) =>
         (await proxy.Router.WaitForAsync(user, decision => decision.Store?.Server is not null, Store)).Store!.Server!;
 

@@ -25,7 +25,7 @@ public sealed class ServerPlacesTests
         var server = await ServerCluster.ServerOfAsync(first, Alice);
         Assert.Equal(server, await ServerCluster.ServerOfAsync(second, Alice));
 
-        // One login fails; the other proxy looks for itself.
+        // One login fails at the first proxy. The second proxy then probes the server itself.
         cluster.Probe.Silence(server);
         first.Router.ServerFailed(first.Router.Route(Alice, ServerCluster.Store).Store!);
         var away = await first.Router.WaitForAsync(Alice, decision => decision.Store?.Server is { } other && other != server, ServerCluster.Store);

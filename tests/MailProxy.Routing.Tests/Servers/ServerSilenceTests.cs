@@ -9,7 +9,7 @@ namespace MailProxy.Routing.Tests.Servers;
 
 public sealed class ServerSilenceTests
 {
-    // A process that was frozen for nine of ten seconds has had one second to finish.
+    // A process that was frozen for nine of the last ten seconds has had only one second to finish its work.
     [Fact]
     public async Task A_server_that_answers_again_counts_as_silent_for_ten_more_seconds()
     {

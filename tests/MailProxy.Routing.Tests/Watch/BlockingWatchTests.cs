@@ -51,7 +51,7 @@ public sealed class BlockingWatchTests
         rig.Server.Answer(5);
         await rig.NextAfterPauseAsync();
 
-        // The query started long ago, so nothing needs to be paused for.
+        // The query has blocked for a long time, so the watch needs no pause before the next query.
         rig.Time.Advance(TimeSpan.FromSeconds(31));
         rig.Server.Answer(5);
         Assert.Equal(Blocking(5), await rig.Server.NextAsync());
@@ -141,7 +141,7 @@ public sealed class BlockingWatchTests
 
         Assert.Contains("Connection reset by peer", Assert.Single(rig.Log.Warnings), StringComparison.Ordinal);
 
-        // An answer that is an error is another trouble.
+        // An error response is a different kind of problem, and gets its own warning.
         rig.Server.Answer(5, "Permission denied", HttpStatusCode.Forbidden);
         await rig.NextAfterPauseAsync();
         Assert.Equal(2, rig.Log.Warnings.Count);

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace MailProxy.Routing.Tests.Watch;
 
-/// <summary>A clock that only a test moves, and that reports the pauses in progress.</summary>
-/// <param name="longestPause">Longer waits are time limits of requests, not pauses; null: 9 s.</param>
+/// <summary>A fake clock that reports when the code under test begins a pause.</summary>
+/// <param name="longestPause">Longer waits count as request timeouts and not as pauses. The default is 9 s.</param>
 internal sealed class PauseWatchingTime(TimeSpan? longestPause = null) : FakeTimeProvider
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);

@@ -3,10 +3,10 @@ using System.Threading.Channels;
 
 namespace MailProxy.Routing.Tests.Watch;
 
-/// <summary>An HTTP server that the test plays: it receives each request and decides when to answer.</summary>
+/// <summary>A fake HTTP server. The test receives each request and decides when to answer.</summary>
 internal sealed class ScriptedHandler : HttpMessageHandler
 {
-    // A bound for a broken build; requests end the wait.
+    // This timeout only stops a broken build from hanging. Normally a request ends the wait.
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
 
     private readonly Channel<(HttpRequestMessage Request, TaskCompletionSource<HttpResponseMessage> Answer)> _requests =

@@ -29,7 +29,7 @@ internal sealed class WatchRig : IWatchSource<IReadOnlyList<KvPair>>, IAsyncDisp
 
     public BlockingWatch<IReadOnlyList<KvPair>> Watch { get; }
 
-    /// <summary>Indexes of the answers that were taken.</summary>
+    /// <summary>The Consul indexes of the answers that the watch has passed on.</summary>
     public List<ulong> Taken { get; } = [];
 
     public WatchVerdict Verdict { get; set; } = WatchVerdict.Believed;
@@ -45,7 +45,7 @@ internal sealed class WatchRig : IWatchSource<IReadOnlyList<KvPair>>, IAsyncDisp
         return ValueTask.FromResult(Verdict);
     }
 
-    /// <summary>The next request, after the pause before it.</summary>
+    /// <summary>Skips the watch's pause, and returns its next request.</summary>
     public async Task<string> NextAfterPauseAsync()
     {
         await Time.PassPauseAsync();

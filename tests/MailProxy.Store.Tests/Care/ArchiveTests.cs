@@ -60,7 +60,7 @@ public sealed class ArchiveTests
         Assert.Equal("The archive is behind; the store's log says why.", store.Engine.Examine());
         Assert.Equal(["one", "x", "two"], await SearchAsync(store, Alice));
 
-        // The copy is the store after a crash between the uploads and their record.
+        // The copy simulates a crash after the uploads but before the store has recorded them.
         await using var crashed = store.Crashed();
         crashed.Options.Archive = store.Options.Archive;
         await minio.StartAsync();
@@ -87,7 +87,7 @@ public sealed class ArchiveTests
         }.Validate("Store")),
         StringComparison.Ordinal);
 
-    // Alice gets three messages, of which one is sent twice, and deletes them all. Bob keeps one.
+    // Alice gets three messages and deletes them all. One of them is sent twice. Bob keeps one message.
     private async Task FillAsync(TestStore store)
     {
         await store.DeliverAsync("one", Alice, Bob);

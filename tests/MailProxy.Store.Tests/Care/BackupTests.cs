@@ -152,7 +152,6 @@ public sealed class BackupTests
         static async Task<string> ErrorAsync(Func<Task> work) => (await Assert.ThrowsAsync<IOException>(work)).Message;
     }
 
-    // Mod-sequences, \Recent and names without a mailbox are not restored, and a new user's first mailboxes are always there.
     [Fact]
     public async Task A_backup_can_be_unpacked_whatever_the_mailboxes_are_called()
     {
@@ -171,6 +170,8 @@ public sealed class BackupTests
         Assert.Equal(names.Order(), Directory.GetFiles(folder.File(Alice), "1.eml", SearchOption.AllDirectories).Select(File.ReadAllText).Order());
     }
 
+    // Dumps the mail without what a restore changes. Mod-sequences, \Recent and names without a mailbox are not restored, and a new user always has the
+    // default mailboxes.
     private static async Task<HashSet<string>> LinesAsync(TestStore store, string user) =>
     [
         .. (await MailDump.OfAsync(store, user)).Split('\n').Where(line => !line.StartsWith("MailboxInfo", StringComparison.Ordinal))

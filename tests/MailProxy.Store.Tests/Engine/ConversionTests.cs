@@ -12,7 +12,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
-/// <summary>Stored/layout-3.tar.gz is a data folder as a crash of commit fc41ab5c left it, with what that program showed of its mail.</summary>
+/// <summary>Stored/layout-3.tar.gz is a data folder that commit fc41ab5c left after a crash. It also contains that version's listing of the mail.</summary>
 public sealed class ConversionTests
 {
     [Theory]
@@ -36,7 +36,7 @@ public sealed class ConversionTests
             Assert.Equal(StoreFaultKind.UserMoved, Assert.Throws<StoreFaultException>(() => store.Engine.MustServe(Carol)).Kind);
             Assert.Equal((23, 23, 23), (counts.Messages, counts.Checked, store.StoredLinks()));
 
-            // Messages that shared their content still do: 11 small ones, and one of two blobs.
+            // Messages that shared their content still share it. The 13 blobs are 11 small messages, and one message of two blobs.
             Assert.Equal(next is EngineKind.Heap or EngineKind.Database ? 13 : 0, store.Rows(StoreTable.Blobs));
             await store.CloseAsync();
             Directory.Delete(conversion.Before, recursive: true);
@@ -112,7 +112,7 @@ public sealed class ConversionTests
         expected = await DumpAsync(store);
         await store.CloseAsync();
 
-        // An obstacle stops the second attempt while the folders change places.
+        // A file in the way makes the second attempt fail while it swaps the folders.
         var conversion = Conversion(store, new());
         Directory.CreateDirectory(conversion.Before);
         await File.WriteAllTextAsync(Path.Combine(conversion.Before, "messages"), "", Stop);

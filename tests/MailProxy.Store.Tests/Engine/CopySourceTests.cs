@@ -6,7 +6,7 @@ namespace MailProxy.Store.Tests.Engine;
 
 public sealed class CopySourceTests
 {
-    // The copy asks for the same links until it has them. If they refer to each other in a circle, it never gets their content.
+    // The standby's copy requests the same content links until it has them. If the links referred to each other in a cycle, it would never get their content.
     [Fact]
     public async Task Links_whose_shared_content_the_copy_has_lost_get_it_again()
     {

@@ -101,7 +101,7 @@ public abstract class DeliveryTests(EngineKind engine) : EngineTests(engine)
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
             () => store.Engine.DeliverAsync(draft, [Alice, Bob], new CancellationToken(canceled: true)).AsTask());
 
-        // A file is already in its final place, and is deleted with the draft.
+        // With an engine that uses files, the draft's file is already at its final path. It is deleted with the draft.
         Assert.Equal(HasFiles ? 1 : 0, store.StoredLinks());
         await draft.DisposeAsync();
         Assert.Equal(0, store.StoredLinks());

@@ -132,7 +132,7 @@ public sealed class FaultTests() : EngineTests(EngineKind.Hashed)
         await engine.DisposeAsync();
     }
 
-    /// <summary>The parts of a store that have to do with its committer.</summary>
+    /// <summary>Gives access to the store's committer, which writes changes in groups, and to the parts around it.</summary>
     private sealed class CommitterParts : IAsyncDisposable
     {
         private readonly StoreEngine _engine;
@@ -159,7 +159,7 @@ public sealed class FaultTests() : EngineTests(EngineKind.Hashed)
             return draft;
         }
 
-        /// <summary>Makes a link, and a mailbox so that there is something to write.</summary>
+        /// <summary>Adds a link to the draft's content, and a mailbox so that the group has something to write.</summary>
         public static ulong Keep(CommitGroup group, MessageDraft source)
         {
             var link = group.AddLink(source);

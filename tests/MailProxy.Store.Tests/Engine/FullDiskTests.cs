@@ -8,7 +8,7 @@ namespace MailProxy.Store.Tests.Engine;
 /// <summary>A store on a disk that is full for a while.</summary>
 public abstract class FullDiskTests(EngineKind engine) : EngineTests(engine)
 {
-    // Long keywords make each change write much to the database's log.
+    // With long keywords, each change writes a lot to the database's log.
     private static readonly string[] Long = [.. Enumerable.Range(0, 20).Select(number => new string((char)('a' + number), 200))];
 
     private readonly FakeTimeProvider _time = new(DateTimeOffset.UtcNow);
@@ -26,7 +26,7 @@ public abstract class FullDiskTests(EngineKind engine) : EngineTests(engine)
 
         Assert.Null(store.Engine.Examine());
 
-        // The clock stands still, so the last look at the disk counts: the database tries to write, and fails.
+        // The fake clock is stopped, so the store still trusts its last check of free space. The database tries to write, and fails.
         File.Delete(Reserve(store));
         disk.Fill();
         await using (var inbox = await store.MailboxAsync(Alice))
@@ -46,7 +46,7 @@ public abstract class FullDiskTests(EngineKind engine) : EngineTests(engine)
             Assert.Equal(contents.Skip(1).Append("after").Order(), await ContentsAsync(inbox));
         }
 
-        // The same is on disk after a crash.
+        // The same mail must be there after a crash.
         var crashed = store.Crashed();
         await using (crashed)
         {

@@ -41,7 +41,8 @@ public sealed class HardLinkTests() : EngineTests(EngineKind.Hashed)
     {
         public static ulong Of(string path)
         {
-            // struct stat of Linux on x64 and arm64 begins with st_dev (8), st_ino (8); st_nlink is 8 octets at 16 on x64, 4 octets at 20 on arm64.
+            // On Linux, struct stat begins with st_dev and st_ino, 8 octets each. st_nlink has 8 octets at offset 16 on x64, and 4 octets at offset 20 on
+            // arm64.
             var stat = new byte[256];
             Assert.Equal(0, LStat(System.Text.Encoding.UTF8.GetBytes(path + '\0'), stat));
             return RuntimeInformation.ProcessArchitecture == Architecture.X64 ? BitConverter.ToUInt64(stat, 16) : BitConverter.ToUInt32(stat, 20);

@@ -2,7 +2,9 @@ using MailProxy.Store.Engine.Commit;
 
 namespace MailProxy.Store.Tests.Engine;
 
-/// <summary>Stops the committer after it has written the next durable group, before readers can see the group. A slow standby does the same.</summary>
+/// <summary>
+/// Pauses the committer after it has durably written the next group of changes, but before readers can see them. A slow standby has the same effect.
+/// </summary>
 internal sealed class HeldGroup : ICommitWatcher, IDisposable
 {
     private readonly TaskCompletionSource _written = new(TaskCreationOptions.RunContinuationsAsynchronously);

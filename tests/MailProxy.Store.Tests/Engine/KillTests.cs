@@ -13,7 +13,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
     private const int Messages = 2_000;
     private const int MinFreeOctets = 1 << 20;
 
-    // Held while the disk must not be filled, or is full.
+    // This lock is held while the disk is full, and while the disk must not be filled.
     private readonly SemaphoreSlim _room = new(1);
 
     public void Dispose() => _room.Dispose();
@@ -27,7 +27,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
         await KillAgainAndAgainAsync(store, [0, random.Next(1, 100), random.Next(100, Messages), random.Next(100, Messages), int.MaxValue]);
     }
 
-    /// <summary>The same while another file fills the disk from time to time.</summary>
+    /// <summary>Kills a process during deliveries, while another file fills the disk from time to time.</summary>
     [Theory]
     [InlineData(EngineKind.Hashed)]
     [InlineData(EngineKind.Heap)]
@@ -45,7 +45,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
             using var turn = new PeriodicTimer(TimeSpan.FromMilliseconds(150));
             while (!done.IsCancellationRequested)
             {
-                // Not while the store is being checked.
+                // Do not fill the disk while the store is being checked.
                 await _room.WaitAsync(CancellationToken.None);
                 disk.Fill();
                 await turn.WaitForNextTickAsync(CancellationToken.None);
@@ -176,7 +176,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
         Assert.Empty(store.DraftFiles());
     }
 
-    // Digests of the messages whose repeats would be noticed.
+    // Returns the digests that the store keeps for this user to detect repeated messages.
     private static List<string> Taken(TestStore store, string user)
     {
         List<string> digests = [];

@@ -32,7 +32,7 @@ public sealed partial class LaboratoryTests
         var traces = (await File.ReadAllTextAsync(folder.File("trace"), Stop)).Split("counting-begins").Skip(1).Select(text => text.Split("counting-ends")[0])
             .ToList();
 
-        // Seven formats, and six operations.
+        // Seven formats times six operations give 42 results.
         Assert.Equal((0, 42, 42), (process.ExitCode, results.Count, traces.Count));
         foreach ((var result, var trace) in results.Zip(traces))
         {
@@ -63,7 +63,7 @@ public sealed partial class LaboratoryTests
             "openat" when Has("O_CREAT") => ("Created", 1),
             "openat" when Has("O_DIRECTORY") => ("FoldersRead", 1),
 
-            // The folder of a sync is opened too. The trace shows the path behind the descriptor.
+            // Do not count folders that are opened only to be synced. The trace shows the path after each descriptor.
             "openat" => synced.Contains(call.Groups["opened"].Value) ? null : ("Opened", 1),
             "link" or "linkat" => ("Linked", 1),
             "rename" or "renameat" or "renameat2" => ("Renamed", 1),

@@ -54,7 +54,7 @@ public sealed class LayoutTests() : EngineTests(EngineKind.Hashed)
                     }
                     catch (IOException)
                     {
-                        // The count below shows the missing link.
+                        // The assertion on the file count below reports this failure.
                         return;
                     }
                 }))];

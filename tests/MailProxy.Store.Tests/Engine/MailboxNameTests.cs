@@ -85,7 +85,7 @@ public abstract class MailboxNameTests(EngineKind engine) : EngineTests(engine)
     [Fact]
     public void A_name_with_half_a_surrogate_pair_is_invalid()
     {
-        // Not in the table above, because attributes store their strings as UTF-8.
+        // These cases cannot be in InlineData, because attributes store their strings as UTF-8, which has no lone surrogates.
         Assert.True(MailboxName.TryNormalize("a\ud83d\ude00b", out _));
         Assert.False(MailboxName.TryNormalize("a\ud83d", out _));
         Assert.False(MailboxName.TryNormalize("a\ud83db", out _));

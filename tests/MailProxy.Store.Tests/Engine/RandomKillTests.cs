@@ -12,14 +12,14 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
-/// <summary>A series of kills on one data folder. MAILPROXY_KILL_SERIES is the seed; tests/store-kills runs many series.</summary>
+/// <summary>Kills the store many times on one data folder. MAILPROXY_KILL_SERIES sets the seed, and tests/store-kills runs many seeds.</summary>
 public abstract class RandomKillTests(EngineKind engine) : EngineTests(engine)
 {
     private const int Kills = 20;
     private const int ArchivedKills = 5;
     private const int NumbersPerKill = 1_000_000;
 
-    // The steps that each message has certainly taken, and those that it may have taken.
+    // For each message, the number of steps that it has certainly taken, and the number that it may have taken.
     private readonly Dictionary<int, (int Least, int Most)> _steps = [];
 
     [Fact]
@@ -31,10 +31,10 @@ public abstract class RandomKillTests(EngineKind engine) : EngineTests(engine)
         var random = new Random(int.Parse(Environment.GetEnvironmentVariable("MAILPROXY_KILL_SERIES") ?? "0", CultureInfo.InvariantCulture));
         for (var kill = 1; kill <= Kills; kill++)
         {
-            // The first quarter has an archive. It keeps what users delete, so the heap needs the others to have something to reclaim.
+            // Only the first quarter of the runs has an archive. The archive keeps deleted mail, so the heap can reclaim space only in the other runs.
             options.Archive.Target = kill <= ArchivedKills ? ArchiveTarget.Store : ArchiveTarget.None;
 
-            // Every fifth kill comes while the store recovers from the one before.
+            // Every fifth kill happens while the store is recovering from the previous kill.
             await RunAndKillAsync(options, kill * NumbersPerKill, kill % 5 == 3 ? 0 : random.Next(1, 150), random.Next(kill % 5 == 3 ? 150 : 5));
             if (kill % 5 != 0)
             {
@@ -107,7 +107,7 @@ public abstract class RandomKillTests(EngineKind engine) : EngineTests(engine)
         var byNumber = found.ToLookup(one => one.Number);
         foreach (var number in _steps.Keys.Union(byNumber.Select(group => group.Key)).ToList())
         {
-            // All users of a message have it, or none.
+            // Either all recipients of a message have it, or none has.
             var places = Assert.Single(MixedWork.UsersOf(number)
                 .Select(user => string.Join(' ', byNumber[number].Where(one => one.User == user).Select(one => one.Place))).Distinct());
             Assert.Empty(byNumber[number].Select(one => one.User).Except(MixedWork.UsersOf(number)));
@@ -120,7 +120,7 @@ public abstract class RandomKillTests(EngineKind engine) : EngineTests(engine)
         await CheckLeftOversAsync(store, data, found.Count, await CheckArchiveAsync(store));
     }
 
-    // Each message that a user got is in the archive once, and no other.
+    // The archive must have each delivered message exactly once, and nothing else.
     private async Task<int> CheckArchiveAsync(StoreEngine store)
     {
         var count = 0;

@@ -82,7 +82,7 @@ public abstract class RecentDeliveriesTests(EngineKind engine) : EngineTests(eng
         await store.DeliverOnceAsync(First, "a.1", Alice);
         await store.DeliverOnceAsync(First, "b.1", Alice);
 
-        // The repeat has been stored already, so the next equal message is a new one.
+        // The announced repeat has already arrived, so the next identical message counts as new.
         await store.AwaitRepeatAsync("a.1", Alice, Bob);
         Assert.Empty(await store.DeliverOnceAsync(First, "c.1", Alice, Bob));
         Assert.Equal((3, 1), (await CountAsync(store, Alice), await CountAsync(store, Bob)));
@@ -135,7 +135,7 @@ public abstract class RecentDeliveriesTests(EngineKind engine) : EngineTests(eng
     {
         await using var store = await TestStore.OpenAsync(time: _time);
 
-        // Eight octets of time and nothing else.
+        // In the old format, the row's value is only a timestamp of eight octets.
         var value = BitConverter.GetBytes(_time.GetUtcNow().ToUnixTimeSeconds());
         store.Engine.Parts.Committer.Commit(group => group.SetRow(StoreTable.Taken, RecentDeliveryKeys.OfDelivery(Alice, First), value));
         Assert.Equal(Convert.ToHexString(First), Convert.ToHexString(Assert.Single(store.Engine.Moves.Export(Alice).Deliveries([], 0).Copies).Digest));
@@ -168,7 +168,7 @@ public abstract class RecentDeliveriesTests(EngineKind engine) : EngineTests(eng
         await using var store = await TestStore.OpenAsync(time: _time);
         await store.DeliverOnceAsync(First, "a.1", [Alice, .. Enumerable.Range(0, 44).Select(number => $"user{number}@example.org")]);
 
-        // Only layout 3 has a row by time for each delivery.
+        // Only the hashed engine (layout 3) has a time-ordered row for each delivery.
         Assert.Equal(45 + (store.Engine.Kind == EngineKind.Hashed ? 45 : 3), store.Rows(StoreTable.Taken));
         _time.Advance(TimeSpan.FromHours(23));
         await store.AwaitRepeatAsync("a.1", Alice);

@@ -54,7 +54,7 @@ public sealed class RecoveryTests() : EngineTests(EngineKind.Hashed)
         await using var bobs = await store.MailboxAsync(Bob);
         Assert.Equal("later", await ContentAsync(bobs, 1));
 
-        // No number is open any more, so the next start has nothing to check.
+        // No link number is still open, so the next start has no files to check.
         await store.DeliverAsync("again", Alice);
         await store.CloseAsync();
         using var database = RocksDatabase.Open(new StoreFolders(store.Data).Database);
@@ -72,7 +72,7 @@ public sealed class RecoveryTests() : EngineTests(EngineKind.Hashed)
             await store.AppendAsync(inbox, "kept");
         }
 
-        // The state on disk when the process dies between the batch of an expunge and the removal of its file.
+        // Recreate the state of a crash after an expunge was written to the database, but before its file was removed.
         await store.CloseAsync();
         var folders = new StoreFolders(store.Data);
         using (var database = RocksDatabase.Open(folders.Database))

@@ -66,7 +66,7 @@ public sealed partial class SingleInstanceTests
         await AssertComeBackAsync(store, Enumerable.Range(0, 150).Select(_ => Mixed("b", spoiled.Array[1, 3].Generate(random, null, out var size))));
     }
 
-    /// <summary>Takes each file of mail below tests/, and each text in the tests' source that has a header field.</summary>
+    /// <summary>Tests every mail file under tests/, and every string in the tests' source code that contains a header field.</summary>
     [Fact]
     public async Task Every_message_of_the_tests_comes_back_as_it_was()
     {
@@ -88,7 +88,7 @@ public sealed partial class SingleInstanceTests
             .ToList();
         Assert.InRange(messages.Count, 100, int.MaxValue);
 
-        // Most of them are too small to be split, so each is also given a larger first body.
+        // Most messages are too small to be split into parts, so each is also tested with a larger first body.
         await using var store = await OpenAsync(options => options.SingleInstance = SingleInstance.Parts);
         var filler = $"\r\n\r\n{Lines(RandomOctets(3_000, 2), 76)}\r\n";
         await AssertComeBackAsync(store, messages.Concat(messages.Select(text => text.Replace("\r\n\r\n", filler, StringComparison.Ordinal))));

@@ -5,7 +5,7 @@ using MailProxy.Store.Mime;
 
 namespace MailProxy.Store.Tests.Engine;
 
-/// <summary>Returns a message's length and first line, which is enough to tell structures apart.</summary>
+/// <summary>A fake analyzer that returns a message's length and first line. That is enough to tell the messages' structures apart.</summary>
 internal sealed class SizeAnalyzer : IMessageAnalyzer
 {
     public async ValueTask<MessageStructure> AnalyzeAsync(Stream content, CancellationToken cancellationToken)

@@ -17,7 +17,7 @@ internal sealed class SmallDisk : IAsyncDisposable
         Folder = string.Create(CultureInfo.InvariantCulture, $"/proc/{holder.Id}/root{mountPoint}");
     }
 
-    /// <summary>Its path, for all processes of this user.</summary>
+    /// <summary>The path of the file system. It works in all processes of this user.</summary>
     public string Folder { get; }
 
     private string Filler => Path.Combine(Folder, "filler");
@@ -63,7 +63,7 @@ internal sealed class SmallDisk : IAsyncDisposable
         }
     }
 
-    /// <summary>Deletes that file.</summary>
+    /// <summary>Deletes the file that fills the disk.</summary>
     public void Free() => File.Delete(Filler);
 
     public async ValueTask DisposeAsync()

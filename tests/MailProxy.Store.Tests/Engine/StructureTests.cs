@@ -57,7 +57,7 @@ public sealed class StructureTests() : EngineTests(EngineKind.Hashed)
     private static string Show(MessageStructure structure) =>
         Encoding.ASCII.GetString(structure.Envelope) + Encoding.ASCII.GetString(structure.Body) + Encoding.ASCII.GetString(structure.BodyStructure);
 
-    // The format of versions without a version number.
+    // The row format of older versions, which had no version number.
     private static byte[] Old(string envelope, string body, string bodyStructure)
     {
         byte[] value = [.. new byte[8], .. Encoding.ASCII.GetBytes(envelope + body + bodyStructure)];

@@ -52,7 +52,7 @@ internal sealed class TestStore : IAsyncDisposable
         return store;
     }
 
-    /// <summary>Wraps an engine that somebody else has opened, and will close.</summary>
+    /// <summary>Wraps an engine that the caller has opened and will close.</summary>
     public static TestStore Around(StoreEngine engine, StoreOptions options) => new(options, TimeProvider.System) { _engine = engine };
 
     public async Task CloseAsync()
@@ -78,7 +78,7 @@ internal sealed class TestStore : IAsyncDisposable
         return store;
     }
 
-    /// <summary>A copy of the folder as a crash would leave it now, not opened yet.</summary>
+    /// <summary>Returns an unopened copy of the folder, as a crash at this moment would leave it.</summary>
     public TestStore Crashed()
     {
         var copy = Directory.CreateTempSubdirectory("mailproxy-store-").FullName;
@@ -118,14 +118,14 @@ internal sealed class TestStore : IAsyncDisposable
         await Engine.DeliverAsync(draft, users, Stop);
     }
 
-    /// <summary>Delivers a message whose repeats are noticed. Returns the users who had it already.</summary>
+    /// <summary>Delivers a message with duplicate detection. Returns the users who already had it.</summary>
     public async Task<IReadOnlyList<string>> DeliverOnceAsync(byte[] digest, string attempt, params string[] users)
     {
         await using var draft = await DraftAsync("x");
         return await Engine.DeliverAsync(draft, users, new DeliveryId(digest, attempt), Stop);
     }
 
-    /// <summary>Announces a repeat.</summary>
+    /// <summary>Tells the store that the sender will repeat this delivery attempt.</summary>
     public async Task AwaitRepeatAsync(string attempt, params string[] users) => await Engine.AwaitRepeatAsync(attempt, users, Stop);
 
     public async Task<uint> AppendAsync(IMailbox mailbox, string content, MessageFlags flags = MessageFlags.None, params string[] keywords)
@@ -157,7 +157,7 @@ internal sealed class TestStore : IAsyncDisposable
 
     public static IReadOnlyList<uint> Uids(IMailbox mailbox) => [.. mailbox.Snapshot.Messages.Select(message => message.Uid)];
 
-    /// <summary>The number of links whose content the store keeps, even if no message has them.</summary>
+    /// <summary>The number of links (references to message content) that the store keeps, including links that no message uses.</summary>
     public int StoredLinks() => Engine.Kind is EngineKind.Hashed or EngineKind.Maildir ? MessageFiles().Length : Rows(StoreTable.Pieces);
 
     public int Rows(StoreTable table) => Engine.Parts.Database.ReadAll(table, [], (_, _) => true).Count;

@@ -10,12 +10,12 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
-/// <summary>Small messages are acknowledged when the database has them. Their files are synced later.</summary>
+/// <summary>Small messages are acknowledged as soon as their content is in the database. Their files are synced later.</summary>
 public sealed class UnsyncedTests() : EngineTests(EngineKind.Hashed)
 {
     private const string Content = "From: a@example.net\r\n\r\nSmall, and nobody has synced its file.\r\n";
 
-    // The clock stands still, so that no sync starts by itself.
+    // The fake clock is stopped, so that no sync starts by itself.
     private readonly FakeTimeProvider _clock = new(DateTimeOffset.UnixEpoch.AddYears(56));
 
     [Theory]
@@ -54,7 +54,7 @@ public sealed class UnsyncedTests() : EngineTests(EngineKind.Hashed)
             Assert.Equal(Content, await ContentAsync(inbox, Assert.Single(Uids(inbox))));
         }
 
-        // The file now has the content, so the row is no longer needed.
+        // The file has the content again, so the copy in the database is no longer needed.
         await crashed.CloseAsync();
         Assert.Equal(0, Rows(crashed));
         Assert.Equal(Content, await File.ReadAllTextAsync(Assert.Single(crashed.MessageFiles()), Stop));
@@ -87,7 +87,7 @@ public sealed class UnsyncedTests() : EngineTests(EngineKind.Hashed)
         Assert.Equal(0, store.Engine.Counters.FileSyncs);
         Assert.Equal(0, store.Engine.Counters.FolderSyncs);
 
-        // Several links share one file, which must then be synced before the batch.
+        // With several recipients, several links share one file. That file must be synced before the database batch is written.
         await store.DeliverAsync(Content, Alice, Bob);
         Assert.Equal(1, store.Engine.Counters.FileSyncs);
         Assert.InRange(store.Engine.Counters.FolderSyncs, 1, 4);

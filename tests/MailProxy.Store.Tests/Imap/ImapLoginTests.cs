@@ -158,7 +158,7 @@ public sealed class ImapLoginTests
         await stopping;
     }
 
-    // Repeats the step, because the server was perhaps not waiting yet at the first one.
+    // Advances the clock repeatedly, because the server may not have started its timer at the first advance.
     private static async Task<string> EndAsync(RawImapClient client, FakeTimeProvider time, TimeSpan step)
     {
         var end = client.ReadToEndAsync();

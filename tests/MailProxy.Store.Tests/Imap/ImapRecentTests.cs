@@ -2,7 +2,7 @@ using Xunit;
 
 namespace MailProxy.Store.Tests.Imap;
 
-/// <summary>\Recent (RFC 3501 2.3.2): each message has it in one session only.</summary>
+/// <summary>\Recent (RFC 3501 2.3.2): each message has this flag in only one session.</summary>
 public sealed class ImapRecentTests
 {
     private const string Mail = "Subject: x\r\n\r\nbody\r\n";

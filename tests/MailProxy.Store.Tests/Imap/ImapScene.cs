@@ -28,7 +28,7 @@ internal sealed partial class ImapScene(ImapTestServer server, RawImapClient one
 
     public static IEnumerable<string> Plain(int count) => Enumerable.Range(1, count).Select(number => $"Subject: mail {number}\r\n\r\nbody\r\n");
 
-    /// <summary>Runs a command in the first session. Returns the untagged responses without their stars and without RECENT, joined by "|".</summary>
+    /// <summary>Runs a command in the first session. Returns the untagged responses except RECENT, without the leading "*" and joined by "|".</summary>
     public async Task<string> SayAsync(string command) => string.Join('|', (await one.OkAsync(command)).Split("\r\n")[..^2]
         .Where(line => !line.EndsWith(" RECENT", StringComparison.Ordinal)).Select(line => Noise().Replace(line, "")));
 

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MailProxy.Store.Tests.Imap;
 
-/// <summary>An independent client, over loopback sockets.</summary>
+/// <summary>Tests the IMAP server with MailKit as an independent client, over loopback sockets.</summary>
 public sealed class MailKitTests
 {
     [Fact]

@@ -80,7 +80,7 @@ public sealed class LmtpOnReactorTests : IAsyncLifetime
         Assert.Equal([1u, 2u, 3u], TestStore.Uids(inbox));
         foreach (var uid in TestStore.Uids(inbox))
         {
-            // Recipients share the file, so it must not name them.
+            // Several recipients share the second message's file, so it has no Delivered-To field.
             var own = uid == 2 ? "" : $"Delivered-To: {TestStore.Alice}\r\n";
             Assert.Equal($"Return-Path: <>\r\n{own}{content}", await TestStore.ContentAsync(inbox, uid));
         }
@@ -102,7 +102,7 @@ public sealed class LmtpOnReactorTests : IAsyncLifetime
         var content = string.Concat(Enumerable.Repeat("a line\r\n", 4_000));
         if (isReadAgain)
         {
-            // The whole message is on disk, and the session back on its thread, before the last chunk.
+            // Before the last chunk arrives, the whole message is on disk and the session is back on its reactor thread.
             await large.SendAsync($"BDAT {content.Length}\r\n{content}");
             await large.ExpectAsync("250 *");
             await large.SendLineAsync("BDAT 0 LAST");
@@ -140,13 +140,13 @@ public sealed class LmtpOnReactorTests : IAsyncLifetime
         await client.SendLineAsync("LHLO proxy.test");
         while (!(await client.ReadLineAsync())!.StartsWith("250 ", StringComparison.Ordinal))
         {
-            // Other tests check the extensions.
+            // Skip the extensions. Other tests check them.
         }
 
         return client;
     }
 
-    /// <summary>An engine whose disk operations wait for the test.</summary>
+    /// <summary>An engine whose disk operations block until the test releases them.</summary>
     private sealed class SlowDisk(IStoreEngine engine, ManualResetEventSlim isOver, bool isReadAgain) : IStoreEngine
     {
         public bool KnowsRepeats => engine.KnowsRepeats;

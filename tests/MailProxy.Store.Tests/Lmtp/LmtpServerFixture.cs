@@ -31,7 +31,7 @@ public abstract class LmtpServerFixture : IAsyncLifetime
 
     private protected TestStore Store { get; private set; } = null!;
 
-    // Without a repeat window, because the tests send the same message many times.
+    // Duplicate detection is off, because the tests send the same message many times.
     public async ValueTask InitializeAsync() => Store = await TestStore.OpenAsync(options => options.RepeatWindow = TimeSpan.Zero);
 
     public async ValueTask DisposeAsync()

@@ -85,7 +85,7 @@ public sealed class LmtpServerTests : LmtpServerFixture
             END
             """);
 
-        // Named twice: two replies, one delivery.
+        // A recipient that is named twice gets two replies, but only one delivery.
         Assert.Equal(["Return-Path: <>\r\nDelivered-To: alice@example.org\r\none\r\n"], await InboxAsync(TestStore.Alice));
     }
 
@@ -158,7 +158,7 @@ public sealed class LmtpServerTests : LmtpServerFixture
     [InlineData(1, "552 5.3.4 *")]
     public async Task Messages_over_the_size_limit_are_refused_and_the_session_continues(int over, string reply)
     {
-        // The "\r\n" after it counts, too.
+        // The line's CRLF also counts towards the size.
         var line = new string('x', (int)SizeLimit - 2 + over);
         await using var dialogue = await GreetedAsync();
         await dialogue.PlayAsync(

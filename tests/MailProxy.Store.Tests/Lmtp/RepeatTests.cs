@@ -10,7 +10,8 @@ using Xunit;
 namespace MailProxy.Store.Tests.Lmtp;
 
 /// <summary>
-/// A message that the sender repeats, because another recipient's store refused it, is stored once. Equal messages that are not repeats are all stored.
+/// If a sender repeats a message because another recipient's store refused it, the message is stored only once. Identical messages that are not such repeats
+/// are all stored.
 /// </summary>
 public sealed class RepeatTests : IAsyncLifetime
 {

@@ -99,7 +99,7 @@ public sealed class AddressListReaderTests
     [InlineData(":")]
     public async Task The_longest_list_is_read_quickly(string piece)
     {
-        // With quadratic time this would take minutes.
+        // An algorithm with quadratic time would take minutes for this.
         var list = string.Concat(Enumerable.Repeat(piece, 262_144 / piece.Length));
         await Task.Run(() => AddressListReader.Read(list)).WaitAsync(TimeSpan.FromSeconds(20));
         await Task.Run(() => AddressListReader.Read(list + ")]\">")).WaitAsync(TimeSpan.FromSeconds(20));

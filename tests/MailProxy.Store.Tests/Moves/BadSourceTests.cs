@@ -7,7 +7,9 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Moves;
 
-/// <summary>Pulls from a source that sends wrong data. A message is fetched again if its digest does not match, and never stored.</summary>
+/// <summary>
+/// The target copies mail from a source store that sends wrong data. A message whose digest does not match is never stored, and is fetched again.
+/// </summary>
 public sealed class BadSourceTests() : TwoStores(EngineKind.Hashed)
 {
     public override async ValueTask InitializeAsync()
@@ -64,7 +66,7 @@ public sealed class BadSourceTests() : TwoStores(EngineKind.Hashed)
     [Fact]
     public async Task A_file_that_changed_on_the_sources_disk_is_not_copied()
     {
-        // The first pull computes the digests. Then a file changes.
+        // The first copy (pull) computes the digests. Then a message file changes at the source.
         await Target.PullWellAsync(Alice, "m-1", Source);
         await Target.Client.DropStagedAsync(Alice, "m-1", Stop);
         await File.WriteAllTextAsync(Source.Store.MessageFiles().Order(StringComparer.Ordinal).First(), "message !", Stop);
@@ -100,7 +102,7 @@ public sealed class BadSourceTests() : TwoStores(EngineKind.Hashed)
 
     private async Task<SpoilState> SpoilAsync(string path, string answer, int times)
     {
-        // Each pull has its own client, so the count is kept outside of it.
+        // Each pull has its own HTTP client, so the count is kept outside the client.
         var state = new SpoilState(times);
         Target.Wrap = handler => new Spoiler(handler, path, answer, state);
         await Target.RestartAsync();

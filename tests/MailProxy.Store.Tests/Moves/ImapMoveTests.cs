@@ -9,7 +9,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Moves;
 
-/// <summary>IMAP sessions of users who are held or have moved away.</summary>
+/// <summary>IMAP sessions of users who are being moved (held) or have moved away.</summary>
 public sealed class ImapMoveTests : IAsyncLifetime
 {
     private ImapTestServer _server = null!;
@@ -40,7 +40,7 @@ public sealed class ImapMoveTests : IAsyncLifetime
 
         await _moves.HoldAsync(Alice, "m-1", TimeSpan.FromSeconds(60), Stop);
 
-        // The session has ended before the hold returns.
+        // The session has ended before the request to hold the user returns.
         Assert.Equal((0, 1), (_server.Engine.Sessions.Count(Alice), _server.Engine.Sessions.Count(Bob)));
         Assert.EndsWith("* BYE [UNAVAILABLE] Your mail is being moved; please connect again.\r\n", await idle.ReadToEndAsync(), StringComparison.Ordinal);
         Assert.Equal("* BYE [UNAVAILABLE] Your mail is being moved; please connect again.\r\n", await waiting.ReadToEndAsync());

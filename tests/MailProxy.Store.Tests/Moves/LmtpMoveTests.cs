@@ -9,7 +9,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Moves;
 
-/// <summary>Deliveries to users who are held or have moved away.</summary>
+/// <summary>Deliveries to users who are being moved (held) or have moved away.</summary>
 public sealed class LmtpMoveTests : LmtpServerFixture
 {
     private const string ToBob = "C: RCPT TO:<bob@example.org>\nS: 250 *\n";
@@ -58,7 +58,7 @@ public sealed class LmtpMoveTests : LmtpServerFixture
         var hold = await HoldAsync();
         await Store.Engine.Moves.FenceAsync(Alice, new FenceRequest("m-1", hold, new("store-2", host, 143, 110, port)), Stop);
 
-        // After the message's final dot, a permanent failure would make the proxy return the message to its sender.
+        // After the final dot the failure must be temporary. A permanent failure would make the proxy bounce the message.
         await dialogue.PlayAsync("C: .\nS: 450 4.2.1 *");
         await dialogue.PlayAsync($"C: MAIL FROM:<sender@example.net>\nS: 250 *\nC: RCPT TO:<Alice@example.org>\nS: {expected}");
     }
@@ -75,7 +75,7 @@ public sealed class LmtpMoveTests : LmtpServerFixture
             await dialogue.PlayAsync("S: 220 *\nC: LHLO proxy.test");
             while (await dialogue.ReadLineAsync() is { } line && line[3] == '-')
             {
-                // The list of extensions.
+                // Skip the list of extensions.
             }
 
             await HoldAsync();

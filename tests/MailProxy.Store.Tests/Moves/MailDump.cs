@@ -7,7 +7,7 @@ using MailProxy.Store.Tests.Engine;
 
 namespace MailProxy.Store.Tests.Moves;
 
-/// <summary>All of a user's mail that clients can see, as text, to compare two stores.</summary>
+/// <summary>Dumps everything that clients can see of a user's mail as text, to compare two stores.</summary>
 internal static class MailDump
 {
     public static async Task<string> OfAsync(TestStore store, string user)

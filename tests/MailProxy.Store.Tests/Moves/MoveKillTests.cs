@@ -148,7 +148,7 @@ public sealed class MoveKillTests(ITestOutputHelper output) : IAsyncLifetime
                 Assert.Equal(Encoding.ASCII.GetString(Content(number)), await ContentAsync(inbox, (uint)number + 1));
             }
 
-            // No content of an interrupted step is left.
+            // Interrupted steps have left no orphaned content.
             await engine.DrainGarbageAsync();
             Assert.Equal(Messages, engine.Parts.Database.ReadAll(StoreTable.Pieces, [], (_, _) => true).Count);
         }

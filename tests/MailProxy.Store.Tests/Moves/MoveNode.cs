@@ -11,7 +11,7 @@ using Xunit;
 
 namespace MailProxy.Store.Tests.Moves;
 
-/// <summary>A store with its HTTP listener, without TLS on loopback, and a client of its move API.</summary>
+/// <summary>A store with an HTTP listener on loopback without TLS, and a client for its move API.</summary>
 internal sealed class MoveNode : IAsyncDisposable
 {
     private readonly string _id;
@@ -30,7 +30,7 @@ internal sealed class MoveNode : IAsyncDisposable
 
     public string Address => $"http://127.0.0.1:{_server!.Port}";
 
-    /// <summary>Wraps the HTTP handler of this store's pulls.</summary>
+    /// <summary>Wraps the HTTP handler with which this store copies mail from other stores.</summary>
     public Func<HttpMessageHandler, HttpMessageHandler> Wrap { get; set; } = handler => handler;
 
     public static async Task<MoveNode> OpenAsync(string id, TimeProvider? time = null, ILogger? logger = null, EngineKind? engine = null)
@@ -66,7 +66,7 @@ internal sealed class MoveNode : IAsyncDisposable
         return progress;
     }
 
-    /// <summary>Pulls, and fails the test if the pull fails.</summary>
+    /// <summary>Copies a user's mail from another store, and fails the test if that fails.</summary>
     public async Task<PullProgress> PullWellAsync(string user, string move, MoveNode from)
     {
         var progress = await PullAsync(user, move, from);

@@ -8,7 +8,9 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Moves;
 
-/// <summary>A mailbox of 20,000 messages and 1 GB; the figures of docs/performance.md. Takes minutes, so it runs only with MAILPROXY_SCALE=1.</summary>
+/// <summary>
+/// Moves a mailbox of 20,000 messages and 1 GB, for the figures in docs/performance.md. It takes minutes, so it runs only with MAILPROXY_SCALE=1.
+/// </summary>
 public sealed class MoveScaleTests(ITestOutputHelper output)
 {
     private const int Messages = 20_000;

@@ -39,7 +39,7 @@ public sealed class MoveStepsTests : TwoStores
         await Source.Store.DeliverAsync("in between", Alice);
         await ConflictAsync("pull once more", () => FenceAsync("m-1", hold));
 
-        // A new hold has a new id. The copy is complete only under the first one.
+        // Each hold (temporary lock on the user) has a new id. The copy was completed only under the first hold.
         var second = await HoldAsync("m-1", 60);
         Assert.NotEqual(hold, second);
         await ConflictAsync("pull once more", () => FenceAsync("m-1", hold));
@@ -111,7 +111,7 @@ public sealed class MoveStepsTests : TwoStores
             Assert.Equal(UserServing.Fenced, (await Source.Client.HoldAsync(Alice, new HoldRequest("m-1", 60), Stop)).Serving);
         }
 
-        // If the copy is lost after the fence, the user can be pulled again.
+        // If the copy is lost after the old store has begun to refuse the user, the mail can be copied again.
         await Target.Client.DropStagedAsync(Alice, "m-1", Stop);
         await Target.Client.DropStagedAsync(Alice, "m-1", Stop);
         Assert.Equal((hold, 1L), await PullAsync("m-1"));
@@ -163,7 +163,7 @@ public sealed class MoveStepsTests : TwoStores
         await Source.Store.Engine.DrainGarbageAsync();
         Assert.Equal(2, Source.Store.StoredLinks());
 
-        // A mailbox that is deleted and created again does not get a UIDVALIDITY that the other store used for it.
+        // A mailbox that is deleted and recreated must not get a UIDVALIDITY that the other store has used for it.
         await MoveAsync(Source, Target, "m-3", ToTarget);
         var mail = await Target.Store.Engine.OpenUserAsync(Alice, Stop);
         await using var before = await Target.Store.MailboxAsync(Alice, "Junk");

@@ -11,7 +11,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Moves;
 
-/// <summary>POP3 sessions of users who are held or have moved away.</summary>
+/// <summary>POP3 sessions of users who are being moved (held) or have moved away.</summary>
 public sealed class Pop3MoveTests : Pop3ServerFixture
 {
     private const string Auth = "C: AUTH EXTERNAL YWxpY2VAZXhhbXBsZS5vcmc=\n";

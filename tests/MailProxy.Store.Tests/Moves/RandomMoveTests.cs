@@ -6,7 +6,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Moves;
 
-/// <summary>Random changes before and during pulls. At the end, the copy equals the source.</summary>
+/// <summary>Makes random changes before and while the mail is copied. At the end, the copy must equal the source.</summary>
 public abstract class RandomMoveTests(EngineKind engine) : EngineTests(engine)
 {
     private static readonly FenceTarget ToTarget = new("store-2", "store-2.test", 143, 110, 24);
@@ -27,7 +27,7 @@ public abstract class RandomMoveTests(EngineKind engine) : EngineTests(engine)
         await target.PullWellAsync(Alice, "m-1", source);
         await ActAsync(source.Store, random, 40);
 
-        // Changes during a pull: the copy is not complete, but the pull does not fail.
+        // If the mail changes while it is copied, the copy is incomplete, but the pull does not fail.
         var acting = ActAsync(source.Store, random, 60);
         for (var round = 0; round < 3; round++)
         {

@@ -100,7 +100,7 @@ public sealed class ServedOnceTests(ITestOutputHelper output)
         await Beat.WaitAsync(2, Stop);
     }
 
-    // Like the servers: adds a session, opens the mail, and ends when asked.
+    // Does what the protocol servers do: registers a session, opens the mail, and ends when asked to.
     private async Task ServeAsync(MoveNode node, string store, CancellationToken end)
     {
         using var goodbye = CancellationTokenSource.CreateLinkedTokenSource(end);

@@ -7,7 +7,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Moves;
 
-/// <summary>Staged copies of moves that were undone while the target could not be reached.</summary>
+/// <summary>Tests the cleanup of inactive (staged) copies. They are left if a move is undone while the target store cannot be reached.</summary>
 public sealed class StagedSweepTests : TwoStores
 {
     private const string Move = "m-1";
@@ -82,7 +82,7 @@ public sealed class StagedSweepTests : TwoStores
             await MailProxy.Testing.Beat.WaitAsync(20);
         }
 
-        // The clock stands still now, so only a search that has begun can remove the copy.
+        // The fake clock is not advanced any more, so only a sweep that has already begun can remove the copy.
         for (var beat = 0; beat < 3_000 && (await StateAsync()).Staged is not null; beat++)
         {
             await MailProxy.Testing.Beat.WaitAsync(20);

@@ -6,7 +6,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Moves;
 
-/// <summary>The list of users whom a store serves, and the time in which it refuses new users.</summary>
+/// <summary>Tests the list of users that a store serves, and the period in which it refuses new users.</summary>
 public sealed class UserListTests : IAsyncLifetime
 {
     private readonly FakeTimeProvider _time = new(new DateTimeOffset(2026, 11, 27, 12, 0, 0, TimeSpan.Zero));
@@ -23,7 +23,7 @@ public sealed class UserListTests : IAsyncLifetime
     [Fact]
     public async Task The_pages_list_every_user_once_with_the_size_of_their_mail()
     {
-        // Names are sorted by octets, also when one is the beginning of another or is not ASCII.
+        // Names are sorted by their octets, even if one is a prefix of another or is not ASCII.
         string[] users = ["a@example.org", "a@example.org.test", "b@example.org", "z\u00FCrich@example.org"];
         foreach (var user in users)
         {
@@ -81,7 +81,7 @@ public sealed class UserListTests : IAsyncLifetime
             StoreFaultKind.UserHeld, (await Assert.ThrowsAsync<StoreFaultException>(async () => await _node.Store.Engine.OpenUserAsync(Bob, Stop))).Kind);
         Assert.Equal([Alice], (await _node.Client.ListUsersAsync("", 10, withSizes: false, Stop)).Users.Select(user => user.User));
 
-        // Two commands refuse new users. They are accepted again when both commands have ended.
+        // Two commands have told the store to refuse new users. It accepts them again only when both commands have ended.
         await _node.Client.OpenToNewcomersAsync("n-1", Stop);
         await Assert.ThrowsAsync<StoreFaultException>(async () => await _node.Store.DeliverAsync("x", Bob));
         await _node.Client.OpenToNewcomersAsync("n-2", Stop);

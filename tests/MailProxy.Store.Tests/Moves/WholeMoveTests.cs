@@ -111,7 +111,7 @@ public sealed class WholeMoveTests : TwoStores
         var second = await Target.PullWellAsync(Alice, Move, Source);
         Assert.Equal((hold, 1L, 1L, 1L, 1L), (second.Hold, second.Messages, second.Reused, second.Changed, second.Removed));
 
-        // Without its fence, the source can be read again and compared with the copy.
+        // Remove the fence that makes the source refuse the user, so that the source can be read and compared with the copy.
         await Source.Client.FenceAsync(Alice, new FenceRequest(Move, hold, ToTarget), Stop);
         await Target.Client.ActivateAsync(Alice, new ActivateRequest(Move, hold), Stop);
         await Source.Client.UnfenceAsync(Alice, Move, Stop);
@@ -134,7 +134,7 @@ public sealed class WholeMoveTests : TwoStores
             await inbox.MoveAsync([1, 2, 3], "Archive", Stop);
         }
 
-        // The first message is fetched. From the second on, reading 300 digests costs less than fetching.
+        // The first message is fetched. From the second on, it is cheaper to read 300 digests and reuse content than to fetch it.
         var second = await Target.PullWellAsync(Alice, Move, Source);
         Assert.Equal((1L, 2L, 3L), (second.Messages, second.Reused, second.Removed));
     }
@@ -148,7 +148,7 @@ public sealed class WholeMoveTests : TwoStores
         await Target.PullWellAsync(Alice, Move, Source);
         await Target.PullWellAsync(Alice, Move, Source);
 
-        // Started again, the target knows nothing of it and asks for all.
+        // After a restart, the target has forgotten the previous pull and asks for all deliveries.
         await Target.RestartAsync();
         await Target.PullWellAsync(Alice, Move, Source);
         var since = asked.Select(query => long.Parse(query[(query.LastIndexOf('=') + 1)..], System.Globalization.CultureInfo.InvariantCulture)).ToList();

@@ -2,12 +2,14 @@ using MailProxy.Store.Pairs;
 
 namespace MailProxy.Store.Tests.Pairs;
 
-/// <summary>One node's view of a book that both share. Like Consul, it compares the version, and may write a record without saying so.</summary>
+/// <summary>
+/// One node's view of the pair's shared record. Like Consul, it writes by compare-and-set, and a write may succeed although its answer is lost.
+/// </summary>
 internal sealed class MemoryPairBook(MemoryPairBook.Pages pages) : IPairBook
 {
     public bool IsAway { get; set; }
 
-    /// <summary>So many of the next writes take effect, but their answers are lost.</summary>
+    /// <summary>The number of upcoming writes that take effect but lose their answers.</summary>
     public int AnswersToLose { get; set; }
 
     public Task<PairRecord?> ReadAsync(CancellationToken cancellationToken) => IsAway ? throw new IOException("away") : Task.FromResult(pages.Record);

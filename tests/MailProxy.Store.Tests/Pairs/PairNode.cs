@@ -10,7 +10,7 @@ using MailProxy.Transport.Tls;
 
 namespace MailProxy.Store.Tests.Pairs;
 
-/// <summary>A node of a pair in this process, with mutual TLS.</summary>
+/// <summary>One node of a pair (serving node and standby). It runs in this process, with mutual TLS.</summary>
 internal sealed class PairNode(PairRole role, EngineKind engine, MemoryPairBook.Pages pages) : IAsyncDisposable
 {
     private readonly TempDirectory _folder = new();
@@ -33,14 +33,14 @@ internal sealed class PairNode(PairRole role, EngineKind engine, MemoryPairBook.
             new ServerTls(Certificates.ServerSettings with { Certificates = [Certificates.LocalServer] }),
             () => PullClients.ClientOptions(Certificate, Certificates.Authorities))
         {
-            // On a busy machine, a node can be silent for seconds.
+            // On a busy machine, a node can be unresponsive for seconds.
             Silence = TimeSpan.FromMinutes(1),
         },
         Book,
         Log,
         TimeProvider.System);
 
-    /// <summary>Completes when the node serves.</summary>
+    /// <summary>Completes when this node becomes the serving node.</summary>
     public Task<ServingNode> Turn { get; private set; } = Task.FromCanceled<ServingNode>(new(canceled: true));
 
     public PairNode Start()

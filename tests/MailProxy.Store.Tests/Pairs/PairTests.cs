@@ -28,7 +28,7 @@ public sealed class PairTests
         var (serving, standby) = (first, second);
         for (var turn = 0; turn < 3; turn++)
         {
-            // Changes while the standby is away, while it catches up, and while it follows.
+            // Make changes while the standby is down, while it catches up, and while it is in sync.
             var store = await serving.StoreAsync();
             await RandomMoveTests.ActAsync(store, random, 60);
             await store.DeliverAsync($"Subject: {turn}\r\n" + new string('x', 600_000), Alice, Bob);
@@ -67,7 +67,7 @@ public sealed class PairTests
         var store = await first.StoreAsync();
         await UntilAsync(() => _book.Record!.Standby is not null);
 
-        // With both nodes, the book is not needed.
+        // While both nodes are up, they do not need the shared record in Consul.
         first.Book.IsAway = true;
         await store.DeliverAsync("one", Alice);
         await second.StopAsync();
@@ -78,7 +78,7 @@ public sealed class PairTests
         await delivery;
         Assert.Null(_book.Record!.Standby);
 
-        // The standby lacks a message, so it waits for an operator.
+        // The standby lacks a message, so it does not take over until an operator promotes it.
         await first.StopAsync();
         second.Start();
         await UntilAsync(() => Has(second, "which serves the store: Connection refused"));
@@ -137,7 +137,7 @@ public sealed class PairTests
         Assert.Contains("mail of another store", (await Assert.ThrowsAsync<StoreUnusableException>(() => second.Turn)).Message, StringComparison.Ordinal);
     }
 
-    // The standby may have stored a group that the serving node has lost in a power failure.
+    // The standby may have stored a group of changes that the serving node lost in a power failure.
     [Fact]
     public async Task A_node_that_serves_again_skips_the_link_numbers_that_it_may_have_sent()
     {

@@ -62,7 +62,7 @@ public sealed class Pop3OnReactorTests
         return client;
     }
 
-    /// <summary>Notes the calls that can wait for the disk, if a reactor makes them. They all take a token.</summary>
+    /// <summary>Records the calls that may block on the disk, if a reactor thread makes them. All such methods take a CancellationToken.</summary>
     public class Watched : DispatchProxy
     {
         private object _inner = null!;

@@ -163,7 +163,7 @@ public sealed class Pop3ServerTests : Pop3ServerFixture
             await first.PlayAsync("C: QUIT\nS: +OK *\n");
         }
 
-        // QUIT has unlocked the maildrop before its reply. A lost connection unlocks it, too.
+        // QUIT unlocks the maildrop before its reply is sent. A lost connection unlocks it too.
         await using var third = await LoggedInAsync();
         await third.DisposeAsync();
         await using var fourth = await LoggedInAsync();

@@ -12,7 +12,7 @@ using Xunit;
 
 namespace MailProxy.Store.Tests.Pop3;
 
-/// <summary>An independent client, over sockets and STLS.</summary>
+/// <summary>Tests the POP3 server with MailKit as an independent client, over sockets and STLS.</summary>
 public sealed class Pop3WithMailKitTests
 {
     [Fact]

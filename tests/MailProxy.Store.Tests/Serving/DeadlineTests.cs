@@ -10,14 +10,14 @@ using Xunit;
 namespace MailProxy.Store.Tests.Serving;
 
 /// <summary>
-/// Tests time limits with a fake clock. The server starts its next wait before it sends a reply, so a received reply means that the wait has begun.
+/// Tests timeouts with a fake clock. The server starts its next timer before it sends a reply, so the timer is running when the reply arrives.
 /// </summary>
 public sealed class DeadlineTests : IAsyncLifetime
 {
     private const string LogIn = "S: +OK *\nC: AUTH EXTERNAL YWxpY2VAZXhhbXBsZS5vcmc=\nS: +OK *\n";
     private const string Mail = "S: 220 *\nC: LHLO x\nC: MAIL FROM:<>\nC: RCPT TO:<alice@example.org>\n";
 
-    // Time limits for sending replies. The clock must not pass them while a reply is being sent.
+    // The timeouts for sending replies. The clock must not be advanced past them while a reply is being sent.
     private static readonly TimeSpan Pop3Write = new Pop3ServerOptions { HostName = "" }.WriteLimit;
     private static readonly TimeSpan LmtpWrite = new LmtpServerOptions { HostName = "" }.WriteLimit;
 
@@ -62,7 +62,7 @@ public sealed class DeadlineTests : IAsyncLifetime
         {
             await slow.PlayAsync(LogIn + "C: RETR 1\nS: +OK *");
 
-            // The server writes until the buffers are full. The clock may advance between two writes, so this is repeated.
+            // The server writes until the buffers are full. The clock may advance between two writes, when no timeout is running, so advance it repeatedly.
             while (!slow.Served.IsCompleted)
             {
                 _time.Advance(TimeSpan.FromMinutes(3));

@@ -12,9 +12,9 @@ using Xunit;
 namespace MailProxy.Store.Tests.Serving;
 
 /// <summary>
-/// The client's side of a dialogue with a server that runs in this process. A script has a line for each line of the client (<c>C: </c>) and of the server
-/// (<c>S: </c>; <c>*</c> at the end allows any rest), <c>TLS</c> for a handshake, and <c>END</c> for the end of the connection. Consecutive lines of the client
-/// are sent together.
+/// The client's side of a dialogue with an in-process server. In a script, <c>C: </c> begins a line of the client, and <c>S: </c> a line of the server. A
+/// <c>*</c> at the end of a server line matches any rest. <c>TLS</c> stands for a handshake, and <c>END</c> for the end of the connection. Consecutive client
+/// lines are sent together.
 /// </summary>
 internal sealed class Dialogue : IAsyncDisposable
 {
@@ -45,7 +45,7 @@ internal sealed class Dialogue : IAsyncDisposable
 
     public ConnectionContext Client => _pair.Client;
 
-    /// <summary>Connects in clear text. The certificate is for <c>TLS</c> in the script.</summary>
+    /// <summary>Connects without TLS. The certificate is used if the script has a <c>TLS</c> step.</summary>
     public static async Task<Dialogue> InClearAsync(Func<ConnectionContext, CancellationToken, Task> serve, X509Certificate2? certificate = null) =>
         new(await ConnectionPair.ConnectAsync(), certificate, serve);
 

@@ -4,12 +4,14 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace MailProxy.Store.Tests.Serving;
 
-/// <summary>A fake clock that knows the running timers. A client may have received a reply while the server is still in the call that sent it.</summary>
+/// <summary>
+/// A fake clock that tracks its running timers. Tests need that because a client may receive a reply while the server's send timeout is still running.
+/// </summary>
 internal sealed class WatchedTime : FakeTimeProvider
 {
     private readonly ConcurrentDictionary<ITimer, TimeSpan> _running = new();
 
-    /// <summary>Advances the clock when no timer of length <paramref name="wait"/> is running.</summary>
+    /// <summary>Waits until no timer of length <paramref name="wait"/> is running, and then advances the clock.</summary>
     public async Task AdvanceBehindAsync(TimeSpan wait, TimeSpan by)
     {
         while (_running.Values.Contains(wait))

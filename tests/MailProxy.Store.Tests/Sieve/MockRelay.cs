@@ -22,7 +22,7 @@ internal sealed class MockRelay : IAsyncDisposable
     public SieveOptions Options =>
         new() { RelayHost = "127.0.0.1", RelayPort = ((IPEndPoint)_listener.LocalEndpoint).Port, RelayTimeout = TimeSpan.FromMinutes(1) };
 
-    /// <summary>The lines from MAIL to the last line of each accepted message, as they were sent, with LF between them.</summary>
+    /// <summary>For each accepted message, the lines from MAIL to the last line of content, unchanged and joined by LF.</summary>
     public ConcurrentQueue<string> Taken { get; } = new();
 
     /// <summary>Returns the reply to the end of a message, or null for no reply.</summary>

@@ -9,7 +9,7 @@ internal static class Scripts
 {
     public const string Personal = "To: alice@example.org\r\nSubject: hello\r\n\r\n.dot\r\n";
 
-    /// <summary>Gives Alice an active script, in which single quotes stand for double ones.</summary>
+    /// <summary>Gives Alice an active Sieve script. Single quotes in the script are replaced by double quotes.</summary>
     public static async Task SetScriptAsync(this TestStore store, string script)
     {
         await store.Engine.OpenUserAsync(Alice, Stop);

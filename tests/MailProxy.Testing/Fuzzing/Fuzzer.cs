@@ -4,14 +4,14 @@ using System.Text;
 namespace MailProxy.Testing.Fuzzing;
 
 /// <summary>
-/// Feeds a parser with mutations of real input and compares each result with an oracle that was written differently. Inputs with a new outcome are kept and
-/// mutated further. The random numbers are the same in every run; <c>MAILPROXY_FUZZ_SEED</c> changes them, and <c>MAILPROXY_FUZZ_ROUNDS</c> runs longer.
+/// Feeds a parser with mutations of real input, and compares each result with an independently written oracle. Inputs with a new outcome are kept and mutated
+/// further. The random numbers are the same in every run. <c>MAILPROXY_FUZZ_SEED</c> changes them, and <c>MAILPROXY_FUZZ_ROUNDS</c> makes the run longer.
 /// </summary>
 /// <param name="seeds">Real input in Latin-1.</param>
 /// <param name="words">Tokens of the grammar, which are inserted as a whole.</param>
 public sealed class Fuzzer(IReadOnlyList<string> seeds, IReadOnlyList<string> words)
 {
-    // Takes some seconds for all targets of a project together.
+    // With this many rounds, all fuzz targets of a project together take a few seconds.
     private const int Rounds = 20_000;
     private const int CorpusLimit = 2_000;
     private const int LengthLimit = 2_048;
@@ -19,8 +19,9 @@ public sealed class Fuzzer(IReadOnlyList<string> seeds, IReadOnlyList<string> wo
     private static readonly string[] Edges =
         ["\r", "\n", "\r\n", ".", "\r\n.\r\n", "\0", " ", "\t", "\x7F", "\x80", "\xFF", "\xC2\x85", "\xC3\xA9", "\xED\xA0\x80", "\xF0\x9F\x98\x80", "\x1A"];
 
-    /// <param name="check">Compares parser and oracle, and throws if they differ. Returns a text that describes the outcome. The random numbers cut the input
-    /// into pieces.</param>
+    /// <param name="check">
+    /// Compares parser and oracle, and throws if they differ. Returns a text that describes the outcome. It uses the Random to cut the input into pieces.
+    /// </param>
     public void Run(Func<byte[], Random, string> check)
     {
         var seed = Number("MAILPROXY_FUZZ_SEED", 1);
@@ -123,7 +124,7 @@ public sealed class Fuzzer(IReadOnlyList<string> seeds, IReadOnlyList<string> wo
                     input.AddRange(other[random.Next(other.Length + 1)..]);
                     break;
                 case 6 when at < input.Count:
-                    // Exceeds limits.
+                    // Insert a long run of one octet, to exceed length limits.
                     input.InsertRange(at, Enumerable.Repeat(input[at], 1 + random.Next(300)));
                     break;
                 default:

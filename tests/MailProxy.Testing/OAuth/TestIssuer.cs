@@ -31,7 +31,7 @@ public sealed class TestIssuer : IAsyncDisposable
         _application.Run(ServeAsync);
     }
 
-    /// <summary>Its URL, which is also the issuer in tokens.</summary>
+    /// <summary>The server's URL, which is also the issuer in its tokens.</summary>
     public string Url { get; private set; } = "";
 
     public int Port => new Uri(Url).Port;
@@ -39,13 +39,13 @@ public sealed class TestIssuer : IAsyncDisposable
     /// <summary>The current signing key.</summary>
     public TestKey Key => _keys[^1];
 
-    /// <summary>The published keys; null: its own.</summary>
+    /// <summary>Replaces the published key set. If null, the server publishes its own keys.</summary>
     public Func<JsonNode>? Keys { get; set; }
 
-    /// <summary>Handles a request instead of the server if it returns true.</summary>
+    /// <summary>Intercepts requests. If it returns true, the server does not handle the request.</summary>
     public Func<HttpContext, Task<bool>>? Instead { get; set; }
 
-    /// <summary>Responses of introspection by token. Other tokens are not active.</summary>
+    /// <summary>The introspection response for each token. Other tokens are reported as inactive.</summary>
     public ConcurrentDictionary<string, JsonObject> Active { get; } = new();
 
     /// <summary>Requested paths.</summary>
@@ -84,10 +84,10 @@ public sealed class TestIssuer : IAsyncDisposable
         ["exp"] = Now() + 300,
     };
 
-    /// <summary>Unix seconds.</summary>
+    /// <summary>The current time in Unix seconds.</summary>
     public long Now() => _time.GetUtcNow().ToUnixTimeSeconds();
 
-    /// <summary>A valid token, except for the test's changes.</summary>
+    /// <summary>Returns a valid token, with the test's changes applied.</summary>
     public string Token(Action<JsonObject>? claims = null, Action<JsonObject>? header = null, TestKey? key = null, string user = "alice@example.org")
     {
         key ??= Key;
@@ -128,7 +128,7 @@ public sealed class TestIssuer : IAsyncDisposable
         return Active.TryGetValue(form["token"].ToString(), out var answer) ? answer.DeepClone() : new JsonObject { ["active"] = false };
     }
 
-    // RFC 6749 2.3.1.
+    // Checks the client's credentials as in RFC 6749 2.3.1.
     private static bool IsOurClient(HttpContext context)
     {
         var header = context.Request.Headers.Authorization.ToString();

@@ -8,7 +8,7 @@ namespace MailProxy.Testing.OAuth;
 /// <summary>A key that signs tokens with .NET's own classes, not with the library that verifies them.</summary>
 public sealed class TestKey : IDisposable
 {
-    // Making a key costs more than most tests.
+    // One key is shared, because generating an RSA key takes longer than most tests.
     private static readonly Lazy<RSAParameters> Common = new(static () =>
     {
         using var rsa = RSA.Create(2_048);
@@ -25,7 +25,7 @@ public sealed class TestKey : IDisposable
 
     public static TestKey Rsa(string id, string algorithm = "RS256", int bits = 2_048) => new(id, algorithm, RSA.Create(bits));
 
-    /// <summary>The key that every issuer begins with. <see cref="Rsa"/> always makes a new one.</summary>
+    /// <summary>The shared key that every issuer starts with. In contrast, <see cref="Rsa"/> always generates a new key.</summary>
     public static TestKey First() => new("key-1", "RS256", RSA.Create(Common.Value));
 
     /// <summary>A key on P-256.</summary>

@@ -78,7 +78,7 @@ public sealed class FairnessTests
         Assert.InRange(await reads.Task.WaitAsync(Patience), 1, 32);
         await sending.WaitAsync(Patience);
 
-        // Runs on the reactor. After the first read the other connection has data as well.
+        // Runs on the reactor. After the first read, the other connection also has data.
         async Task SwallowAsync(ConnectionContext connection, CancellationToken stop)
         {
             await begin.Task;

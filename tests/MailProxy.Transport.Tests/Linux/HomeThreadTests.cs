@@ -3,7 +3,7 @@ using Xunit;
 
 namespace MailProxy.Transport.Tests.Linux;
 
-/// <summary>Sessions leave their reactor for blocking work and return.</summary>
+/// <summary>Sessions leave their reactor thread for blocking work, and then return to it.</summary>
 public sealed class HomeThreadTests() : TransportSuite(LinuxTransports.Create)
 {
     [Fact]
@@ -15,7 +15,7 @@ public sealed class HomeThreadTests() : TransportSuite(LinuxTransports.Create)
         await server.Connection.LeaveHomeAsync();
         Assert.True(Thread.CurrentThread.IsThreadPoolThread);
 
-        // Already away: nothing to do.
+        // The session has already left its thread, so this completes at once.
         Assert.True(server.Connection.LeaveHomeAsync().AsTask().IsCompleted);
         await client.SendLineAsync("hello");
         await server.ExpectAsync("hello");

@@ -99,7 +99,7 @@ public sealed class LinuxStoreTicketTests() : TransportSuite(LinuxTransports.Cre
         var client = Authority.ClientSettings();
         var resumed = new List<bool?>();
 
-        // Kept open to the end: otherwise .NET may drop the ticket key while other tests use many certificates.
+        // Keep the streams open until the end. Otherwise .NET may drop the ticket key while other tests use many certificates.
         var streams = new List<SslStream>();
         for (var i = 0; i < 4; i++)
         {

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.Transport.Tests.Linux;
 
-/// <summary>Session tickets on the server side. The client offers the last ticket of its settings.</summary>
+/// <summary>Session tickets on the server side. The client offers the last ticket that it received with the same settings object.</summary>
 public sealed class LinuxTicketTests() : TransportSuite(LinuxTransports.Create), IDisposable
 {
     private readonly TempDirectory _directory = new();
@@ -111,14 +111,14 @@ public sealed class LinuxTicketTests() : TransportSuite(LinuxTransports.Create),
         Assert.False(await IsResumedAsync(client, lenient with { ClientAuthorities = Authority.Authorities }));
         Assert.False(await IsResumedAsync(client, Authority.ServerSettings() with { TicketKeys = keys }));
 
-        // Each of these handshakes brought its own ticket, except the one that requested a certificate.
+        // Each of these handshakes gave the client a new ticket, except the one that requested a client certificate.
         Assert.False(await IsResumedAsync(client, lenient with { ClientAuthorities = Authority.Authorities }));
     }
 
     [Fact]
     public async Task A_ticket_does_not_resume_if_the_name_selects_another_certificate()
     {
-        // The default certificate is the same, so a ticket that is checked before the name would be accepted.
+        // Both settings have the same default certificate. If the ticket were checked before the server name, it would be accepted.
         using var keys = TicketKeys.Load(TicketFiles.Write(_directory, 1));
         var first = Authority.Server();
         var one = new TlsServerSettings([first, Authority.Server("mail.example.org")], [], TicketKeys: keys);

@@ -25,7 +25,7 @@ public abstract class ResetSuite(Func<TimeProvider, LinuxTransport> create) : Tr
         var splice = inside.Connection.Features.Get<ISpliceFeature>()!.SpliceAsync(
             outside, new SpliceSettings(TimeSpan.FromMinutes(30), TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(5)), CancellationToken.None);
 
-        // Both directions wait for data.
+        // After this exchange, both directions are waiting for data.
         await store.SendAsync("* OK\r\n"u8.ToArray());
         await client.ExpectAsync("\\* OK");
         using var isSent = new ManualResetEventSlim();

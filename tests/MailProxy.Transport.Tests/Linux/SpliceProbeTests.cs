@@ -13,7 +13,7 @@ public sealed class SpliceProbeTests
         Assert.SkipUnless(LinuxSupport.Problem is null, LinuxSupport.Problem ?? "");
         Assert.Null(SplicePipe.Probe());
 
-        // Between two sockets without a pipe the kernel returns EINVAL.
+        // splice(2) between two sockets without a pipe returns EINVAL.
         using var one = SafeDescriptor.Of(Libc.Socket(Libc.FamilyV4, Libc.Stream | Libc.CloseOnExec, 0));
         using var other = SafeDescriptor.Of(Libc.Socket(Libc.FamilyV4, Libc.Stream | Libc.CloseOnExec, 0));
         Assert.Equal("splice(2) does not work on this kernel (errno 22); use Transport: portable.", SplicePipe.Probe(one.Value, other.Value));

@@ -54,7 +54,7 @@ public sealed class ConnectionLimitsTests
 
         void Leave(EndPoint client)
         {
-            // In this order, so that the test's count never exceeds that of the limits.
+            // Decrement first, so that the test's count never exceeds the count in ConnectionLimits.
             Interlocked.Decrement(ref inside[((IPEndPoint)client).Address.GetAddressBytes()[3]]);
             limits.Leave(client);
         }

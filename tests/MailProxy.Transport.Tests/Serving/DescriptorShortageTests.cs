@@ -21,7 +21,7 @@ public sealed class DescriptorShortageTests
         hasRoom = true;
         Assert.False(shortage.IsOn);
 
-        // Room for a moment does not end the shortage.
+        // Descriptors that are free for only a moment do not end the shortage.
         shortage.Cut();
         Assert.True(shortage.IsOn);
         _time.Advance(TimeSpan.FromSeconds(4));

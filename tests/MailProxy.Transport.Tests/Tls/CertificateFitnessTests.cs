@@ -47,7 +47,7 @@ public sealed class CertificateFitnessTests
     [InlineData(365, 1, CertificateStage.Day)]
     [InlineData(365, -1, CertificateStage.Over)]
 
-    // More than a quarter of its lifetime is left.
+    // There is no warning while more than a quarter of the certificate's lifetime is left.
     [InlineData(90, 23, CertificateStage.Good)]
     [InlineData(90, 22, CertificateStage.Month)]
     [InlineData(6, 2, CertificateStage.Good)]

@@ -43,7 +43,7 @@ public sealed class ServerTlsFilesTests : IDisposable
         _time.Advance(ServerTlsFiles.Interval * 10);
         Assert.Same(before, files.Tls.Current);
 
-        // SIGHUP does not log unchanged files either.
+        // A reload by SIGHUP also logs nothing if the files are unchanged.
         files.Reload();
         Assert.Empty(_log.Entries);
     }
@@ -136,7 +136,7 @@ public sealed class ServerTlsFilesTests : IDisposable
     [Fact]
     public void A_changed_symbolic_link_is_noticed()
     {
-        // As Kubernetes does it: tls.pem -> ..data/tls.pem, ..data -> one; then ..data -> two.
+        // Kubernetes uses the links tls.pem -> ..data/tls.pem and ..data -> one. An update changes the second link to ..data -> two.
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows wants a privilege for symbolic links.");
         var (one, two, data) = (_files.Directory.File("one"), _files.Directory.File("two"), _files.Directory.File("..data"));
         foreach (var (name, folder) in new[] { ("first", one), ("second", two) })

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Pipeline.Access;
 
-/// <summary>Logins as <c>user*master</c>, at a directory with all its layers.</summary>
+/// <summary>Logins as <c>user*master</c>, against a directory with all its layers.</summary>
 public sealed class MasterNameTests : IAsyncDisposable
 {
     private const string Admin = "admin@example.org";
@@ -91,7 +91,7 @@ public sealed class MasterNameTests : IAsyncDisposable
         await StartAsync("*");
         for (var guess = 0; guess < 50; guess++)
         {
-            // Not awaited, because some are delayed.
+            // Not awaited, because the throttle delays some of these logins.
             _ = LogInAsync("alice*admin", $"guess {guess}");
         }
 
@@ -113,7 +113,7 @@ public sealed class MasterNameTests : IAsyncDisposable
               {"name": "admin", "password": "{PLAIN}secret", "mayActAs": ["alice"]}]}
             """);
 
-        // Without the cache all happens on the test's own thread.
+        // Without the cache, everything runs on the test's own thread.
         var options = new DirectoryOptions { Provider = "file", File = { Path = path }, Cache = { Positive = TimeSpan.Zero, Negative = TimeSpan.Zero } };
         _directory = UserDirectoryFactory.Create(options, NullLoggerFactory.Instance, new FakeTimeProvider(), masterSeparator: separator);
         await _directory.StartAsync(CancellationToken.None);

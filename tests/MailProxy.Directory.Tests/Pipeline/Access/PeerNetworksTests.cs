@@ -6,7 +6,7 @@ namespace MailProxy.Directory.Tests.Pipeline.Access;
 
 public sealed class PeerNetworksTests
 {
-    // .NET accepts these: two numbers, and octal.
+    // .NET accepts shortened, octal and hexadecimal addresses, which are ambiguous.
     [Theory]
     [InlineData("10")]
     [InlineData("10/8")]

@@ -30,7 +30,7 @@ internal sealed class ScriptedProvider : IDirectoryProvider
 
     public Secret? Secret { get; private set; }
 
-    /// <summary>Later answers wait until the test releases them.</summary>
+    /// <summary>Makes all further answers wait until the test calls LetGo.</summary>
     public void Hold() => _gate = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public void LetGo() => _gate.TrySetResult();

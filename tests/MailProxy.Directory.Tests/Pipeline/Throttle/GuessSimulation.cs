@@ -6,10 +6,10 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace MailProxy.Directory.Tests.Pipeline.Throttle;
 
-/// <summary>Simulates users, their telephones and attackers on a node with the default settings and an empty memory, with a simulated clock.</summary>
+/// <summary>Simulates users, their phones and attackers, with a fake clock. The node has the default settings and has seen no logins yet.</summary>
 internal sealed class GuessSimulation : IAsyncDisposable
 {
-    // The precision of measured waits in seconds.
+    // The resolution of measured delays, in seconds.
     private const double Step = 0.05;
 
     private readonly PriorityQueue<Func<Task>, double> _plan = new();
@@ -26,10 +26,10 @@ internal sealed class GuessSimulation : IAsyncDisposable
         _directory = new ThrottledDirectory(_table, new ThrottleOptions(), logger, _time, new Random(7));
     }
 
-    /// <summary>Seconds since the beginning.</summary>
+    /// <summary>Seconds since the start of the simulation.</summary>
     public double Now => _time.GetElapsedTime(_begun).TotalSeconds;
 
-    /// <summary>Users' right passwords.</summary>
+    /// <summary>The correct password of each user.</summary>
     public Dictionary<string, string> Passwords => _table.Passwords;
 
     /// <summary>The highest number of passwords that the directory compared within an hour.</summary>
@@ -49,12 +49,12 @@ internal sealed class GuessSimulation : IAsyncDisposable
         return most;
     }
 
-    /// <summary>Plans an event.</summary>
+    /// <summary>Schedules an event at the given second.</summary>
     public void At(double second, Func<Task> what) => _plan.Enqueue(what, second);
 
     public Task PauseAsync(double seconds) => PauseAsync(_time, TimeSpan.FromSeconds(seconds));
 
-    /// <summary>One login, and the seconds until its answer.</summary>
+    /// <summary>Logs in once. Returns the outcome and the seconds until the answer.</summary>
     public async Task<(AuthenticationOutcome Outcome, double Seconds)> LogInAsync(string user, string password, string from)
     {
         var began = Now;
@@ -64,7 +64,7 @@ internal sealed class GuessSimulation : IAsyncDisposable
         return (result.Outcome, Now - began);
     }
 
-    /// <summary>Runs the planned events in order.</summary>
+    /// <summary>Runs the scheduled events in order.</summary>
     public async Task RunAsync()
     {
         while (_plan.Count > 0 || _running.Count > 0)

@@ -4,7 +4,8 @@ using Xunit;
 namespace MailProxy.Directory.Tests.Pipeline.Throttle;
 
 /// <summary>
-/// Checks that the default settings tell an office from an attacker, beginning with an empty memory. The random numbers are seeded, the clock is simulated.
+/// Checks that the throttle's default settings distinguish an office from an attacker, on a node that has seen no logins yet. The random numbers are seeded,
+/// and the clock is simulated.
 /// </summary>
 public sealed class GuessSimulationTests
 {
@@ -28,14 +29,14 @@ public sealed class GuessSimulationTests
             var user = $"user{number}";
             node.Passwords[user] = $"right {number}";
 
-            // The telephone begins first and tries all morning.
+            // The user's phone starts first, and logs in every minute all morning.
             var phone = random.Next(100) < percentOfOldPasswords ? $"old {number}" : node.Passwords[user];
             for (var at = random.NextDouble() * Minute; at < 4 * Hour; at += Minute)
             {
                 node.At(at, () => TryAsync(user, phone));
             }
 
-            // The user comes between eight and nine.
+            // The user arrives between eight and nine o'clock.
             var arrives = Hour * (1 + random.NextDouble());
             var mistypes = random.Next(100) < 2 ? 1 + random.Next(2) : 0;
             for (var typo = 0; typo < mistypes; typo++)
@@ -96,7 +97,7 @@ public sealed class GuessSimulationTests
         var random = new Random(11);
         for (var user = 0; user < 1_000; user++)
         {
-            // Some users do have one of these passwords, and some names do not exist.
+            // Some users really have one of the guessed passwords, and some of the guessed names do not exist.
             node.Passwords[$"user{user + 50}"] = random.Next(100) < 2 ? $"common {random.Next(100)}" : $"right {user}";
         }
 

@@ -129,7 +129,7 @@ public sealed class ThrottledDirectoryTests : IAsyncDisposable
     {
         for (var i = 0; i < 25 * _options.Free; i++)
         {
-            // Unknown names count like all others.
+            // Attempts with unknown names count like all other failures.
             _provider.Answer = i % 2 == 0 ? AuthenticationOutcome.NoSuchUser : AuthenticationOutcome.WrongPassword;
             var one = AskAsync("123456", $"user{i}", from);
             _time.Advance(TimeSpan.FromSeconds(0.5));
@@ -168,7 +168,7 @@ public sealed class ThrottledDirectoryTests : IAsyncDisposable
         _provider.LetGo();
         Assert.Equal(slow, (await first).Outcome);
 
-        // The directory answers all logins equally fast from here on.
+        // From here on the provider answers at once, but each refusal must still take as long as the slow one.
         foreach (var outcome in new[] { quick, slow, quick })
         {
             _provider.Answer = outcome;

@@ -5,7 +5,7 @@ using static MailProxy.Testing.AuthHttpService;
 
 namespace MailProxy.Directory.Tests.Providers.AuthHttp;
 
-/// <summary>Domains with two forms, details, and users in foreign domains.</summary>
+/// <summary>International domains in Unicode and Punycode, subaddresses (user+detail), and users in foreign domains.</summary>
 public sealed class HttpAddressTests
 {
     [Theory]

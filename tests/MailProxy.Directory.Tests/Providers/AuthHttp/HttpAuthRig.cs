@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.AuthHttp;
 
-/// <summary>A directory that asks given URLs, and logins to try.</summary>
+/// <summary>A directory that uses auth_http services at the given URLs, with helpers to log in.</summary>
 internal sealed class HttpAuthRig : IAsyncDisposable
 {
     public HttpAuthRig(TimeProvider? time, params string[] urls)

@@ -62,7 +62,7 @@ public sealed class HttpFaultTests
     [Fact]
     public async Task An_injected_header_stays_text()
     {
-        // A bare CR or LF must not end a line here either.
+        // Control characters in the service's headers must not be passed on, so that they cannot end a line of the reply.
         await using var service = new AuthHttpService(_ => Answer("Auth-Status: No\tsuch user", "Auth-Wait: 1x", "Auth-Error-Code: 535 5.7.8 \u0001"));
         await using var rig = new HttpAuthRig(null, service.Url);
 
@@ -191,7 +191,7 @@ public sealed class HttpFaultTests
         await using var rig = new HttpAuthRig(new HttpAuthOptions { Urls = [service.Url], Connections = 2, Waiting = 3 });
         var logins = Enumerable.Range(0, 7).Select(_ => rig.LogInAsync()).ToList();
 
-        // Two are sent, three wait, two are refused at once.
+        // Of the seven logins, two are sent, three wait, and the last two are refused at once.
         foreach (var refused in logins[5..])
         {
             var result = await refused;
@@ -210,7 +210,7 @@ public sealed class HttpFaultTests
     {
         await using var service = new AuthHttpService(async (_, stop) =>
         {
-            // Until it is stopped.
+            // Hang until the service is stopped.
             await new TaskCompletionSource().Task.WaitAsync(stop);
             return "";
         });

@@ -5,7 +5,7 @@ using static MailProxy.Testing.AuthHttpService;
 
 namespace MailProxy.Directory.Tests.Providers.AuthHttp;
 
-/// <summary>A service that fails for one user, and one that fails for all.</summary>
+/// <summary>Distinguishes a service that fails for one user from a service that fails for all users.</summary>
 public sealed class HttpSingleUserFaultTests
 {
     [Theory]

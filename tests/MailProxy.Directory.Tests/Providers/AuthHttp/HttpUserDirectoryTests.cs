@@ -6,7 +6,7 @@ using static MailProxy.Testing.AuthHttpService;
 
 namespace MailProxy.Directory.Tests.Providers.AuthHttp;
 
-/// <summary>The requests, and how answers are interpreted.</summary>
+/// <summary>Tests the requests to an auth_http service, and how its answers are interpreted.</summary>
 public sealed class HttpUserDirectoryTests
 {
     [Fact]
@@ -52,7 +52,7 @@ public sealed class HttpUserDirectoryTests
         using var other = new Secret("Secret"u8.ToArray());
         using (var opened = result.User.Login.Secret!.Open(own))
         {
-            // Not unescaped, as in nginx.
+            // The password is not percent-decoded. nginx does not decode it either.
             Assert.Equal("pé %41", Encoding.UTF8.GetString(opened.Octets.Span));
         }
 
@@ -61,7 +61,7 @@ public sealed class HttpUserDirectoryTests
         Assert.ThrowsAny<System.Security.Cryptography.CryptographicException>(() => result.User.Login.Secret.Open(other));
     }
 
-    // Dovecot's Director sent these logins to another server than the user's mail, until 2.3.20.
+    // Until version 2.3.20, Dovecot's Director sent master logins to a different server than the user's mail.
     [Theory]
     [InlineData("alice@example.org", "alice@example.org*proxy", "alice@example.org")]
     [InlineData("Alice@example.org", "alice@example.org*proxy", "alice@example.org")]

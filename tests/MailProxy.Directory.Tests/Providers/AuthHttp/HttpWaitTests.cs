@@ -8,7 +8,7 @@ using static MailProxy.Testing.AuthHttpService;
 
 namespace MailProxy.Directory.Tests.Providers.AuthHttp;
 
-/// <summary>Delays by the clock, and how answers with secrets and delays are cached.</summary>
+/// <summary>Tests the delays that the service asks for, with a fake clock, and the caching of answers that contain secrets or delays.</summary>
 public sealed class HttpWaitTests
 {
     private readonly FakeTimeProvider _time = new();
@@ -110,7 +110,7 @@ public sealed class HttpWaitTests
         Assert.Equal(DecidingFacts.ClientAddress | DecidingFacts.Attempt, new HttpAuthOptions { DecidesBy = ["clientAddress", "attempt"] }.Facts);
     }
 
-    // Timers start on other threads, so advance the clock by a second until the event has happened.
+    // Timers start on other threads, so advance the clock in steps of one second until the event has happened.
     private async Task AdvanceUntilAsync(Func<bool> happened)
     {
         for (var beat = 0; beat < 5_000 && !happened(); beat++)

@@ -8,7 +8,7 @@ public sealed class AddressOctetsTests
 {
     private const string Signs = "aZ09@@..--_+ \t\0é\u00FCxn%\"\u3002";
 
-    /// <summary>There are two implementations, with and without strings. They must agree for all names.</summary>
+    /// <summary>Names are canonicalized by two implementations, one on strings and one on octets. They must agree for all names.</summary>
     [Fact]
     public void Octets_are_those_of_the_canonical_name()
     {

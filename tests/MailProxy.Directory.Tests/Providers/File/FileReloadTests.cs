@@ -126,7 +126,7 @@ public sealed class FileReloadTests : IAsyncDisposable
     [Fact]
     public void A_file_that_changes_while_it_is_read_is_read_again()
     {
-        // The first reading gets only the beginning of the file, the second all of it.
+        // The first read gets only the beginning of the file. The second read gets all of it.
         var whole = UserFiles.With(UserFiles.User("alice"));
         using var growing = new GrowingStream(System.Text.Encoding.UTF8.GetBytes(whole), first: 20);
         var half = UserFile.Parse(growing, "");
@@ -140,7 +140,7 @@ public sealed class FileReloadTests : IAsyncDisposable
         Write("alice");
         await StartAsync();
 
-        // Writing in place makes the file empty at first. No time passes between the checks.
+        // Overwriting a file in place first truncates it. No time passes between the checks here.
         System.IO.File.WriteAllText(_path, "");
         CurrentFile current = new(_path, "", "+", null, _logger, _time);
         Write("alice");
@@ -176,7 +176,7 @@ public sealed class FileReloadTests : IAsyncDisposable
         Write("alice");
         await StartAsync();
 
-        // The clock stands still, so only the watcher can notice the change. It may report several steps of one change.
+        // The fake clock is stopped, so only the file watcher can notice the change. The watcher may fire several times for one change.
         var looked = _directory!.NextCheck;
         Write("bobby");
         while (!await KnowsAsync("bobby"))
@@ -209,10 +209,10 @@ public sealed class FileReloadTests : IAsyncDisposable
         await _directory.StartAsync(CancellationToken.None);
     }
 
-    /// <summary>Advances the clock by one poll and waits until the file was checked after that.</summary>
+    /// <summary>Advances the clock by one poll interval, and waits until the file has been checked.</summary>
     private async Task PollAsync()
     {
-        // The watcher may have started a check already, so the one for this poll may be the next or the one after it.
+        // The file watcher may already have started a check. Then this poll's check is not the next one, but the one after it.
         var looked = _directory!.NextCheck;
         _time.Advance(FileWatch.PollInterval);
         await looked.WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);

@@ -57,7 +57,7 @@ public sealed class FileUserDirectoryTests : IAsyncLifetime
     [InlineData("alice@example.org", "team@example.org", "secret", AuthenticationOutcome.NotAuthorized, null)]
     public async Task Logins_are_accepted_or_refused(string name, string actAs, string password, AuthenticationOutcome outcome, string? user)
     {
-        // Twice, to find state left over from the first time.
+        // Run twice, to detect state left over from the first run.
         foreach (var _ in new[] { 1, 2 })
         {
             var result = await AuthenticateAsync(name, actAs, password);
@@ -140,7 +140,7 @@ public sealed class FileUserDirectoryTests : IAsyncLifetime
         var known = await ShortestAsync(directory, "alice@example.org", AuthenticationOutcome.WrongPassword);
         var unknown = await ShortestAsync(directory, "ghost@example.org", AuthenticationOutcome.NoSuchUser);
 
-        // The shortest of several times, because other work on the machine only makes them longer.
+        // Compare the shortest of several measurements, because other work on the machine only makes them longer.
         Assert.InRange(unknown / known, 0.25, 4.0);
     }
 

@@ -1,6 +1,6 @@
 namespace MailProxy.Directory.Tests.Providers.File;
 
-/// <summary>Returns only the first octets of a file until somebody seeks back to its beginning.</summary>
+/// <summary>Returns only the first octets of a file until the reader seeks back to the beginning.</summary>
 internal sealed class GrowingStream(byte[] octets, int first) : MemoryStream(octets, writable: false)
 {
     private bool _isWhole;

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.File;
 
-/// <summary>Limits the memory for a large file. tests/large-users-file measures a whole node with 285,000 users.</summary>
+/// <summary>Checks the memory use for a large users file. tests/large-users-file measures a whole node with 285,000 users.</summary>
 public sealed class LargeUserFileTests
 {
     private const int Users = 20_000;

@@ -84,7 +84,7 @@ public sealed class UserFileAliasTests
         {
             var table = UserFiles.Table(json, asked);
 
-            // The stores know the user by the name in the file.
+            // The stores know the user by the name as it is spelled in the users file.
             Assert.Equal($"alice@{have.ToLowerInvariant()}", table.FindLogin($"alice@{asked}")!.Value.User.Name);
             Assert.Equal($"alice@{have.ToLowerInvariant()}", Tell(table, $"Alice+x@{asked}"));
             Assert.NotNull(table.FindLogin("bob"));

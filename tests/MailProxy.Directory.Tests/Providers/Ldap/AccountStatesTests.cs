@@ -8,10 +8,13 @@ public sealed class AccountStatesTests
 {
     private const string Policy = "cn=policy,dc=example,dc=org";
 
-    /// <summary>The answers of 389 Directory Server 2.3.1. Those of Active Directory are from MS-ADTS 3.1.1.3.1.9 and winerror.h.</summary>
+    /// <summary>
+    /// The answers of 389 Directory Server are from version 2.3.1. The answers of Active Directory are from MS-ADTS 3.1.1.3.1.9 and winerror.h.
+    /// </summary>
     public static TheoryData<string, int, string, int, AuthenticationOutcome, bool> Answers => new()
     {
-        // server and state, result, text, error of the policy's control (-1: none; -2: Netscape's control), verdict, whatever the password
+        // Columns: server and account state, result code, text, error in the password policy control (-1: no control; -2: Netscape's control), expected
+        // outcome, and whether the server gives this answer for any password.
         { "389 wrong password", 49, "", -1, AuthenticationOutcome.WrongPassword, false },
         { "389 inactivated", 53, "Account inactivated. Contact system administrator.", 1, AuthenticationOutcome.Disabled, true },
         { "389 inactivated, without the control", 53, "Account inactivated. Contact system administrator.", -1, AuthenticationOutcome.Disabled, true },
@@ -99,7 +102,7 @@ public sealed class AccountStatesTests
             Assert.True(result.Outcome == expected, $"{user}, {password}: {result}");
         }
 
-        // A failed bind must not change the entry, or the server would be asked each time.
+        // A wrong password is cached. The failed bind must not change the user's entry, or each attempt would reach the server and lock the account.
         await using var remembering = await Directories.StartAsync(Directories.Options(server));
         for (var time = 0; time < 10; time++)
         {

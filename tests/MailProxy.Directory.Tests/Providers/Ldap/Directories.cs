@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
-/// <summary>The provider against test servers.</summary>
+/// <summary>Helpers to run the LDAP provider against test servers.</summary>
 internal static class Directories
 {
     /// <summary>Options that suit <see cref="Ldif.Example"/>.</summary>
@@ -51,7 +51,7 @@ internal static class Directories
         return await directory.AuthenticateAsync(new AuthenticationRequest(name, actAs, secret, "PLAIN", protocol, null, true), cancellationToken);
     }
 
-    /// <summary>Tries until the result is the expected one.</summary>
+    /// <summary>Retries the login until it has the expected outcome.</summary>
     public static async Task<AuthenticationResult> LoginUntilAsync(
         this LdapUserDirectory directory, AuthenticationOutcome outcome, string name, string password)
     {

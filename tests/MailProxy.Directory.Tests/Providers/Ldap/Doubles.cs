@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
-/// <summary>The provider against <see cref="LdapDouble"/>.</summary>
+/// <summary>Helpers to run the LDAP provider against <see cref="LdapDouble"/>.</summary>
 internal static class Doubles
 {
     public static async Task<LdapUserDirectory> StartAsync(

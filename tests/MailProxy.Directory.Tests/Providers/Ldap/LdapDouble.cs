@@ -6,8 +6,8 @@ using System.Text;
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
 /// <summary>
-/// An LDAP server (RFC 4511) with the test's entries and answers to binds. As strict as Active Directory: it returns only the requested attributes, at most
-/// 1,500 values of one at a time, and the rest by range (MS-ADTS 3.1.1.3.1.3.3).
+/// A fake LDAP server (RFC 4511). The test supplies its entries and its answers to binds. It is as strict as Active Directory: it returns only the requested
+/// attributes, and at most 1,500 values of each. The rest needs range retrieval (MS-ADTS 3.1.1.3.1.3.3).
 /// </summary>
 internal sealed class LdapDouble : IAsyncDisposable
 {
@@ -25,13 +25,13 @@ internal sealed class LdapDouble : IAsyncDisposable
 
     public string Url => $"ldap://127.0.0.1:{((IPEndPoint)_listener.LocalEndpoint).Port}";
 
-    /// <summary>By DN. Attribute names are not case-sensitive.</summary>
+    /// <summary>The entries by DN. Attribute names are not case-sensitive.</summary>
     public Dictionary<string, Dictionary<string, string[]>> Entries { get; } = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The answer to a user's bind.</summary>
     public Func<string, string, BindReply> Bind { get; set; } = (_, password) => password == "secret" ? new BindReply(0) : new BindReply(49);
 
-    /// <summary>The bound users, without anonymous binds.</summary>
+    /// <summary>The users for whom a bind was received. Anonymous binds are not recorded.</summary>
     public List<string> Binds { get; } = [];
 
     public void Add(string dn, params (string Name, string[] Values)[] attributes) =>
@@ -75,7 +75,7 @@ internal sealed class LdapDouble : IAsyncDisposable
             }
             catch (Exception exception) when (exception is OperationCanceledException or IOException)
             {
-                // The client or the test has ended.
+                // The client has disconnected, or the test has ended.
             }
         }
     }

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
-/// <summary>Groups in the forms of Active Directory and other servers.</summary>
+/// <summary>Groups as Active Directory and other servers store them.</summary>
 public sealed class LdapGroupsTests : IAsyncDisposable
 {
     private const string Base = "dc=example,dc=org";

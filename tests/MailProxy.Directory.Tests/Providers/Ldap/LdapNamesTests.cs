@@ -4,10 +4,10 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
-/// <summary>Names cannot inject anything into filters.</summary>
+/// <summary>User names cannot inject anything into LDAP filters.</summary>
 public sealed class LdapNamesTests
 {
-    // All printable characters except "@", which separates the domain, and capitals, which are equal to small letters.
+    // All printable characters except "@", which separates the domain, and upper-case letters, which match lower-case letters.
     private static readonly char[] Printable =
         [.. Enumerable.Range(0x21, 0x7f - 0x21).Select(code => (char)code).Where(c => c != '@' && !char.IsAsciiLetterUpper(c))];
 

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
-/// <summary>Tests without a server.</summary>
+/// <summary>Tests of the LDAP provider's parts that need no server.</summary>
 public sealed class LdapPiecesTests
 {
     [Theory]

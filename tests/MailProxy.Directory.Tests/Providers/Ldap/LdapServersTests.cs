@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
-/// <summary>Servers that are down, fail, return or are slow. None of this is a wrong password or takes long.</summary>
+/// <summary>Servers that are down, fail, come back or are slow. None of these cases may be reported as a wrong password or take long.</summary>
 public sealed class LdapServersTests
 {
     // Port 1 (tcpmux) has no listener, so connections are refused at once.
@@ -120,7 +120,7 @@ public sealed class LdapServersTests
         Assert.All(results, result => Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, result.Outcome));
         Assert.All(results, result => Assert.Contains(relay.Url, result.Detail, StringComparison.Ordinal));
 
-        // If each login had waited for the one before it, all of them would have taken four times as long as this limit.
+        // If the logins had timed out one after another, they would have taken four times this limit.
         Assert.True(clock.Elapsed < options.Budget * results.Length / 4, $"{clock.Elapsed}");
         Assert.NotNull(directory.Unreadiness);
 
@@ -177,7 +177,7 @@ public sealed class LdapServersTests
         Assert.Equal(AuthenticationOutcome.Authenticated, (await directory.LoginAsync("alice", "secret")).Outcome);
         relay.Hold();
 
-        // One request is at the server and two wait. Perhaps the thread has not taken the first one yet, so try until one is refused.
+        // The queue is full when one request is at the server and two wait. The thread may not have taken the first yet, so add requests until one is refused.
         using var cancel = new CancellationTokenSource();
         var asked = new List<Task<AuthenticationResult>>();
         while (!asked.Any(task => task.IsCompletedSuccessfully))
@@ -207,11 +207,11 @@ public sealed class LdapServersTests
         Assert.DoesNotContain("no longer right", directory.Unreadiness, StringComparison.Ordinal);
         Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, (await directory.LoginAsync("alice", "secret")).Outcome);
 
-        // The file is read again for each connection.
+        // The password file is read again for each connection.
         await System.IO.File.WriteAllTextAsync(server.PasswordFile, "service password\n", TestContext.Current.CancellationToken);
         Assert.Equal(AuthenticationOutcome.Authenticated, (await directory.LoginUntilAsync(AuthenticationOutcome.Authenticated, "alice", "secret")).Outcome);
 
-        // An empty password would make it an anonymous bind.
+        // A bind with an empty password would be an anonymous bind.
         await System.IO.File.WriteAllTextAsync(server.PasswordFile, "\n", TestContext.Current.CancellationToken);
         await using var other = await Directories.StartAsync(Directories.Options(server));
         Assert.Contains("is empty", other.Unreadiness, StringComparison.Ordinal);

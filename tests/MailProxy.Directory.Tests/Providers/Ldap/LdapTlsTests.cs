@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
-/// <summary>Certificates and their names are verified. A failure is a temporary fault with advice.</summary>
+/// <summary>Certificates and their names are verified. A failure is reported as temporary, with advice on how to fix it.</summary>
 public sealed class LdapTlsTests
 {
     [Theory]

@@ -64,10 +64,10 @@ public sealed class LdapUserDirectoryTests : IAsyncLifetime
             ("alice", "", new string('x', 8192), AuthenticationOutcome.WrongPassword, null),
         })
         {
-            // Twice, to find state left over from the first time.
+            // Run twice, to detect state left over from the first run.
             foreach (var time in new[] { 1, 2 })
             {
-                // One character is a hash's limit of its own: what it cannot judge is no wrong password.
+                // Hash mode cannot check a stored password of this length. The result must be a temporary failure, not a wrong password.
                 if (mode == LdapMode.Hash && name == "long")
                 {
                     Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, (await directory.LoginAsync(name, password, actAs)).Outcome);

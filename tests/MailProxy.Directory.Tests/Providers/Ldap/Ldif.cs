@@ -3,7 +3,7 @@ using MailProxy.Directory.Tests.Scram;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
-/// <summary>Content for slapd (RFC 2849). Values are in base64, so any value works.</summary>
+/// <summary>Builds LDIF for slapd (RFC 2849). Values are written in base64, so any value works.</summary>
 internal static class Ldif
 {
     public const string People = "ou=people,dc=example,dc=org";

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
-/// <summary>OpenLDAP's slapd with the schema from config/, a temporary folder and fixed ports for its lifetime.</summary>
+/// <summary>Runs OpenLDAP's slapd in a temporary folder, with the schema from config/. Its ports stay the same across restarts.</summary>
 internal sealed class SlapdServer : IAsyncDisposable
 {
     public const string Base = "dc=example,dc=org";
@@ -29,10 +29,10 @@ internal sealed class SlapdServer : IAsyncDisposable
         Run("slapadd", [.. isLarge ? ["-q"] : Array.Empty<string>(), "-f", _folder.File("slapd.conf"), "-l", _folder.File("content.ldif")]);
     }
 
-    /// <summary>ldap://, with StartTLS if there is a certificate.</summary>
+    /// <summary>The port for ldap://. It offers StartTLS if there is a certificate.</summary>
     public int Port { get; } = HeldPort.Take();
 
-    /// <summary>ldaps://.</summary>
+    /// <summary>The port for ldaps://.</summary>
     public int TlsPort { get; } = HeldPort.Take();
 
     public string Url => $"ldap://127.0.0.1:{Port}";
@@ -43,7 +43,7 @@ internal sealed class SlapdServer : IAsyncDisposable
 
     /// <summary>Skips the test if slapd is not installed.</summary>
     /// <param name="content">LDIF below <see cref="Base"/>; see <see cref="Ldif"/>.</param>
-    /// <param name="authority">With an authority it supports TLS.</param>
+    /// <param name="authority">The CA that issues the server's certificate. If null, the server has no TLS.</param>
     /// <param name="names">The names in its certificate; default: 127.0.0.1 and localhost.</param>
     public static SlapdServer Create(string content, TestAuthority? authority = null, params string[] names)
     {
@@ -52,8 +52,8 @@ internal sealed class SlapdServer : IAsyncDisposable
         return new SlapdServer(program, content, authority, names, isLarge: false);
     }
 
-    /// <summary>The same, with the overlay for locked accounts and expired passwords.</summary>
-    /// <param name="content">Includes the policy's entry.</param>
+    /// <summary>Like <see cref="Create"/>, but with the password policy overlay for locked accounts and expired passwords.</summary>
+    /// <param name="content">LDIF that includes the policy's entry.</param>
     /// <param name="policy">The policy's DN.</param>
     public static SlapdServer CreateWithPolicy(string content, string policy)
     {
@@ -62,7 +62,7 @@ internal sealed class SlapdServer : IAsyncDisposable
         return new SlapdServer(program, content, null, [], isLarge: false, policy);
     }
 
-    /// <summary>For large content. It is loaded without checks, so it must be as slapd writes it.</summary>
+    /// <summary>Creates a server for large content. The content is loaded without checks, so it must be in the form that slapd writes.</summary>
     public static SlapdServer CreateLarge(string content)
     {
         var program = Find("slapd");
@@ -70,7 +70,7 @@ internal sealed class SlapdServer : IAsyncDisposable
         return new SlapdServer(program, content, null, [], isLarge: true);
     }
 
-    /// <summary>Returns when it accepts connections.</summary>
+    /// <summary>Starts the server, and waits until it accepts connections.</summary>
     public async Task StartAsync()
     {
         var start = new ProcessStartInfo(
@@ -99,7 +99,7 @@ internal sealed class SlapdServer : IAsyncDisposable
         Assert.Fail($"slapd ended: {await errors}");
     }
 
-    /// <summary>Kills it, like a crash.</summary>
+    /// <summary>Kills the server to simulate a crash.</summary>
     public async Task KillAsync()
     {
         if (_process is { } process)
@@ -111,7 +111,7 @@ internal sealed class SlapdServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Freezes it. Connections stay open.</summary>
+    /// <summary>Suspends the server with SIGSTOP. Connections stay open.</summary>
     public void Freeze() => Signal("-STOP");
 
     public void Thaw() => Signal("-CONT");

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
-/// <summary>Forwards connections to a server and holds back its answers on request, like a slow server.</summary>
+/// <summary>Forwards connections to a server. It can hold back the answers, to simulate a slow server.</summary>
 internal sealed class SlowRelay : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -93,7 +93,7 @@ internal sealed class SlowRelay : IAsyncDisposable
         }
         catch (Exception exception) when (exception is SocketException or OperationCanceledException or ObjectDisposedException)
         {
-            // Disposed.
+            // The relay was disposed.
         }
     }
 }

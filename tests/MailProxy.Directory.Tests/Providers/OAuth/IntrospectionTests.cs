@@ -139,7 +139,7 @@ public sealed class IntrospectionTests : IDisposable
         rig.Issuer.Instead = async context =>
         {
             asked.TrySetResult();
-            // Until the client gives up.
+            // Hang until the client gives up.
             await new TaskCompletionSource().Task.WaitAsync(context.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return true;
         };

@@ -28,7 +28,7 @@ public sealed class KeyRingTests
             Assert.Equal(AuthenticationOutcome.WrongPassword, (await rig.LogInAsync(rig.Issuer.Token(key: key))).Outcome);
         }
 
-        // At the start, and for the first of the tokens.
+        // The keys were fetched once at the start, and once for the first unknown key id.
         Assert.Equal(2, rig.Issuer.Requests.Count(path => path == "/keys"));
     }
 
@@ -55,7 +55,7 @@ public sealed class KeyRingTests
         Assert.Null(rig.Directory.Unreadiness);
         Assert.Equal(AuthenticationOutcome.Authenticated, (await rig.LogInAsync(token)).Outcome);
 
-        // It may be a new key of the issuer, so the result is not known.
+        // The unknown key may be a new key of the issuer, so the token can be neither accepted nor refused.
         using var unknown = TestKey.Rsa("key-2");
         Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, (await rig.LogInAsync(rig.Issuer.Token(key: unknown))).Outcome);
         rig.Time.Advance(TimeSpan.FromHours(2));

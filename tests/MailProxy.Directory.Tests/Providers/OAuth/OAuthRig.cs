@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.OAuth;
 
-/// <summary>An issuer, a provider that trusts it, and their common clock.</summary>
+/// <summary>An OAuth issuer, a provider that trusts it, and their shared clock.</summary>
 internal sealed class OAuthRig : IAsyncDisposable
 {
     private readonly List<string> _trace = [];

@@ -36,7 +36,7 @@ public sealed class TenantIssuerTests
         Assert.Equal("alice@example.org", (await rig.LogInAsync(Token(rig, "/{0}/v2.0", Ours))).User?.Name);
         Assert.Equal(AuthenticationOutcome.NoSuchUser, (await rig.LogInAsync(Token(rig, "/{0}/v2.0", Theirs))).Outcome);
 
-        // The tenant in the token is not the one of its issuer.
+        // The token's tenant id does not match the tenant in its issuer URL.
         Assert.Equal(
             AuthenticationOutcome.NoSuchUser,
             (await rig.LogInAsync(rig.Issuer.Token(claims => (claims["iss"], claims["tid"]) = ($"{rig.Issuer.Url}/{Theirs}/v2.0", Ours)))).Outcome);
@@ -86,7 +86,7 @@ public sealed class TenantIssuerTests
         },
         issuer =>
         {
-            // The common document has a placeholder instead of a tenant.
+            // The discovery document for all tenants ("common") has a placeholder instead of a tenant id.
             issuer.Instead = async context =>
             {
                 if (!context.Request.Path.Value!.EndsWith("/.well-known/openid-configuration", StringComparison.Ordinal))

@@ -131,7 +131,7 @@ public sealed class TokenChainTests : IAsyncLifetime
             Assert.Equal(AuthenticationOutcome.WrongPassword, (await ByTokenAsync(directory, $"guess-{number}.b.c", "alice@example.org")).Outcome);
         }
 
-        // This uses half of the 25 free attempts.
+        // The 13 wrong tokens have used up half of the address's 25 free attempts, so the next attempt is delayed.
         var waiting = ByTokenAsync(directory, "guess-13.b.c", "alice@example.org");
         Assert.False(waiting.IsCompleted);
         Assert.Equal(AuthenticationOutcome.Authenticated, (await ByPasswordAsync(directory, "secret", "198.51.100.1")).Outcome);
@@ -197,7 +197,7 @@ public sealed class TokenChainTests : IAsyncLifetime
     [Fact]
     public async Task Clients_cannot_skip_the_password_check()
     {
-        // A login without a password check must have another cache key than one with an empty password.
+        // A login without a password check and a login with an empty password must have different cache keys.
         using var nothing = new Secret([]);
         var request = new AuthenticationRequest("alice@example.org", "", nothing, "PLAIN", "imap", null, true);
         Assert.NotEqual(

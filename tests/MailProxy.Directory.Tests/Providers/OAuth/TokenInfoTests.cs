@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.OAuth;
 
-/// <summary>Google's access tokens, which must be checked with a request.</summary>
+/// <summary>Google's access tokens, which can only be checked by a request to the tokeninfo endpoint.</summary>
 public sealed class TokenInfoTests
 {
     private const string Client = "4711.apps.googleusercontent.com";
@@ -72,7 +72,7 @@ public sealed class TokenInfoTests
         Assert.Empty(options.Validate("OAuth"));
     }
 
-    // As strict as Google: a GET with access_token only; numbers and booleans are texts; the status for an invalid token is 400.
+    // As strict as Google: it accepts only a GET with access_token, returns numbers and booleans as strings, and answers 400 for an invalid token.
     private static async Task<bool> Describe(HttpContext context, JsonObject answer)
     {
         var request = context.Request;

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
-/// <summary>A real MariaDB server, with a user that may only read. Each test makes a database of its own.</summary>
+/// <summary>A real MariaDB server with a read-only user. Each test creates its own database.</summary>
 public sealed class MariaDbServer : IAsyncLifetime
 {
     private const string Program = "/usr/sbin/mariadbd";
@@ -50,7 +50,7 @@ public sealed class MariaDbServer : IAsyncLifetime
         _process = null;
     }
 
-    /// <summary>Closes the reader's connections, as the server does after its <c>wait_timeout</c>.</summary>
+    /// <summary>Closes the connections of the read-only user, as the server does after its <c>wait_timeout</c>.</summary>
     public Task CloseConnectionsAsync() => ExecuteAsync("", "KILL CONNECTION USER mailproxy");
 
     /// <summary>Makes a database, runs a script in it, and returns the settings for it. Skips the test if MariaDB is not installed.</summary>
@@ -62,7 +62,7 @@ public sealed class MariaDbServer : IAsyncLifetime
         await ExecuteAsync(name, script);
         await System.IO.File.WriteAllTextAsync(_folder.File(name), "reader secret\n");
 
-        // A busy machine must not make a query time out.
+        // The timeout is long, so that queries do not time out on a busy machine.
         return new SqlDirectoryOptions
         {
             ConnectionString = $"Host=127.0.0.1;Port={Port};Database={name};Username=mailproxy",

@@ -6,8 +6,8 @@ using Xunit;
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
 /// <summary>
-/// Debian's pgbouncer in front of a server. It pools transactions over few connections, so prepared statements of one client are missing for another or mixed
-/// up.
+/// Debian's pgbouncer in front of a server. It pools transactions over a few connections, so a client's prepared statements may be missing or mixed up with
+/// those of another client.
 /// </summary>
 internal sealed class PgBouncer : IAsyncDisposable
 {
@@ -47,7 +47,7 @@ internal sealed class PgBouncer : IAsyncDisposable
             }
             catch (SocketException)
             {
-                // Poll for the port.
+                // Poll until the port is open.
                 await Beat.WaitAsync(20);
             }
         }

@@ -4,16 +4,16 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
-/// <summary>A PostgreSQL server as a directory.</summary>
+/// <summary>Helpers to use a PostgreSQL server as a user directory.</summary>
 internal static class PostgresDirectory
 {
     extension(PostgresServer server)
     {
-        /// <summary>With the role that the documentation recommends.</summary>
+        /// <summary>The connection string for the read-only role that the documentation recommends.</summary>
         public string Reader => $"Host=127.0.0.1;Port={server.Port};Username=mailproxy;Password=reader secret;Database=postgres;SSL Mode=Disable";
     }
 
-    /// <summary>A running server with the default schema and the reading role. The test is skipped if PostgreSQL is not installed.</summary>
+    /// <summary>Starts a server with the default schema and the read-only role. Skips the test if PostgreSQL is not installed.</summary>
     public static async Task<PostgresServer> StartAsync(params string[] settings)
     {
         Assert.SkipUnless(PostgresServer.IsInstalled, "postgresql is not installed");

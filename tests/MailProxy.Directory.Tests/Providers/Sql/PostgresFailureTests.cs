@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
-/// <summary>Servers that crash, freeze, start late or refuse. Each test has its own.</summary>
+/// <summary>Servers that crash, freeze, start late or refuse requests. Each test has its own server.</summary>
 public sealed class PostgresFailureTests
 {
     [Fact]
@@ -28,7 +28,7 @@ public sealed class PostgresFailureTests
         Assert.Contains($"127.0.0.1:{server.Port}", directory.Unreadiness, StringComparison.Ordinal);
         await server.LaunchAsync();
 
-        // The directory notices it without a login.
+        // The directory notices that the server is back, even without a login.
         await directory.ReadyAsync();
         await LogInOnAllConnectionsAsync(directory);
     }
@@ -41,7 +41,7 @@ public sealed class PostgresFailureTests
         await directory.StartAsync(CancellationToken.None);
         await LogInOnAllConnectionsAsync(directory);
 
-        // The pool is full of broken connections.
+        // After this restart, all connections in the pool are broken.
         await server.KillAsync();
         await server.LaunchAsync();
         await LogInOnAllConnectionsAsync(directory);
@@ -151,7 +151,7 @@ public sealed class PostgresFailureTests
 
         Assert.Contains("the role may not read this; GRANT it", directory.Unreadiness, StringComparison.Ordinal);
 
-        // One line for the failure, not one for each login.
+        // The failure is logged once, not once for each login.
         Assert.Contains("the role may not read this", Assert.Single(logger.At(LogLevel.Error)), StringComparison.Ordinal);
         Assert.Single(logger.At(LogLevel.Information));
         await server.ExecuteAsync("GRANT SELECT ON mailproxy.users TO mailproxy");

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
-/// <summary>Which of several servers is used.</summary>
+/// <summary>Tests which server is used if the connection string lists several.</summary>
 public sealed class PostgresHostsTests(PostgresFixture fixture) : IClassFixture<PostgresFixture>
 {
     [Fact]
@@ -15,7 +15,7 @@ public sealed class PostgresHostsTests(PostgresFixture fixture) : IClassFixture<
     {
         var reader = fixture.Server.Reader;
 
-        // The system accepts connections, but nothing answers.
+        // The kernel accepts connections on this port, but nothing answers.
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
         var time = new FakeTimeProvider();
@@ -34,7 +34,7 @@ public sealed class PostgresHostsTests(PostgresFixture fixture) : IClassFixture<
         Assert.Null(directory.Unreadiness);
         Assert.Contains("no answer", directory.Notice, StringComparison.Ordinal);
 
-        // The clock stands still, so waiting for the first server would never end.
+        // The fake clock is stopped, so a login that waited for the first server would hang.
         for (var login = 0; login < 4; login++)
         {
             Assert.Equal(AuthenticationOutcome.Authenticated, await directory.OutcomeAsync("alice@example.org", "secret"));

@@ -23,11 +23,11 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
         await using var directory = await StartAsync(options => options.Prepare = prepare);
         await SqlContract.HoldsAsync(directory);
 
-        // Prepared statements belong to their connections.
+        // Run again, because prepared statements exist only on the connection that prepared them.
         await SqlContract.HoldsAsync(directory);
     }
 
-    // Changes with every row that is added, changed or deleted.
+    // A checksum of the users, which changes whenever a row is added, changed or deleted.
     private const string Everything = "SELECT md5(string_agg(u::text, ',' ORDER BY name)) FROM mailproxy.users u WHERE name LIKE '%@example.org'";
 
     [Fact]

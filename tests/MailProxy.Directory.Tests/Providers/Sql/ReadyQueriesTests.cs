@@ -4,8 +4,9 @@ using Xunit;
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
 /// <summary>
-/// The queries for other products. The tables have the columns that matter, with those products' names, types and defaults. In each, alice is a normal user,
-/// off is disabled, bob may not send, team is an alias of both, and all other mail for example.net goes to alice.
+/// Tests the built-in queries for the databases of other products. The tables have the relevant columns, with those products' names, types and defaults. In
+/// each database, "alice" is a normal user, "off" is disabled, "bob" may not send, and "team" is an alias for alice and bob. All other mail for example.net
+/// goes to alice.
 /// </summary>
 public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<MariaDbServer>
 {

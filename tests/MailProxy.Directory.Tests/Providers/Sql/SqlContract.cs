@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
-/// <summary>Tests for both databases, with the default schema and the users of <see cref="SqlRig.Users"/>.</summary>
+/// <summary>Tests shared by all SQL databases, with the default schema and the users of <see cref="SqlRig.Users"/>.</summary>
 internal static class SqlContract
 {
     public static async Task HoldsAsync(SqlUserDirectory directory)

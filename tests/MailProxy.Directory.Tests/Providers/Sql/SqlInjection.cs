@@ -16,7 +16,7 @@ internal static class SqlInjection
 
     public static async Task MeansNothingAsync(SqlUserDirectory directory)
     {
-        // "alice@example.org" with her password cannot result from these parts.
+        // No combination of these parts gives "alice@example.org" together with her password.
         await Gen.Select(Text, Text).SampleAsync(
             async (local, password) =>
             {

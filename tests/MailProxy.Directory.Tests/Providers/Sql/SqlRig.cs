@@ -6,10 +6,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
-/// <summary>Shared by the tests of both databases.</summary>
+/// <summary>Helpers shared by the tests of all SQL databases.</summary>
 internal static class SqlRig
 {
-    /// <summary>Users in the default schema. The prefix is PostgreSQL's schema name.</summary>
+    /// <summary>SQL that inserts users into the default schema. The prefix is the schema name for PostgreSQL.</summary>
     public static string Users(string prefix, string yes) => $$"""
         INSERT INTO {0}domains (name) VALUES ('example.org'), ('empty.example.org'), ('whole.example');
         INSERT INTO {0}users (name, password, home, quota) VALUES
@@ -60,7 +60,7 @@ internal static class SqlRig
         this IUserDirectory directory, string name, string password, string protocol = "imap", string authorizationId = "") =>
         (await directory.LogInAsync(name, password, protocol, authorizationId)).Outcome;
 
-    /// <summary>Waits for the provider's own background probe, 30 s at most.</summary>
+    /// <summary>Waits up to 30 s until the provider's background probe finds the database ready.</summary>
     public static async Task ReadyAsync(this IUserDirectory directory)
     {
         for (var attempt = 0; directory.Unreadiness is not null; attempt++)

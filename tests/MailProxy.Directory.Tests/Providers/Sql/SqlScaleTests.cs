@@ -8,8 +8,8 @@ using Xunit;
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
 /// <summary>
-/// 285,000 users, 57,000 application passwords, 600,000 aliases, 6,800 domains; the figures of docs/performance.md. Takes a minute, so it runs only when asked:
-/// MAILPROXY_SCALE=1.
+/// Measures the figures for docs/performance.md: 285,000 users, 57,000 application passwords, 600,000 aliases and 6,800 domains. It takes a minute, so it runs
+/// only with MAILPROXY_SCALE=1.
 /// </summary>
 public sealed class SqlScaleTests
 {
@@ -33,7 +33,7 @@ public sealed class SqlScaleTests
                 .Replace("@user", kind == SqlQueryKind.User ? "'user77777@domain2977.example'" : "'alias77777@domain2977.example'", StringComparison.Ordinal);
             var times = new List<double>();
 
-            // On one connection, as from the pool: a new one must read the catalog first.
+            // Reuse one connection, as the pool does. A new connection would have to read the catalog first.
             await using var connection = new NpgsqlConnection(server.Owner);
             await connection.OpenAsync();
             await using var command = new NpgsqlCommand($"EXPLAIN (ANALYZE, FORMAT JSON) {query}", connection);

@@ -139,7 +139,7 @@ public sealed class SqliteTests : IDisposable
         await System.IO.File.WriteAllTextAsync(Database, new string('x', 8192));
         await IsUnavailableAsync(directory, "is not a SQLite database");
 
-        // The first page is valid, the others are not.
+        // Keep the first page of the database file, and overwrite the rest.
         var damaged = await System.IO.File.ReadAllBytesAsync(kept);
         damaged.AsSpan(4096).Fill(0xa5);
         await System.IO.File.WriteAllBytesAsync(Database, damaged);
@@ -212,7 +212,7 @@ public sealed class SqliteTests : IDisposable
 
         Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, (await endless).Outcome);
 
-        // The threads are free again.
+        // Cancelled queries must free their threads too.
         using var gone = new CancellationTokenSource();
         Task<AuthenticationResult>[] both =
             [.. Enumerable.Range(0, 2).Select(_ => directory.LogInAsync("bob@example.org", "bob", cancellationToken: gone.Token))];

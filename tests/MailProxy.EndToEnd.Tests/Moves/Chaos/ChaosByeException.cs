@@ -1,4 +1,4 @@
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>The server said goodbye.</summary>
+/// <summary>The server sent BYE.</summary>
 internal sealed class ChaosByeException(string text) : Exception(text);

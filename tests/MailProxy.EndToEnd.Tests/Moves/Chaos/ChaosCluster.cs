@@ -9,13 +9,13 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>Three proxies and three stores as processes, mutual TLS between them, and an agent in this process that nobody kills.</summary>
+/// <summary>Three proxies and three stores as processes, with mutual TLS between them. The Consul agent runs in this process and is never killed.</summary>
 internal sealed class ChaosCluster : IChaosProxies, IAsyncDisposable
 {
-    /// <summary>Proxies, and stores.</summary>
+    /// <summary>The number of proxies, and also of stores.</summary>
     public const int Size = 3;
 
-    // Of the ports that PortBase has found free: three for each proxy, four for each store.
+    // Offsets of ports that PortBase has found free: three for each proxy, and four for each store.
     private static readonly int[][] ProxyPorts = [[143, 110, 25], [993, 995, 24], [9143, 9110, 9124]];
     private static readonly int[][] StorePorts = [[9193, 9195, 9224, 9180], [9243, 9210, 587, 9280], [9293, 9295, 465, 7080]];
 
@@ -24,19 +24,17 @@ internal sealed class ChaosCluster : IChaosProxies, IAsyncDisposable
     private readonly int _base = PortBase.Find();
     private EmbeddedConsulAgent _agent = null!;
 
-    /// <summary>Proxies.</summary>
     public IReadOnlyList<ChaosNode> Proxies { get; private set; } = [];
 
-    /// <summary>Stores.</summary>
     public IReadOnlyList<ChaosNode> Stores { get; private set; } = [];
 
-    /// <summary>A configuration for operators.</summary>
+    /// <summary>The configuration file for operators' commands.</summary>
     public string OperatorFile => _folder.File("proxy-1.json");
 
-    /// <summary>Where Consul's API is.</summary>
+    /// <summary>The address of Consul's API.</summary>
     public Uri Consul => new(_agent.Address);
 
-    /// <summary>Certificates.</summary>
+    /// <summary>The CA that issues the cluster's certificates.</summary>
     public TestAuthority Authority => _authority;
 
     /// <summary>Starts everything.</summary>
@@ -55,7 +53,6 @@ internal sealed class ChaosCluster : IChaosProxies, IAsyncDisposable
         }
     }
 
-    /// <summary>A proxy's name.</summary>
     public static string ProxyName(int proxy) => Name("proxy", proxy);
 
     public int ImapPort(int proxy) => _base + ProxyPorts[proxy][0];
@@ -64,7 +61,6 @@ internal sealed class ChaosCluster : IChaosProxies, IAsyncDisposable
 
     public int MxPort(int proxy) => _base + ProxyPorts[proxy][2];
 
-    /// <summary>A store's HTTP.</summary>
     public int StoreHttpPort(int store) => _base + StorePorts[store][3];
 
     public async ValueTask DisposeAsync()
@@ -106,7 +102,7 @@ internal sealed class ChaosCluster : IChaosProxies, IAsyncDisposable
         Listeners = new[] { "imap", "pop3", "mx" }.Select((protocol, index) => Listener(protocol, _base + ProxyPorts[number][index], "none")),
         Authentication = new { ClearText = "loopback" },
 
-        // Every client has the same address.
+        // All clients have the same address, so raise the per-address limits.
         Directory = new { Provider = "file", File = new { Path = "users.json" }, Guard = new { FreeWhereKnown = 100_000, Free = 100_000 } },
         Limits = new { ConnectionsPerAddress = 6_000 },
         Consul = new { Address = _agent.Endpoint.ToString() },
@@ -123,7 +119,7 @@ internal sealed class ChaosCluster : IChaosProxies, IAsyncDisposable
         Moves = new { Authorities = "ca.pem", ClientCertificate = "store.crt", ClientKey = "store.key" },
         Consul = new { Address = _agent.Endpoint.ToString() },
 
-        // Who is served when is told at this level.
+        // At this level, the store logs when it serves which user.
         Log = new { Level = "debug" },
     };
 

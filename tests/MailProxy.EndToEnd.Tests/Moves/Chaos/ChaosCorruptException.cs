@@ -1,4 +1,4 @@
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>A server said what no server may say.</summary>
+/// <summary>A server sent something that violates the protocol.</summary>
 internal sealed class ChaosCorruptException(string message) : Exception(message);

@@ -1,12 +1,12 @@
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>Chance with a seed, shared by many: what happens when depends on the machine as well, what is asked for does not.</summary>
+/// <summary>A seeded, thread-safe random generator. The seed determines which actions are requested. Their timing also depends on the machine.</summary>
 internal sealed class ChaosDice(int seed)
 {
     private readonly Lock _lock = new();
     private readonly Random _random = new(seed);
 
-    /// <summary>From 0 up to, not including, a bound.</summary>
+    /// <summary>Returns a number from 0 to <paramref name="bound"/>, exclusive.</summary>
     public int Next(int bound)
     {
         lock (_lock)
@@ -15,12 +15,12 @@ internal sealed class ChaosDice(int seed)
         }
     }
 
-    /// <summary>True in so many of a hundred.</summary>
+    /// <summary>Returns true with the given probability in percent.</summary>
     public bool Percent(int share) => Next(100) < share;
 
-    /// <summary>Half to one and a half of it.</summary>
+    /// <summary>Returns a number between 50% and 150% of <paramref name="middle"/>.</summary>
     public int Around(int middle) => (middle / 2) + Next(Math.Max(1, middle));
 
-    /// <summary>One of them.</summary>
+    /// <summary>Returns a random element.</summary>
     public T Of<T>(IReadOnlyList<T> all) => all[Next(all.Count)];
 }

@@ -6,7 +6,7 @@ using MailProxy.Store.Moves.Api;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>When all is quiet: every user is looked at.</summary>
+/// <summary>The final check of every user, after all activity has stopped.</summary>
 internal sealed class ChaosEnd(ChaosCluster cluster, IReadOnlyList<ChaosUser> users, ChaosJournal journal)
 {
     /// <summary>Asks stores, Consul and proxies about every user.</summary>

@@ -3,7 +3,7 @@ namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 /// <summary>Decides which errors a client is allowed to see while processes die.</summary>
 internal static class ChaosFaults
 {
-    /// <summary>A connection that ended; one within a response is judged at the end.</summary>
+    /// <summary>Records a closed connection. If it closed in the middle of a response, the end of the run decides whether that was allowed.</summary>
     public static void Note(ChaosJournal journal, string user, string kind, string proxy, double began, ChaosCutException cut)
     {
         journal.Count(cut.IsTorn ? "connections cut within a response" : "connections cut between responses");
@@ -14,7 +14,7 @@ internal static class ChaosFaults
         }
     }
 
-    /// <summary>A refusal: only of the temporary kind, never one that tells of a wrong password.</summary>
+    /// <summary>Checks a refusal. It must be temporary, and must never report a wrong password.</summary>
     public static void JudgeRefusal(ChaosJournal journal, string user, string what, string verdict)
     {
         journal.Count("temporary refusals");

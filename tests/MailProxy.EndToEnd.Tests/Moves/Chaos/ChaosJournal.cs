@@ -4,10 +4,10 @@ using System.Text;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>What happened, what was counted, and what must not have happened. Any thread.</summary>
+/// <summary>Records the events, counters and violations of a chaos run. Thread-safe.</summary>
 internal sealed class ChaosJournal
 {
-    // Enough to understand the first; a run that breaks everything must not print a book.
+    // A few timelines are enough to understand the first failure. The limit keeps the output short if everything fails.
     private const int MostTimelines = 3;
 
     private readonly double _begin = ChaosClock.Now;
@@ -17,19 +17,19 @@ internal sealed class ChaosJournal
     private readonly ConcurrentDictionary<string, double> _thawed = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, ConcurrentBag<double>> _durations = new(StringComparer.Ordinal);
 
-    /// <summary>Kills, by <see cref="ChaosClock"/>.</summary>
+    /// <summary>The kills, with their times by <see cref="ChaosClock"/>.</summary>
     public ConcurrentQueue<ChaosEvent> Kills { get; } = new();
 
-    /// <summary>Connections that ended within a response: judged at the end.</summary>
+    /// <summary>Connections that ended in the middle of a response. They are checked at the end of the run.</summary>
     public ConcurrentQueue<TornResponse> Torn { get; } = new();
 
-    /// <summary>What must not have happened.</summary>
+    /// <summary>Events that must never happen.</summary>
     public IReadOnlyCollection<ChaosEvent> Violations => _violations;
 
-    /// <summary>Notes.</summary>
+    /// <summary>Records an event.</summary>
     public void Note(string user, string text) => _events.Enqueue(new ChaosEvent(ChaosClock.Now, user, text));
 
-    /// <summary>Notes a process that was killed.</summary>
+    /// <summary>Records that a process was killed.</summary>
     public void Killed(string process)
     {
         var kill = new ChaosEvent(ChaosClock.Now, "", $"KILL {process}");
@@ -38,7 +38,7 @@ internal sealed class ChaosJournal
         Count("kills");
     }
 
-    /// <summary>Notes what must not happen.</summary>
+    /// <summary>Records an event that must never happen.</summary>
     public void Violate(string user, string text)
     {
         var violation = new ChaosEvent(ChaosClock.Now, user, "VIOLATION " + text);
@@ -46,20 +46,20 @@ internal sealed class ChaosJournal
         _events.Enqueue(violation);
     }
 
-    /// <summary>Counts.</summary>
+    /// <summary>Increments a counter.</summary>
     public void Count(string what) => _counts.AddOrUpdate(what, 1, (_, before) => before + 1);
 
-    /// <summary>How often something was counted.</summary>
+    /// <summary>Returns the value of a counter.</summary>
     public int CountOf(string what) => _counts.GetValueOrDefault(what);
 
-    /// <summary>Notes how long something took, in seconds.</summary>
+    /// <summary>Records how long something took, in seconds.</summary>
     public void Took(string what, double seconds) => _durations.GetOrAdd(what, _ => []).Add(seconds);
 
-    /// <summary>Notes how long a proxy took to answer a login; apart from the others if it was frozen meanwhile.</summary>
+    /// <summary>Records how long a proxy took to answer a login. Logins during which the proxy was frozen are recorded separately.</summary>
     public void TookLogin(string proxy, double seconds) =>
         Took(_thawed.GetValueOrDefault(proxy) > ChaosClock.Now - seconds ? "imap logins by a proxy that was frozen meanwhile" : "imap logins, all", seconds);
 
-    /// <summary>Notes a process that is frozen from now on.</summary>
+    /// <summary>Records that a process was frozen.</summary>
     public void Froze(string process)
     {
         _thawed[process] = double.MaxValue;
@@ -67,14 +67,14 @@ internal sealed class ChaosJournal
         Count("freezes");
     }
 
-    /// <summary>Notes that it runs again.</summary>
+    /// <summary>Records that a frozen process runs again.</summary>
     public void Thawed(string process)
     {
         _thawed[process] = ChaosClock.Now;
         Note("", $"{process} goes on");
     }
 
-    /// <summary>Counts and durations, a line each.</summary>
+    /// <summary>Returns the counters and durations, one per line.</summary>
     public string Summary()
     {
         var text = new StringBuilder();
@@ -96,7 +96,7 @@ internal sealed class ChaosJournal
         return text.ToString();
     }
 
-    /// <summary>What went wrong, and the timelines of the first users concerned.</summary>
+    /// <summary>Returns the violations, and the timelines of the first affected users.</summary>
     public string Explain(IEnumerable<ChaosEvent> more)
     {
         var all = _events.Concat(more).OrderBy(one => one.At).ToList();
@@ -115,7 +115,7 @@ internal sealed class ChaosJournal
         return text.ToString();
     }
 
-    /// <summary>Everything, for whoever wants to follow a run that went well.</summary>
+    /// <summary>Returns all events, so that a successful run can be inspected too.</summary>
     public string Everything(IEnumerable<ChaosEvent> more)
     {
         var text = new StringBuilder();

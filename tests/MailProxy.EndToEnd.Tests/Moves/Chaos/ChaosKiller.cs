@@ -5,7 +5,7 @@ namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 /// <summary>Kills a proxy or a store every few seconds, and starts it again at once.</summary>
 internal sealed class ChaosKiller(ChaosCluster cluster, ChaosDice dice, ChaosJournal journal, TimeSpan every)
 {
-    /// <summary>Until it is stopped; every process runs then.</summary>
+    /// <summary>Runs until it is stopped. All processes are running when it returns.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         IReadOnlyList<ChaosNode> nodes = [.. cluster.Proxies, .. cluster.Stores];

@@ -3,10 +3,13 @@ using MailProxy.Moves;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>An operator who moves one user after the other, is interrupted, dies, goes on with what others left, and meets others at the same user.</summary>
+/// <summary>
+/// Simulates an operator who moves one user after another. The operator's commands are interrupted or killed, resume unfinished moves, and race with other
+/// operators for the same user.
+/// </summary>
 internal sealed class ChaosMover(ChaosOperator operators, IReadOnlyList<ChaosUser> users, ChaosDice dice, ChaosJournal journal)
 {
-    /// <summary>So many moves in all, shared with other movers by the counter.</summary>
+    /// <summary>Begins moves while <paramref name="mayBegin"/> returns true. All movers share the counter behind it.</summary>
     public async Task RunAsync(Func<bool> mayBegin, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested && mayBegin())
@@ -33,7 +36,7 @@ internal sealed class ChaosMover(ChaosOperator operators, IReadOnlyList<ChaosUse
         }
     }
 
-    // Two operators, one user, two stores.
+    // Two operators move the same user to different stores at the same time.
     private async Task<ChaosOutcome> TogetherAsync(ChaosUser user, string to)
     {
         var both = await Task.WhenAll(
@@ -42,7 +45,7 @@ internal sealed class ChaosMover(ChaosOperator operators, IReadOnlyList<ChaosUse
         return both.Contains(ChaosOutcome.Open) ? ChaosOutcome.Open : both[0];
     }
 
-    // Somebody goes on, takes back, or leaves it as it is for a while.
+    // Resumes the unfinished move, aborts it, or leaves it alone for a while.
     private async Task GoOnAsync(ChaosUser user)
     {
         var choice = dice.Next(100);

@@ -3,22 +3,22 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>A proxy or store process that is killed and comes back with the same ports and folders.</summary>
+/// <summary>A proxy or store process that is killed and restarted with the same ports and folders.</summary>
 internal sealed class ChaosNode(string name, string ready, params string[] arguments) : IAsyncDisposable
 {
-    // Somebody else's connection may have a port for a moment.
+    // The start is retried, because another connection may briefly use one of the ports.
     private const int Attempts = 20;
 
     private readonly List<ChaosRun> _runs = [];
     private MailProxyProcess? _process;
 
-    /// <summary>Name in the cluster.</summary>
+    /// <summary>The node's name in the cluster.</summary>
     public string Name => name;
 
-    /// <summary>Every life so far.</summary>
+    /// <summary>All runs of the process so far.</summary>
     public IReadOnlyList<ChaosRun> Runs => _process is { } process ? [.. _runs, new ChaosRun(process.Output, null)] : [.. _runs];
 
-    /// <summary>Starts it; ends when it serves.</summary>
+    /// <summary>Starts the process, and waits until it is ready.</summary>
     public async Task StartAsync()
     {
         for (var attempt = 1; ; attempt++)
@@ -38,13 +38,13 @@ internal sealed class ChaosNode(string name, string ready, params string[] argum
         }
     }
 
-    /// <summary>SIGSTOP.</summary>
+    /// <summary>Sends SIGSTOP.</summary>
     public void Freeze() => _process!.Freeze();
 
-    /// <summary>SIGCONT.</summary>
+    /// <summary>Sends SIGCONT.</summary>
     public void Thaw() => _process!.Thaw();
 
-    /// <summary>SIGKILL.</summary>
+    /// <summary>Sends SIGKILL.</summary>
     public async Task KillAsync()
     {
         var process = _process!;

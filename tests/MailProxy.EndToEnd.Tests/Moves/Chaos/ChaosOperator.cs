@@ -7,16 +7,16 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>Runs <c>mailproxy user move</c>: in this process where it may be interrupted, as a process of its own where it may be killed.</summary>
+/// <summary>Runs <c>mailproxy user move</c>, either in this process so that it can be interrupted, or as a separate process so that it can be killed.</summary>
 internal sealed class ChaosOperator(string operatorFile, ChaosJournal journal)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    // Shorter than the default: a move that cannot go on shall not take the run's time.
+    // Shorter than the default, so that a stuck move does not use up the run's time.
     private static readonly TimeSpan Hold = TimeSpan.FromSeconds(20);
 
-    /// <summary>In this process; interrupted after so many milliseconds, if it runs then.</summary>
-    /// <param name="server">For a move within a store.</param>
+    /// <summary>Runs the command in this process. Interrupts it if it is still running after <paramref name="interruptAfter"/> milliseconds.</summary>
+    /// <param name="server">The target server, for a move within a store.</param>
     public async Task<ChaosOutcome> RunAsync(ChaosUser user, string? to, MoveRequestKind kind, int? interruptAfter, string? server = null)
     {
         using var stop = new CancellationTokenSource(interruptAfter is { } after ? TimeSpan.FromMilliseconds(after) : Patience);
@@ -45,7 +45,7 @@ internal sealed class ChaosOperator(string operatorFile, ChaosJournal journal)
         }
         catch (Exception exception)
         {
-            // The command would have ended with a stack trace.
+            // As a real command, this would have crashed with a stack trace.
             journal.Violate(user.Name, $"MOVE {name}: {exception}");
             problem = exception.Message;
         }
@@ -53,7 +53,7 @@ internal sealed class ChaosOperator(string operatorFile, ChaosJournal journal)
         return Standing(user, name, output + problem);
     }
 
-    /// <summary>As a process; killed after so many milliseconds, if it runs then.</summary>
+    /// <summary>Runs the command as a process. Kills it if it is still running after <paramref name="killAfter"/> milliseconds.</summary>
     public async Task<ChaosOutcome> RunProcessAsync(ChaosUser user, string? to, MoveRequestKind kind, int? killAfter)
     {
         string[] what = kind switch

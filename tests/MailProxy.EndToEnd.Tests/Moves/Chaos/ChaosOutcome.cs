@@ -1,14 +1,14 @@
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>How a command ended.</summary>
+/// <summary>How a move command ended.</summary>
 internal enum ChaosOutcome
 {
-    /// <summary>The user lives at the new store.</summary>
+    /// <summary>The user is at the new store.</summary>
     Moved,
 
-    /// <summary>The user stays.</summary>
+    /// <summary>The move was undone, and the user stays at the old store.</summary>
     TakenBack,
 
-    /// <summary>Refused, interrupted or killed: a move may stand.</summary>
+    /// <summary>The command was refused, interrupted or killed. An unfinished move may be left.</summary>
     Open,
 }

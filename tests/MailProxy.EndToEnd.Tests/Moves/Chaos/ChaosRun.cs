@@ -1,6 +1,6 @@
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>One life of a process.</summary>
-/// <param name="Output">What it wrote.</param>
-/// <param name="Killed">When it was dead; null: it lives.</param>
+/// <summary>One run of a process, from its start until it is killed.</summary>
+/// <param name="Output">The output of the process.</param>
+/// <param name="Killed">The time when the process was seen dead, or null if it is still running.</param>
 internal sealed record ChaosRun(string Output, double? Killed);

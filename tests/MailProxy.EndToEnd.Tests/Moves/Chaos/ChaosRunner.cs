@@ -4,10 +4,10 @@ using System.Text.RegularExpressions;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>One run from the cluster's start to the last check.</summary>
+/// <summary>One chaos run, from the cluster's start to the last check.</summary>
 internal static partial class ChaosRunner
 {
-    /// <summary>Runs; what was counted, and what went wrong: nothing, if all is well.</summary>
+    /// <summary>Performs the run. Returns the counters and the problems. The problems are empty if all went well.</summary>
     public static async Task<(string Summary, string Problems)> RunAsync(ChaosSize size, int seed)
     {
         var journal = new ChaosJournal();
@@ -53,7 +53,7 @@ internal static partial class ChaosRunner
         return (summary.ToString(), journal.Violations.Count == 0 ? "" : journal.Explain(stretches));
     }
 
-    // A death makes warnings, never an error: that is what operators are woken by.
+    // A killed process may cause warnings in the log but never errors, because errors page the operators.
     private static void NoteErrors(ChaosNode node, ChaosJournal journal)
     {
         foreach (var line in node.Runs.SelectMany(run => run.Output.Split('\n')).Where(line => ErrorPattern().IsMatch(line)))

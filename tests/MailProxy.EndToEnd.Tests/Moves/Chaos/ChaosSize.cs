@@ -1,18 +1,18 @@
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>How big a run is.</summary>
-/// <param name="Users">Each with an IDLE session that is always there.</param>
-/// <param name="Moves">Moves that are begun.</param>
-/// <param name="Movers">Operators at work at the same time.</param>
-/// <param name="KillEvery">Time between two kills, shuffled by half.</param>
-/// <param name="Senders">Deliveries at the same time.</param>
-/// <param name="Pause">Of one user's other sessions, and of a sender, in milliseconds, shuffled by half.</param>
-/// <param name="Limit">Moves that are not begun until then are not.</param>
+/// <summary>The size of a chaos run.</summary>
+/// <param name="Users">The number of users. Each user always has an IDLE session.</param>
+/// <param name="Moves">The number of moves to begin.</param>
+/// <param name="Movers">The number of operators who move users concurrently.</param>
+/// <param name="KillEvery">The average time between two kills. It varies by ±50%.</param>
+/// <param name="Senders">The number of concurrent deliveries.</param>
+/// <param name="Pause">The average pause between a user's other sessions, and between a sender's messages, in milliseconds. It varies by ±50%.</param>
+/// <param name="Limit">No more moves begin after this time.</param>
 internal sealed record ChaosSize(int Users, int Moves, int Movers, TimeSpan KillEvery, int Senders, int Pause, TimeSpan Limit)
 {
-    /// <summary>In every run of the tests.</summary>
+    /// <summary>The size for normal test runs.</summary>
     public static readonly ChaosSize Small = new(25, 40, 3, TimeSpan.FromSeconds(2), 2, 2_000, TimeSpan.FromSeconds(40));
 
-    /// <summary>The bar.</summary>
+    /// <summary>The full size, which the product must pass.</summary>
     public static readonly ChaosSize Full = new(200, 500, 8, TimeSpan.FromSeconds(3), 6, 10_000, TimeSpan.FromMinutes(5));
 }

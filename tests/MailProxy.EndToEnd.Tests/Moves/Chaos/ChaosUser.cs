@@ -4,7 +4,7 @@ using MailProxy.EndToEnd.Tests.Rig;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>A user with everything that was promised to them.</summary>
+/// <summary>A user, and the messages that the servers have acknowledged for this user.</summary>
 internal sealed class ChaosUser(int number, ChaosJournal journal)
 {
     private readonly ConcurrentDictionary<string, string> _attempted = new(StringComparer.Ordinal);
@@ -15,34 +15,34 @@ internal sealed class ChaosUser(int number, ChaosJournal journal)
     /// <summary>Canonical name.</summary>
     public string Name { get; } = NameOf(number);
 
-    /// <summary>Where they begin.</summary>
+    /// <summary>The user's store at the start.</summary>
     public string FirstHome { get; } = HomeOf(number);
 
-    /// <summary>Where they are as far as operators know.</summary>
+    /// <summary>The user's current store, as far as the operators know.</summary>
     public string Home { get; set; } = HomeOf(number);
 
-    /// <summary>Messages that are there for certain: nobody deletes any.</summary>
+    /// <summary>The number of messages that must be in the mailbox. Nothing deletes messages.</summary>
     public int Acknowledged => _acknowledged.Count;
 
-    /// <summary>Messages that may be there.</summary>
+    /// <summary>The number of messages that were sent, and so may be in the mailbox.</summary>
     public int Attempted => _attempted.Count;
 
-    /// <summary>Ids that were acknowledged.</summary>
+    /// <summary>The ids of the acknowledged messages.</summary>
     public ICollection<string> AcknowledgedIds => _acknowledged.Keys;
 
-    /// <summary>Name by number.</summary>
+    /// <summary>Returns the name of the user with this number.</summary>
     public static string NameOf(int number) => string.Create(CultureInfo.InvariantCulture, $"user{number}@example.org");
 
-    /// <summary>First home by number.</summary>
+    /// <summary>Returns the initial store of the user with this number.</summary>
     public static string HomeOf(int number) => string.Create(CultureInfo.InvariantCulture, $"store-{1 + (number % ChaosCluster.Size)}");
 
-    /// <summary>From now on this message may be there.</summary>
+    /// <summary>Records that a message is being sent. From this point it may be in the mailbox.</summary>
     public void Attempt(string id, string message) => _attempted[id] = message;
 
-    /// <summary>From now on it must be.</summary>
+    /// <summary>Records that a message was acknowledged. From this point it must be in the mailbox.</summary>
     public void Acknowledge(string id) => _acknowledged[id] = true;
 
-    /// <summary>A session sees so many messages; so many were acknowledged before it logged in.</summary>
+    /// <summary>Checks the message count that a session sees. <paramref name="before"/> messages were acknowledged before the session logged in.</summary>
     public void SeeCount(int count, int before, string how)
     {
         var most = Attempted;
@@ -52,7 +52,7 @@ internal sealed class ChaosUser(int number, ChaosJournal journal)
         }
     }
 
-    /// <summary>A session sees INBOX's UIDVALIDITY.</summary>
+    /// <summary>Checks that INBOX's UIDVALIDITY never changes.</summary>
     public void SeeValidity(uint validity)
     {
         var before = Interlocked.CompareExchange(ref _validity, validity, 0);
@@ -62,7 +62,7 @@ internal sealed class ChaosUser(int number, ChaosJournal journal)
         }
     }
 
-    /// <summary>A session sees a message under a UID.</summary>
+    /// <summary>Checks the message that a session sees under a UID.</summary>
     public void See(uint uid, string id, string how)
     {
         if (!_attempted.ContainsKey(id))
@@ -75,7 +75,7 @@ internal sealed class ChaosUser(int number, ChaosJournal journal)
         }
     }
 
-    /// <summary>A session reads a message.</summary>
+    /// <summary>Checks that a message has the content that was sent.</summary>
     public void Read(string id, string content, string how)
     {
         if (!_attempted.TryGetValue(id, out var message) || Messages.WithoutTrace(System.Text.Encoding.Latin1.GetBytes(content)) != message)

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>A client's connection that takes nothing but what the protocols allow: lines end in CRLF, and in nothing else.</summary>
+/// <summary>A client connection that accepts only what the protocols allow. Every line must end in CRLF.</summary>
 internal sealed class ChaosWire : IAsyncDisposable
 {
     private const int LineLimit = 65_536;
@@ -18,7 +18,7 @@ internal sealed class ChaosWire : IAsyncDisposable
 
     private ChaosWire(Socket socket) => _socket = socket;
 
-    /// <summary>Connects. Errors: SocketException.</summary>
+    /// <summary>Connects. Throws SocketException on failure.</summary>
     public static async Task<ChaosWire> ConnectAsync(int port)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -51,9 +51,9 @@ internal sealed class ChaosWire : IAsyncDisposable
         }
     }
 
-    /// <summary>A line without its CRLF.</summary>
-    /// <exception cref="ChaosCutException">There is none any more.</exception>
-    /// <exception cref="ChaosCorruptException">A bare CR or LF, or a line without end.</exception>
+    /// <summary>Reads a line, and returns it without its CRLF.</summary>
+    /// <exception cref="ChaosCutException">The connection has ended.</exception>
+    /// <exception cref="ChaosCorruptException">The line has a bare CR or LF, or is too long.</exception>
     public async Task<string> LineAsync()
     {
         var line = new StringBuilder();
@@ -80,7 +80,7 @@ internal sealed class ChaosWire : IAsyncDisposable
         }
     }
 
-    /// <summary>So many octets.</summary>
+    /// <summary>Reads exactly this many octets.</summary>
     public async Task<string> OctetsAsync(int count)
     {
         var text = new StringBuilder(count);
@@ -99,7 +99,7 @@ internal sealed class ChaosWire : IAsyncDisposable
         return text.ToString();
     }
 
-    /// <summary>Nothing but the end may come.</summary>
+    /// <summary>Checks that the connection ends without further data.</summary>
     public async Task EndAsync()
     {
         try
@@ -108,7 +108,7 @@ internal sealed class ChaosWire : IAsyncDisposable
         }
         catch (ChaosCutException cut) when (!cut.IsTorn)
         {
-            // As it should be.
+            // The connection ended as expected.
             return;
         }
     }

@@ -5,12 +5,14 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>A mail server somewhere: one message after the other, to one user or two. What is put off is not sent again: each id is sent once.</summary>
+/// <summary>
+/// Simulates a remote mail server that sends one message at a time, to one or two users. It does not retry deferred messages, so each id is sent once.
+/// </summary>
 internal sealed class Deliveries(IChaosProxies cluster, IReadOnlyList<ChaosUser> users, int number, ChaosDice dice, ChaosJournal journal, int pause)
 {
     private int _sent;
 
-    /// <summary>Until it is stopped.</summary>
+    /// <summary>Runs until it is stopped.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
@@ -69,7 +71,7 @@ internal sealed class Deliveries(IChaosProxies cluster, IReadOnlyList<ChaosUser>
         }
     }
 
-    // What is refused is refused for now: a final refusal would be a bounce.
+    // Every refusal must be temporary. A permanent refusal would cause a bounce.
     private bool Is(string reply, char wanted, string id)
     {
         if (reply[0] == wanted)

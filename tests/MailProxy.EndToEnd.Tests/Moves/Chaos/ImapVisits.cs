@@ -6,7 +6,7 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>A user's IMAP sessions, one after the other: each reads what is new, and then waits in IDLE or appends and fetches.</summary>
+/// <summary>Runs a user's IMAP sessions, one at a time. Each session reads the new messages, and then either waits in IDLE or appends and fetches.</summary>
 internal sealed partial class ImapVisits(IChaosProxies cluster, ChaosUser user, ChaosDice dice, ChaosJournal journal, int pause, bool appends)
 {
     private readonly string _kind = appends ? "imap append" : "imap idle";
@@ -15,7 +15,7 @@ internal sealed partial class ImapVisits(IChaosProxies cluster, ChaosUser user, 
     private double? _farewell;
     private bool _isWell;
 
-    /// <summary>Until it is stopped.</summary>
+    /// <summary>Runs until it is stopped.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
@@ -48,7 +48,7 @@ internal sealed partial class ImapVisits(IChaosProxies cluster, ChaosUser user, 
                 journal.Count($"{_kind}: no connection");
             }
 
-            // A goodbye is answered at once, as clients do; whoever was refused or cut waits a moment.
+            // After a BYE, reconnect at once, as real clients do. After a refusal or a broken connection, wait a moment.
             await Beat.WaitAsync(_isWell && (!appends || _farewell is not null) ? 50 : dice.Around(Math.Max(pause, 1_000)), CancellationToken.None);
         }
     }
@@ -68,7 +68,7 @@ internal sealed partial class ImapVisits(IChaosProxies cluster, ChaosUser user, 
         journal.Count($"{_kind}: logins");
         if (_farewell is { } farewell)
         {
-            // From the goodbye to the login that follows it: what a client notices of a move.
+            // The time from the BYE to the next login is how long a move interrupts the client.
             journal.Took("away for a move", ChaosClock.Now - farewell);
             _farewell = null;
         }
@@ -169,7 +169,7 @@ internal sealed partial class ImapVisits(IChaosProxies cluster, ChaosUser user, 
             return;
         }
 
-        // In two pieces, so that a move may come between them.
+        // Send the message in two parts, so that a move can happen between them.
         await imap.SayAsync(message[..(message.Length / 2)]);
         await Beat.WaitAsync(dice.Next(50), CancellationToken.None);
         await imap.SayAsync(message[(message.Length / 2)..] + "\r\n");

@@ -4,12 +4,12 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>Reads every user's mailbox when all is quiet.</summary>
+/// <summary>Reads every user's mailbox after all activity has stopped.</summary>
 internal sealed partial class LastVisits(IChaosProxies cluster, ChaosJournal journal)
 {
     private const int LoginAttempts = 100;
 
-    /// <summary>Every message is there that was acknowledged, once, and as it was sent.</summary>
+    /// <summary>Checks that each acknowledged message is stored exactly once, and unchanged.</summary>
     public async Task CheckAsync(ChaosUser user)
     {
         var found = new List<string>();

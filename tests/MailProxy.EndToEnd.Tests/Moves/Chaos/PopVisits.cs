@@ -6,12 +6,14 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>A user's POP3 sessions, one after the other: each counts, lists UIDLs and reads the last message. Nothing is deleted.</summary>
+/// <summary>
+/// Runs a user's POP3 sessions, one at a time. Each session counts the messages, lists their UIDLs and reads the last message. Nothing is deleted.
+/// </summary>
 internal sealed partial class PopVisits(IChaosProxies cluster, ChaosUser user, ChaosDice dice, ChaosJournal journal, int pause)
 {
     private readonly Dictionary<int, string> _uidls = [];
 
-    /// <summary>Until it is stopped.</summary>
+    /// <summary>Runs until it is stopped.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
@@ -83,7 +85,7 @@ internal sealed partial class PopVisits(IChaosProxies cluster, ChaosUser user, C
         await AskAsync(wire, "QUIT", proxy);
     }
 
-    // Null: an error, which was judged.
+    // Returns null if the answer was an error. The error has then already been checked.
     private async Task<string?> AskAsync(ChaosWire wire, string command, int proxy)
     {
         var answer = await SayAsync(wire, command);

@@ -1,16 +1,16 @@
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>A stretch of time in which a store served a user, by the monotonic clock.</summary>
-/// <param name="Store">Which.</param>
-/// <param name="User">Whom.</param>
-/// <param name="What">Protocol and visit.</param>
-/// <param name="From">Begin.</param>
-/// <param name="Until">End; of a store that was killed: not later than the kill.</param>
-/// <param name="IsInstant">A delivery: it happened at one moment in between.</param>
-/// <param name="IsKilled">The store was killed in it.</param>
+/// <summary>A time span in which a store served a user, by the monotonic clock.</summary>
+/// <param name="Store">The store's name.</param>
+/// <param name="User">The user's name.</param>
+/// <param name="What">The protocol and the session.</param>
+/// <param name="From">The start time.</param>
+/// <param name="Until">The end time. If the store was killed, this is no later than the kill.</param>
+/// <param name="IsInstant">True for a delivery, which happened at one unknown instant within the span.</param>
+/// <param name="IsKilled">True if the store was killed during the span.</param>
 internal sealed record ServingSpan(string Store, string User, string What, double From, double Until, bool IsInstant, bool IsKilled = false)
 {
-    /// <summary>Whether it is certain that both served at one moment.</summary>
+    /// <summary>True if the two spans certainly overlap.</summary>
     public bool Contradicts(ServingSpan other) => (IsInstant, other.IsInstant) switch
     {
         (false, false) => From < other.Until && other.From < Until,

@@ -3,10 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>Reads from the stores' own lines who was served when, and finds users who were served by two stores.</summary>
+/// <summary>Reads from the stores' logs which user was served when, and finds users whom two stores served at the same time.</summary>
 internal static partial class ServingSpans
 {
-    /// <summary>Every stretch of a store's lives.</summary>
+    /// <summary>Returns the spans from all runs of a store's process.</summary>
     public static IReadOnlyList<ServingSpan> Of(string store, IReadOnlyList<ChaosRun> runs)
     {
         var spans = new List<ServingSpan>();
@@ -40,7 +40,7 @@ internal static partial class ServingSpans
         return spans;
     }
 
-    /// <summary>Users who were served by two stores at a time.</summary>
+    /// <summary>Returns the pairs of spans in which two stores served a user at the same time.</summary>
     public static IEnumerable<(ServingSpan First, ServingSpan Second)> Contradictions(IEnumerable<ServingSpan> spans) =>
         from user in spans.GroupBy(span => span.User)
         let ordered = user.OrderBy(span => span.From).ToList()

@@ -4,12 +4,12 @@ using MailProxy.Routing.Consul;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>Brings every move to its end when all is quiet.</summary>
+/// <summary>Finishes all unfinished moves after all other activity has stopped.</summary>
 internal sealed class StandingMoves(Uri consul, ChaosOperator operators, IReadOnlyList<ChaosUser> users, ChaosJournal journal)
 {
     private const int Attempts = 5;
 
-    /// <summary>Resumes whatever stands.</summary>
+    /// <summary>Resumes every unfinished move.</summary>
     public async Task SettleAsync()
     {
         using var ledger = new MoveLedger(new ConsulOptions { Address = consul.Authority }, TimeProvider.System);

@@ -4,16 +4,16 @@ using System.Text.RegularExpressions;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>An IMAP client that parses every response, and takes none that RFC 9051 does not have.</summary>
+/// <summary>An IMAP client that parses every response, and rejects responses that RFC 9051 does not define.</summary>
 internal sealed partial class StrictImap(ChaosWire wire) : IAsyncDisposable
 {
     private int _lastTag;
     private bool _isLeaving;
 
-    /// <summary>What came without having been asked for, and data of the command under way; literals stand behind their <c>{n}</c>.</summary>
+    /// <summary>The unsolicited responses, and the data responses to the current command. The content of each literal follows its <c>{n}</c>.</summary>
     public List<string> Untagged { get; } = [];
 
-    /// <summary>The greeting is read.</summary>
+    /// <summary>Connects and reads the greeting.</summary>
     public static async Task<StrictImap> ConnectAsync(int port)
     {
         var imap = new StrictImap(await ChaosWire.ConnectAsync(port));
@@ -29,14 +29,14 @@ internal sealed partial class StrictImap(ChaosWire wire) : IAsyncDisposable
         }
     }
 
-    /// <summary>A command, to its tagged answer: <c>OK ...</c>, <c>NO ...</c>.</summary>
+    /// <summary>Runs a command, and returns its tagged response without the tag: <c>OK ...</c>, <c>NO ...</c>.</summary>
     public async Task<string> CommandAsync(string text)
     {
         var tag = await BeginAsync(text);
         return await EndAsync(tag);
     }
 
-    /// <summary>Ends the session: a goodbye, the tagged answer, and then nothing any more (RFC 9051 6.1.3).</summary>
+    /// <summary>Logs out. Expects a BYE, the tagged response, and then the end of the connection (RFC 9051 6.1.3).</summary>
     public async Task LogOutAsync()
     {
         var tag = await BeginAsync("LOGOUT");
@@ -50,7 +50,7 @@ internal sealed partial class StrictImap(ChaosWire wire) : IAsyncDisposable
         await wire.EndAsync();
     }
 
-    /// <summary>Begins a command; its tag.</summary>
+    /// <summary>Sends a command and returns its tag.</summary>
     public async Task<string> BeginAsync(string text)
     {
         Untagged.Clear();
@@ -62,7 +62,7 @@ internal sealed partial class StrictImap(ChaosWire wire) : IAsyncDisposable
     /// <summary>Sends octets as they are.</summary>
     public Task SayAsync(string octets) => wire.SayAsync(octets);
 
-    /// <summary>Reads to a command's tagged answer.</summary>
+    /// <summary>Reads up to a command's tagged response, and returns it without the tag.</summary>
     public async Task<string> EndAsync(string tag)
     {
         while (true)
@@ -75,8 +75,8 @@ internal sealed partial class StrictImap(ChaosWire wire) : IAsyncDisposable
         }
     }
 
-    /// <summary>The next response.</summary>
-    /// <exception cref="ChaosByeException">It is a goodbye, and nothing came behind it.</exception>
+    /// <summary>Reads the next response.</summary>
+    /// <exception cref="ChaosByeException">The response is a BYE, and nothing followed it.</exception>
     public async Task<string> ReadAsync()
     {
         var text = new StringBuilder();

@@ -4,16 +4,18 @@ using MailProxy.EndToEnd.Tests.Moves.Chaos;
 
 namespace MailProxy.EndToEnd.Tests.Servers.Chaos;
 
-/// <summary>Reads from a Dovecot's log (2.3, with <see cref="Timestamp"/>) who was served when.</summary>
+/// <summary>Reads from a Dovecot 2.3 log which user was served when. The log must use <see cref="Timestamp"/>.</summary>
 internal static partial class DovecotSpans
 {
     /// <summary>Dovecot's setting <c>log_timestamp</c>: seconds since 1970, with microseconds.</summary>
     public const string Timestamp = "%s.%{usecs} ";
 
-    // Dovecot's log process writes the time at which it has read a line: a little later than things happened.
+    // The tolerance in seconds. Dovecot's log process stamps a line when it reads it, which is a little after the event.
     private const double LogDelay = 0.05;
 
-    /// <summary>Every stretch of a server's lives. What is in a log after a life's end was written by nobody who could still touch a mailbox.</summary>
+    /// <summary>
+    /// Returns the spans from all runs of a server. Lines logged after a kill are ignored, because their writers could no longer touch a mailbox.
+    /// </summary>
     public static IReadOnlyList<ServingSpan> Of(string server, IEnumerable<ChaosRun> runs)
     {
         var spans = new List<ServingSpan>();

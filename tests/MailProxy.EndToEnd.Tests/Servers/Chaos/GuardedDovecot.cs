@@ -9,7 +9,7 @@ using MailProxy.Testing;
 namespace MailProxy.EndToEnd.Tests.Servers.Chaos;
 
 /// <summary>
-/// A Dovecot that starts again whenever it has ended, unless it is fenced: then it waits for the lift. Its processes are a group of their own.
+/// A Dovecot that restarts whenever it exits. If it is fenced (cut off from the storage), it waits until the fence is lifted. It has its own process group.
 /// </summary>
 internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJournal journal) : IAsyncDisposable
 {
@@ -28,10 +28,9 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
     /// <summary>The name of its node in Consul.</summary>
     public string Name => name;
 
-    /// <summary>Its configuration.</summary>
     public DovecotOptions Options => options;
 
-    /// <summary>Every life so far.</summary>
+    /// <summary>All runs of the server so far.</summary>
     public IReadOnlyList<ChaosRun> Runs
     {
         get
@@ -43,7 +42,6 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
         }
     }
 
-    /// <summary>It runs.</summary>
     public bool IsRunning
     {
         get
@@ -55,7 +53,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
         }
     }
 
-    /// <summary>Starts it, and looks after it from now on.</summary>
+    /// <summary>Starts the server, and keeps restarting it.</summary>
     public async Task StartAsync()
     {
         await File.WriteAllTextAsync(options.Path("start"), ServerFence.Start(ForeignProgram.Find("dovecot")!, options.File));
@@ -63,7 +61,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
         await WaitAsync();
     }
 
-    /// <summary>Until it runs.</summary>
+    /// <summary>Waits until the server is running.</summary>
     public async Task WaitAsync()
     {
         while (!IsRunning)
@@ -77,7 +75,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
         }
     }
 
-    /// <summary>SIGKILL for all its processes. It starts again after so many milliseconds.</summary>
+    /// <summary>Sends SIGKILL to all its processes. The server restarts after <paramref name="pause"/> milliseconds.</summary>
     public void Kill(int pause)
     {
         _startNotBefore = ChaosClock.Now + (pause / 1000.0);
@@ -85,8 +83,8 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
     }
 
     /// <summary>
-    /// SIGSTOP for all its processes but the one that writes the log. That one gives each line its time, so a session that had ended just before would seem to
-    /// last until the thaw.
+    /// Sends SIGSTOP to all its processes except the log process. That process adds the timestamps. If it were frozen, a session that had just ended would seem
+    /// to last until the thaw.
     /// </summary>
     public void Freeze()
     {
@@ -101,10 +99,10 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
         }
     }
 
-    /// <summary>From now on its fence takes so many seconds, as when a machine is switched off. It may wake up meanwhile.</summary>
+    /// <summary>Makes fencing this server take this many seconds, like powering off a machine. A frozen server may wake up in that time.</summary>
     public void SlowFence(int seconds) => File.WriteAllText(options.Path("delay"), string.Create(CultureInfo.InvariantCulture, $"{seconds}\n"));
 
-    /// <summary>SIGCONT, unless it was fenced meanwhile.</summary>
+    /// <summary>Sends SIGCONT. This has no effect if the fence has killed the server in the meantime.</summary>
     public void Thaw() => Signal(Thawing);
 
     public async ValueTask DisposeAsync()
@@ -133,7 +131,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
             }
             catch (InvalidOperationException) when (process.Output.Contains(ServerFence.Refusal, StringComparison.Ordinal) || FencesSince(began).Any())
             {
-                // It was fenced before its start, or killed by the fence during its start.
+                // The server was fenced before it started, or the fence killed it while it was starting.
                 File.Delete(options.Path("pid"));
                 await Beat.WaitAsync(100);
                 continue;
@@ -166,10 +164,10 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
                 return;
             }
 
-            // What it did until this moment is certain.
+            // Record the time before the signal is sent. The server was certainly alive until then.
             _killed ??= number == Killing ? ChaosClock.Now : null;
 
-            // It may have ended a moment ago.
+            // Ignore errors, because the processes may have just exited.
             _ = SignalGroup(-_process.Id, number);
         }
     }

@@ -5,10 +5,10 @@ using MailProxy.EndToEnd.Tests.Moves.Chaos;
 
 namespace MailProxy.EndToEnd.Tests.Servers.Chaos;
 
-/// <summary>One run from the cluster's start to the last check.</summary>
+/// <summary>One chaos run, from the cluster's start to the last check.</summary>
 internal static partial class ServerChaosRunner
 {
-    /// <summary>Runs; what was counted, and what went wrong: nothing, if all is well.</summary>
+    /// <summary>Performs the run. Returns the counters and the problems. The problems are empty if all went well.</summary>
     public static async Task<(string Summary, string Problems)> RunAsync(ServerChaosSize size, int seed)
     {
         var journal = new ChaosJournal();
@@ -53,7 +53,7 @@ internal static partial class ServerChaosRunner
         return (summary.ToString(), journal.Violations.Count == 0 ? "" : journal.Explain(stretches));
     }
 
-    // What was killed or drained has users again, without a command.
+    // Servers that were killed or drained must get users again without a command.
     private static async Task SettleAsync(ServerCluster cluster, ChaosJournal journal)
     {
         var began = ChaosClock.Now;
@@ -89,7 +89,7 @@ internal static partial class ServerChaosRunner
         await Task.WhenAll(traffic);
     }
 
-    // A server that dies makes warnings in the proxies' logs, never errors. Of Dovecot's own lines, those about broken indexes and mailboxes count.
+    // A dying server may cause warnings in the proxies' logs, but never errors. In Dovecot's logs, lines about corrupt indexes and mailboxes count as errors.
     private static void NoteErrors(ServerCluster cluster, ChaosJournal journal)
     {
         foreach (var (name, runs) in Logs(cluster))

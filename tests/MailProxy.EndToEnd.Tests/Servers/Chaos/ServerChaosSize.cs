@@ -1,18 +1,18 @@
 namespace MailProxy.EndToEnd.Tests.Servers.Chaos;
 
-/// <summary>How big a run is.</summary>
-/// <param name="Users">Each with an IDLE session that is always there.</param>
-/// <param name="Lasts">How long faults happen.</param>
-/// <param name="FaultEvery">Time between two faults, shuffled by half.</param>
-/// <param name="AtOnce">Faults at the same time, at most.</param>
-/// <param name="Longest">How long something is away or frozen at most, in milliseconds.</param>
-/// <param name="Senders">Deliveries at the same time.</param>
-/// <param name="Pause">Of one user's other sessions, in milliseconds, shuffled by half.</param>
+/// <summary>The size of a chaos run.</summary>
+/// <param name="Users">The number of users. Each user always has an IDLE session.</param>
+/// <param name="Lasts">How long faults are injected.</param>
+/// <param name="FaultEvery">The average time between two faults. It varies by ±50%.</param>
+/// <param name="AtOnce">The maximum number of simultaneous faults.</param>
+/// <param name="Longest">The longest time that a process is down or frozen, in milliseconds.</param>
+/// <param name="Senders">The number of concurrent deliveries.</param>
+/// <param name="Pause">The average pause between a user's other sessions, in milliseconds. It varies by ±50%.</param>
 internal sealed record ServerChaosSize(int Users, TimeSpan Lasts, TimeSpan FaultEvery, int AtOnce, int Longest, int Senders, int Pause)
 {
-    /// <summary>In every run of the tests.</summary>
+    /// <summary>The size for normal test runs.</summary>
     public static readonly ServerChaosSize Small = new(25, TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(3), 2, 8_000, 2, 6_000);
 
-    /// <summary>The bar.</summary>
+    /// <summary>The full size, which the product must pass.</summary>
     public static readonly ServerChaosSize Full = new(60, TimeSpan.FromMinutes(10), TimeSpan.FromSeconds(8), 2, 40_000, 4, 12_000);
 }

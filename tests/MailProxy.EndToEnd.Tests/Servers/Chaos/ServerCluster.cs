@@ -14,17 +14,17 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MailProxy.EndToEnd.Tests.Servers.Chaos;
 
-/// <summary>Three Dovecots that share their mailboxes, three proxies as processes, and a Consul agent that can be away.</summary>
+/// <summary>Three Dovecots that share their mailboxes, three proxies as processes, and a Consul agent that can be stopped.</summary>
 internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyncDisposable
 {
-    /// <summary>The store that the three servers are.</summary>
+    /// <summary>The id of the store that consists of the three servers.</summary>
     public const string Store = "shared";
 
     private const int Size = ChaosCluster.Size;
     private const UnixFileMode Passable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute
         | UnixFileMode.OtherExecute;
 
-    // Of the ports that PortBase has found free.
+    // Offsets of ports that PortBase has found free.
     private static readonly int[][] ProxyPorts = [[143, 110, 25], [993, 995, 24], [9143, 9110, 9124]];
 
     private readonly TempDirectory _folder = new();
@@ -32,13 +32,11 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
     private readonly int _otherBase = PortBase.Find();
     private EmbeddedConsulAgent? _agent;
 
-    /// <summary>Proxies.</summary>
     public IReadOnlyList<ChaosNode> Proxies { get; private set; } = [];
 
-    /// <summary>Servers of the store.</summary>
     public IReadOnlyList<GuardedDovecot> Servers { get; private set; } = [];
 
-    /// <summary>A configuration for operators.</summary>
+    /// <summary>The configuration file for operators' commands.</summary>
     public string OperatorFile => _folder.File("proxy-1.json");
 
     public int ImapPort(int proxy) => _base + ProxyPorts[proxy][0];
@@ -47,13 +45,13 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
 
     public int MxPort(int proxy) => _base + ProxyPorts[proxy][2];
 
-    /// <summary>Where Consul's API is.</summary>
+    /// <summary>The address of Consul's API.</summary>
     public Uri Consul => new(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{ConsulPort}"));
 
-    /// <summary>Starts everything; ends when each user has a server.</summary>
+    /// <summary>Starts everything, and waits until each user has a server.</summary>
     public async Task StartAsync(int users)
     {
-        // Dovecot's unprivileged processes walk through it.
+        // Dovecot's unprivileged processes must be able to traverse the folder.
         File.SetUnixFileMode(_folder.Path, Passable);
         await WriteFilesAsync(users);
         Servers = [.. Enumerable.Range(0, Size).Select(number =>
@@ -77,8 +75,8 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
         await SettleAsync();
     }
 
-    /// <summary>Until all servers are up with their share of the users, and nothing moves.</summary>
-    /// <exception cref="TimeoutException">They are not after a minute.</exception>
+    /// <summary>Waits until all servers are up and have their share of the users, and no users are moving.</summary>
+    /// <exception cref="TimeoutException">The cluster has not settled after a minute.</exception>
     public async Task SettleAsync()
     {
         using var consul = new ClusterAdmin(new ConsulOptions { Address = Consul.Authority }, TimeProvider.System);
@@ -102,12 +100,11 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
         }
     }
 
-    /// <summary>Starts Consul with what it knew.</summary>
+    /// <summary>Starts Consul with its saved data.</summary>
     public async Task StartConsulAsync() =>
         _agent = await EmbeddedConsulAgent.StartAsync(
             new EmbeddedAgentOptions { Port = ConsulPort, DataFile = _folder.File("consul.json") }, NullLogger.Instance, TimeProvider.System, CancellationToken.None);
 
-    /// <summary>Ends Consul.</summary>
     public ValueTask StopConsulAsync() => _agent!.DisposeAsync();
 
     public async ValueTask DisposeAsync()
@@ -187,7 +184,7 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
             .Select((protocol, index) => new { Protocol = protocol, Address = "127.0.0.1", Port = _base + ProxyPorts[number][index], Tls = "none" }),
         Authentication = new { ClearText = "loopback" },
 
-        // Every client has the same address.
+        // All clients have the same address, so raise the per-address limits.
         Directory = new { Provider = "file", File = new { Path = "users.json" }, Guard = new { FreeWhereKnown = 100_000, Free = 100_000 } },
         Limits = new { ConnectionsPerAddress = 6_000 },
         Consul = new { Address = string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{ConsulPort}") },
@@ -195,7 +192,7 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
         {
             LastGood = new { File = _folder.File(ChaosCluster.ProxyName(number) + ".routes") },
 
-            // Servers come back within a second, so that there is time for more faults.
+            // A server gets its users back within a second, so that there is time for more faults.
             Servers = new { Fence = _folder.File("fence"), PlacesPerSecond = 2_000 },
         },
         Stores = new { Login = "master", DovecotOptions.MasterUser, MasterPasswordFile = "master" },

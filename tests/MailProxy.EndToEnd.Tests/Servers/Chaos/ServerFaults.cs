@@ -3,12 +3,12 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Servers.Chaos;
 
-/// <summary>Kills and freezes servers and proxies, and lets Consul be away. Each fault ends by itself, and never hits what has one already.</summary>
+/// <summary>Kills and freezes servers and proxies, and stops Consul. Each fault ends by itself, and no target has two faults at once.</summary>
 internal sealed class ServerFaults(ServerCluster cluster, ChaosDice dice, ChaosJournal journal, ServerChaosSize size)
 {
     private readonly HashSet<object> _hit = [];
 
-    /// <summary>Until it is stopped; everything runs then.</summary>
+    /// <summary>Runs until it is stopped. All processes are running when it returns.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         var running = new List<Task>();
@@ -64,7 +64,7 @@ internal sealed class ServerFaults(ServerCluster cluster, ChaosDice dice, ChaosJ
         }
     }
 
-    // Most are short. One in four is as long as it gets.
+    // Most faults are short. One in four has the maximum duration.
     private int Duration() => dice.Percent(25) ? size.Longest : dice.Next(size.Longest / 4);
 
     private async Task KillServerAsync(GuardedDovecot server)

@@ -3,16 +3,16 @@ using System.Globalization;
 namespace MailProxy.EndToEnd.Tests.Servers.Chaos;
 
 /// <summary>
-/// The fence command of the test, and how servers start. The command kills all processes of a server, and the server starts again only after the lift. Both
-/// lock the server's folder, so that a server which is just starting is either killed or refused.
+/// The test's fence script, which cuts a failed server off, and the script that starts a server. Fencing kills all processes of a server, and it can start
+/// again only after the fence is lifted. Both scripts lock the server's folder, so a server that is just starting is either killed or refused.
 /// </summary>
 internal static class ServerFence
 {
-    /// <summary>What a server that is fenced says instead of starting.</summary>
+    /// <summary>The message that a fenced server prints instead of starting.</summary>
     public const string Refusal = "this server is fenced";
 
-    /// <summary>The command, for <c>Routing:Servers:Fence</c>. Whatever is older than the last fence or lift does nothing.</summary>
-    /// <param name="folder">Has a folder for each server, by its name.</param>
+    /// <summary>The script for <c>Routing:Servers:Fence</c>. It ignores calls that are older than the last fence or lift.</summary>
+    /// <param name="folder">The folder that has a subfolder for each server, named after the server.</param>
     public static string Command(string folder) => $"""
         #!/bin/sh
         # fence|lift STORE SERVER EPOCH
@@ -37,7 +37,7 @@ internal static class ServerFence
 
         """;
 
-    /// <summary>Starts a server unless it is fenced. It has to lead a group of processes.</summary>
+    /// <summary>The script that starts a server unless it is fenced. It must run as a process group leader.</summary>
     public static string Start(string program, string configuration) => $"""
         cd "$(dirname "$0")" || exit 1
         exec 9>lock && flock 9 || exit 1
@@ -47,7 +47,7 @@ internal static class ServerFence
 
         """;
 
-    /// <summary>When a server was fenced, in seconds since 1970.</summary>
+    /// <summary>The times at which a server was fenced, in seconds since 1970.</summary>
     public static IEnumerable<double> TimesIn(string folder) =>
         Path.Combine(folder, "fences") is var file && File.Exists(file) ? File.ReadAllLines(file).Select(line => double.Parse(line, CultureInfo.InvariantCulture)) : [];
 }

@@ -10,12 +10,12 @@ namespace MailProxy.EndToEnd.Tests.Servers.Chaos;
 /// <summary>An operator who drains servers and sets them online, and moves single users. While something is down, commands may be refused.</summary>
 internal sealed class ServerOperator(ServerCluster cluster, IReadOnlyList<ChaosUser> users, ChaosDice dice, ChaosJournal journal, ServerChaosSize size)
 {
-    // Seconds. While a proxy is frozen, no living server gives up a place.
+    // How many seconds to wait for a drain. It may not finish, because users do not leave a running server while a proxy is frozen.
     private const double Patience = 10;
 
     private readonly ChaosOperator _moves = new(cluster.OperatorFile, journal);
 
-    /// <summary>Until it is stopped; no server is drained then.</summary>
+    /// <summary>Runs until it is stopped. No server is drained when it returns.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         while (true)
@@ -41,7 +41,7 @@ internal sealed class ServerOperator(ServerCluster cluster, IReadOnlyList<ChaosU
         }
     }
 
-    // What the commands do, without the time that a process needs to start.
+    // Does what the operator's commands do, but in this process, to save the start-up time.
     private async Task DrainAsync(string server)
     {
         using var consul = new ClusterAdmin(new ConsulOptions { Address = cluster.Consul.Authority }, TimeProvider.System);

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Login.Connect;
 
-/// <summary>Logins of users who may use only one server of their store.</summary>
+/// <summary>Logins of users who must stay on one particular server of their store.</summary>
 public sealed class OnlyServerTests
 {
     [Fact]
@@ -19,7 +19,7 @@ public sealed class OnlyServerTests
         await rig.AdvanceUntilAsync(accepted, TimeSpan.FromSeconds(10));
         await client.ExpectAsync("a OK *");
 
-        // The server closes first, so the proxy does not wait for it.
+        // Close the server's side first, so that the proxy does not wait for it.
         await (await accepted).DisposeAsync();
     }
 
@@ -31,12 +31,12 @@ public sealed class OnlyServerTests
         var (store, client) = await LogInAsync(rig);
         await store.AcceptOneAsync();
 
-        // Sooner than Limits:StoreGreeting.
+        // The proxy must try again before Limits:StoreGreeting (50 s) has passed.
         var accepted = store.AcceptImapLoginAsync();
         await rig.AdvanceUntilAsync(accepted, TimeSpan.FromSeconds(45));
         await client.ExpectAsync("a OK *");
 
-        // The server closes first, so the proxy does not wait for it.
+        // Close the server's side first, so that the proxy does not wait for it.
         await (await accepted).DisposeAsync();
     }
 

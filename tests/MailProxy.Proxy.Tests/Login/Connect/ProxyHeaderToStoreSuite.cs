@@ -13,7 +13,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Login.Connect;
 
-/// <summary>Stores that want a PROXY header before anything else. On sockets only: trusted peers need an address.</summary>
+/// <summary>Stores that require a PROXY header. These tests need sockets, because a trusted peer needs an address.</summary>
 public abstract class ProxyHeaderToStoreSuite(RigTransport on)
 {
     private const string Alice = "alice@example.org";
@@ -81,7 +81,7 @@ public abstract class ProxyHeaderToStoreSuite(RigTransport on)
         return connected;
     }
 
-    // The whole login, so that the octets after the header are checked too.
+    // Runs the whole login, so that the octets after the header are checked too.
     private static async Task<ForwardedConnection> LogInAsync(ProxyRig rig, string address, string local)
     {
         await using var store = await rig.StoreAsync("store-1", 143);
@@ -99,7 +99,7 @@ public abstract class ProxyHeaderToStoreSuite(RigTransport on)
 
     private static async Task<ForwardedConnection> ReadHeaderAsync(DialogueClient proxy)
     {
-        // proxy-protocol.txt 2.2: 16 octets, the last two of which say how many follow.
+        // proxy-protocol.txt 2.2: the fixed part has 16 octets. Its last two octets give the length of the rest.
         var start = Encoding.Latin1.GetBytes(await proxy.ReadAsync(16));
         var rest = Encoding.Latin1.GetBytes(await proxy.ReadAsync(BinaryPrimitives.ReadUInt16BigEndian(start.AsSpan(14))));
         Assert.Equal(ReadStatus.Done, ProxyHeaderReader.TryRead(new ReadOnlySequence<byte>([.. start, .. rest]), out var forwarded, out _));

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Login.Connect;
 
-/// <summary>Stores that refer users to another store before routing knows of the move.</summary>
+/// <summary>Stores that refer users to another store before the proxy's routing knows about the move.</summary>
 public abstract class ReferralSuite(RigTransport on)
 {
     private const string Alice = "alice@example.org";
@@ -22,7 +22,7 @@ public abstract class ReferralSuite(RigTransport on)
         var proxy = await two.AcceptImapLoginAsync();
         await client.ExpectAsync("a OK *");
 
-        // Routing names the old store, then the new one. Neither ends this session.
+        // Routing first names the old store, and then the new store. Neither change ends this session.
         rig.Router.Pin("bob@example.org", "store-1");
         rig.Router.Pin(Alice, "store-2");
         await client.SendLineAsync("b NOOP");
@@ -222,6 +222,6 @@ public abstract class ReferralSuite(RigTransport on)
         await proxy.SendLineAsync($"L NO [REFERRAL {url}] gone");
     }
 
-    // On sockets the referral has address and port, as from the reference store. On the memory transport there are only ids.
+    // On sockets, the referral has an address and a port, as MailProxy's own store sends them. The memory transport has only store ids.
     private string Place(ProxyRig rig) => on == RigTransport.Memory ? "store-2" : rig.HostAndPortOf("store-2", 143);
 }

@@ -88,7 +88,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         await client.ExpectAsync("a NO [UNAVAILABLE] *");
         Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains("store-1: none of its addresses can be used: ", StringComparison.Ordinal));
 
-        // This connection is the probe, not the login: the first finds the store still broken, the second finds it working.
+        // These connections are health probes, not logins. The first finds the store still broken, and the second finds it working.
         await (await ProbeAsync(rig, store)).DisposeAsync();
         var probe = await ProbeAsync(rig, store);
         await probe.SendLineAsync("* OK store");
@@ -98,7 +98,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         await store.AcceptImapLoginAsync();
         await client.ExpectAsync("b OK *");
 
-        // The probe lets users in before it logs anything.
+        // The probe marks the store as working before it logs that, so wait for the line.
         await UntilAsync(() => rig.Log.Entries.Any(entry => entry.Text.Contains("works again after", StringComparison.Ordinal)));
     }
 
@@ -129,7 +129,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         var client = await LogInAsync(rig);
         var proxy = await store.AcceptOneAsync();
 
-        // Only the Linux transport notices that a client has gone while nothing is read from it.
+        // Only the Linux transport notices that a client has disconnected while the proxy is not reading from it.
         client.Connection.Abort();
         var ended = on == RigTransport.Linux ? Task.CompletedTask : rig.Server!.StopAsync(TimeSpan.FromSeconds(5));
         await proxy.ExpectGoneAsync();
@@ -164,7 +164,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         (rig.Stores.Health.SilentUsers, rig.Stores.Health.ReturnLogins) = (2, 1);
         await using var store = await rig.StoreAsync("store-1", 143);
 
-        // One user alone does not count, however often.
+        // Unanswered logins of a single user do not mark the store as down, however many there are.
         rig.Router.Pin("bob@example.org", "store-1");
         DialogueClient? client = null;
         foreach (var user in new[] { Alice, Alice, Alice, "bob@example.org" })
@@ -180,7 +180,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         Assert.Equal("imap", Assert.Single(rig.Node.Health.Down).Service);
         Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains("has not answered the logins of 2 users", StringComparison.Ordinal));
 
-        // The next user's login is still tried; the others fail at once.
+        // One more user's login is still tried at the store. Further logins fail at once.
         rig.Router.Pin("carl@example.org", "store-1");
         rig.Router.Pin("erik@example.org", "store-1");
         await client!.SendLineAsync("b LOGIN carl@example.org secret");
@@ -189,7 +189,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         await client.SendLineAsync("b LOGIN erik@example.org secret");
         await client.ExpectAsync("b NO [UNAVAILABLE] *");
 
-        // The store has greeted all the time, so the next login is tried and gets the store's answer.
+        // The store never stopped sending greetings, so a probe proves nothing. The next login is tried, and succeeds.
         var probe = await ProbeAsync(rig, store);
         await probe.SendLineAsync("* OK store");
         await probe.ExpectAsync("P LOGOUT");
@@ -298,7 +298,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         var others = new[] { await AgainAsync(rig), await AgainAsync(rig) };
         await UntilAsync(() => rig.Router.HealthOf("store-1").Waiting == 2);
 
-        // When the deadlines are checked after a second, one of the two logins may still get a turn. The store does not answer it.
+        // When the deadlines are checked after a second, one of the two waiting logins may still be admitted. The store does not answer that login.
         rig.Time.Advance(TimeSpan.FromSeconds(1));
         var line = await await Task.WhenAny(others.Select(other => other.ReadLineAsync()));
         Assert.StartsWith("a NO [UNAVAILABLE]", line, StringComparison.Ordinal);
@@ -341,7 +341,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         return client;
     }
 
-    // The number of invalid greetings after which an address counts as down.
+    // Sends invalid greetings until the address counts as down.
     private static async Task BreakAsync(ProxyRig rig, ScriptedStore store)
     {
         for (var i = 0; i < rig.Stores.Health.Failures; i++)
@@ -354,7 +354,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         }
     }
 
-    // Both addresses of Alice's store, her own first.
+    // Starts the store at both of its addresses. The first result is the address that Alice's logins try first.
     private static async Task<(ScriptedStore First, ScriptedStore Second)> TwoAsync(ProxyRig rig, int port)
     {
         rig.Router.AddStore("store-1", also: "store-1b");
@@ -373,7 +373,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         return await probe;
     }
 
-    // Advance the clock in small steps, because a waiting task has perhaps not started its timer yet.
+    // Polls until the condition is true.
     private static async Task UntilAsync(Func<bool> condition)
     {
         using var patience = new CancellationTokenSource(Patience);

@@ -16,7 +16,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Login.StoreLogin;
 
-/// <summary>Which login method a store gets, by the catalog and by what the client sent.</summary>
+/// <summary>Tests how the proxy chooses its login method at a store, from the store's catalog entry and from what the client sent.</summary>
 public abstract class StoreCredentialSuite(RigTransport on)
 {
     private static readonly DirectoryUser Alice = new("alice@example.org", "store-1", new Dictionary<string, string>());

@@ -30,7 +30,7 @@ public sealed class StoreTokenVerifierTests : IDisposable
         Assert.Equal(AccessOutcome.Granted, (await _rig.VerifyAsync(token)).Outcome);
         await RefusedAsync(token, "that was already used");
 
-        // The token stays valid for as long as the clocks may differ, and then it has expired.
+        // The token stays valid for its lifetime plus the allowed clock skew, and then expires.
         _rig.Time.Advance(StoreToken.Lifetime + StoreToken.ClockSkew - TimeSpan.FromSeconds(1));
         await RefusedAsync(token, "that was already used");
         _rig.Time.Advance(TimeSpan.FromSeconds(1));
@@ -131,7 +131,7 @@ public sealed class StoreTokenVerifierTests : IDisposable
     [Fact]
     public async Task A_token_signed_with_the_public_key_as_a_secret_is_refused()
     {
-        // An attack by algorithm confusion: HS256 with the public key as the secret.
+        // An algorithm confusion attack: HS256 with the public key as the secret.
         foreach (var secret in new[] { Encoding.ASCII.GetBytes(_rig.Key.ExportSubjectPublicKeyInfoPem()), _rig.Key.ExportSubjectPublicKeyInfo() })
         {
             var key = new SymmetricSecurityKey(secret) { KeyId = TokenRig.KeyIdOf(_rig.Key) };

@@ -11,7 +11,7 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace MailProxy.Store.Tests.Access.Tokens;
 
-/// <summary>A store with one key and a clock, and tokens like those of a proxy, with changes if needed.</summary>
+/// <summary>A store's token verifier with one key and a fake clock. It creates tokens like those of a proxy, which a test can modify.</summary>
 internal sealed class TokenRig : IDisposable
 {
     private readonly TemporaryFile _file;
@@ -29,7 +29,7 @@ internal sealed class TokenRig : IDisposable
 
     public StoreTokenVerifier Verifier { get; }
 
-    /// <summary>Accepts tokens with TLS only.</summary>
+    /// <summary>The store's access rules, which accept tokens only over TLS.</summary>
     public StoreAccess Access { get; }
 
     public string KeysFile => _file.FullName;

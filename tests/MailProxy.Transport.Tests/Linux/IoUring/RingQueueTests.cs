@@ -12,7 +12,7 @@ namespace MailProxy.Transport.Tests.Linux.IoUring;
 
 public sealed class RingQueueTests
 {
-    // A ring has room for 1,024 submissions and has 128 buffers.
+    // More sessions than a ring can hold. It has room for 1,024 submissions, and has 128 buffers.
     private const int Sessions = 1_500;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -38,7 +38,7 @@ public sealed class RingQueueTests
         var reads = await OnAsync(reactor, () => connections.ConvertAll(connection => connection.Transport.Input.ReadAsync().AsTask()));
         await OnAsync(reactor, () =>
         {
-            // While the reactor's thread is busy here, all data arrives for the same turn.
+            // The reactor's thread is blocked here, so all the data arrives in the same iteration of its loop.
             clients.ForEach(client => client.Send("octets"u8));
             return true;
         });

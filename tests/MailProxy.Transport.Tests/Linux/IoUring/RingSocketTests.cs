@@ -14,10 +14,10 @@ public sealed class RingSocketTests() : TransportSuite(LinuxTransports.Create)
 {
     private const int PieceSize = 4_000;
 
-    // Enough for a piece to pass the proxy and for the kernel to respond.
+    // Enough reactor iterations for a piece to pass the proxy and for the kernel to respond.
     private const int Turns = 4;
 
-    // A busy loop would make thousands of turns in this time.
+    // The number of reactor iterations that the test triggers. A busy loop would run thousands more in the same time.
     private const int MostTurns = 200;
 
     [Theory]
@@ -42,7 +42,7 @@ public sealed class RingSocketTests() : TransportSuite(LinuxTransports.Create)
         var splice = inside.Connection.Features.Get<ISpliceFeature>()!.SpliceAsync(
             outside.Connection, new SpliceSettings(TimeSpan.FromMinutes(30), TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(5)), CancellationToken.None);
 
-        // When the store ends, both directions have ended, and the proxy closes both connections.
+        // The client closes its side first. When the store closes too, both directions have ended, and the proxy closes both connections.
         await client.EndAsync();
         await store.ExpectEndAsync();
         var pieces = await SendUntilFullAsync(store, inside);
@@ -73,7 +73,7 @@ public sealed class RingSocketTests() : TransportSuite(LinuxTransports.Create)
         await write.WaitAsync(Patience);
     }
 
-    // Sends until the kernel had no room for a piece, which was then kept in a buffer. Returns the number of pieces.
+    // Sends until the kernel has no room for a piece, so that the transport keeps it in a buffer. Returns the number of pieces.
     private async Task<int> SendUntilFullAsync(DialogueClient from, DialogueClient passing)
     {
         var pieces = 0;

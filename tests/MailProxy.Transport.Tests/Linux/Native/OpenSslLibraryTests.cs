@@ -10,7 +10,7 @@ public sealed class OpenSslLibraryTests
     [Fact]
     public void Every_function_that_is_called_is_checked()
     {
-        // A call without marshalling, one with it, and a call of each library.
+        // The list includes a function without marshalling, a function with marshalling, and functions of both libraries.
         Assert.Contains((LibSsl.Name, "SSL_read"), OpenSslLibrary.Entries);
         Assert.Contains((LibSsl.Name, "SSL_CTX_set_tlsext_ticket_key_evp_cb"), OpenSslLibrary.Entries);
         Assert.Contains((LibCrypto.Name, "X509_VERIFY_PARAM_set1_host"), OpenSslLibrary.Entries);

@@ -6,10 +6,10 @@ namespace MailProxy.Transport.Tests.Tls.Tickets;
 /// <summary>Writes ticket key files for tests. A number stands for a key.</summary>
 internal static class TicketFiles
 {
-    /// <summary>A record that consists of a single number.</summary>
+    /// <summary>Returns a key record in which every octet is this number.</summary>
     public static byte[] Record(byte number) => [.. Enumerable.Repeat(number, TicketKey.Octets)];
 
-    /// <summary>Writes a file that only its owner can read; always the same path.</summary>
+    /// <summary>Writes a key file that only its owner can read. The path is always the same.</summary>
     public static string Write(TempDirectory directory, params byte[] numbers) => WriteOctets(directory, [.. numbers.SelectMany(Record)]);
 
     public static string WriteOctets(TempDirectory directory, byte[] octets)
