@@ -12,12 +12,19 @@ internal static class TranscriptText
 
     private const int LongestLine = 500;
 
+    // Words of up to this many characters often occur by chance inside other words.
+    private const int LongestCommonWord = 3;
+
     private static readonly FrozenSet<string> Open = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
         "CAPABILITY", "NOOP", "LOGOUT", "STARTTLS", "ID", "ENABLE", "CAPA", "QUIT", "STLS", "EHLO", "HELO", "LHLO", "RSET", "XCLIENT");
 
     private static readonly FrozenSet<string> Secret = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase, "LOGIN", "USER", "PASS", "APOP", "AUTH", "AUTHENTICATE");
+
+    // These capabilities have no value, so they look like a SASL challenge.
+    private static readonly FrozenSet<string> SieveCapabilities = FrozenSet.Create(
+        StringComparer.Ordinal, "\"STARTTLS\"", "\"UNAUTHENTICATE\"", "\"XCLIENT\"");
 
     private static readonly FrozenSet<string> Mechanisms = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
@@ -64,11 +71,32 @@ internal static class TranscriptText
             _ => "+ ",
         };
         var isChallenge = line.StartsWith(challenge, StringComparison.Ordinal) && line.Length > challenge.Length
-            && line.AsSpan(challenge.Length).TrimEnd().IndexOf(' ') < 0;
+            && line.AsSpan(challenge.Length).TrimEnd().IndexOf(' ') < 0 && !SieveCapabilities.Contains(line);
         return isChallenge ? challenge.TrimEnd('"') + LeftOut
             : line.IndexOf("SASL \"", StringComparison.Ordinal) is var sasl and > 0 ? $"{line[..sasl]}SASL {LeftOut}"
             : Short(line);
     }
+
+    /// <summary>Hides the words in a line. A very short word is kept where it is only a part of a longer word, such as "a" in "Capability".</summary>
+    public static string Without(IEnumerable<string> words, string line)
+    {
+        var isHidden = new bool[line.Length];
+        foreach (var word in words)
+        {
+            for (var at = line.IndexOf(word, StringComparison.Ordinal); at >= 0; at = line.IndexOf(word, at + 1, StringComparison.Ordinal))
+            {
+                if (word.Length > LongestCommonWord || (IsBetweenWords(line, at) && IsBetweenWords(line, at + word.Length)))
+                {
+                    isHidden.AsSpan(at, word.Length).Fill(true);
+                }
+            }
+        }
+
+        return string.Concat(line.Select((letter, at) => !isHidden[at] ? letter.ToString() : at > 0 && isHidden[at - 1] ? "" : LeftOut));
+    }
+
+    private static bool IsBetweenWords(string line, int at) =>
+        at == 0 || at == line.Length || !char.IsLetterOrDigit(line[at - 1]) || !char.IsLetterOrDigit(line[at]);
 
     private static string Short(string text) => text.Length > LongestLine ? text[..LongestLine] + "..." : text;
 }

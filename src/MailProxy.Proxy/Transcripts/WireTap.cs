@@ -50,9 +50,7 @@ internal sealed class WireTap(LoginTranscript transcript, MailProtocol protocol,
         return shown;
     }
 
-    private string OfAnswer(string line) =>
-        _leftOut.Aggregate(
-            TranscriptText.OfAnswer(protocol, line), static (shown, word) => shown.Replace(word, TranscriptText.LeftOut, StringComparison.Ordinal));
+    private string OfAnswer(string line) => TranscriptText.Without(_leftOut, TranscriptText.OfAnswer(protocol, line));
 
     private static void Split(string text, Action<string> add)
     {

@@ -35,8 +35,17 @@ public sealed class TranscriptTextTests
     [InlineData(MailProtocol.Sieve, "\"cj1hYmM=\"\r\n", "(left out)")]
     [InlineData(MailProtocol.Sieve, "OK (SASL \"dj1hYmM=\")\r\n", "OK (SASL (left out)")]
     [InlineData(MailProtocol.Sieve, "\"SIEVE\" \"fileinto\"\r\n", "\"SIEVE\" \"fileinto\"")]
+    [InlineData(MailProtocol.Sieve, "\"STARTTLS\"\r\n", "\"STARTTLS\"")]
     public void Answers_are_shown_without_challenges(MailProtocol protocol, string line, string shown) =>
         Assert.Equal(shown, TranscriptText.OfAnswer(protocol, line));
+
+    [Theory]
+    [InlineData("a", "a BAD Unknown command", "(left out) BAD Unknown command")]
+    [InlineData("secret out", "secret BAD no", "(left out) BAD no")]
+    [InlineData("secret", "500 'xsecrety' is unknown", "500 'x(left out)y' is unknown")]
+    [InlineData("pass password", "password BAD", "(left out) BAD")]
+    public void Words_of_an_unknown_command_are_hidden_in_answers(string words, string answer, string shown) =>
+        Assert.Equal(shown, TranscriptText.Without(words.Split(' '), answer));
 
     [Fact]
     public void A_secret_stays_hidden_wherever_a_client_puts_it() => Gen.Select(
