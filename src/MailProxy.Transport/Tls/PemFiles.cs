@@ -79,9 +79,12 @@ public static class PemFiles
         return all.Count == 0 ? null : all;
     }
 
-    /// <summary>Returns the certificate with a key that SslStream can use. On Windows, SslStream cannot use a key that was only loaded from PEM.</summary>
+    /// <summary>
+    /// Returns a copy of the certificate with a key that SslStream can use. On Windows, SslStream cannot use a key that was only loaded from PEM. Linux does
+    /// not need the slow conversion to PKCS #12.
+    /// </summary>
     internal static X509Certificate2 Usable(X509Certificate2 certificate) =>
-        X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null);
+        OperatingSystem.IsLinux() ? new X509Certificate2(certificate) : X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null);
 
     internal static string Read(string path)
     {
