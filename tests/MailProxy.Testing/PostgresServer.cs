@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using Npgsql;
 
 namespace MailProxy.Testing;
@@ -113,7 +112,7 @@ public sealed class PostgresServer : IAsyncDisposable
         int[] all = [.. Children(_process!.Id), _process.Id];
         foreach (var id in all)
         {
-            _ = Kill(id, 9);
+            Signals.TrySend(id, Signals.Kill);
         }
 
         await _process.WaitForExitAsync();
@@ -123,10 +122,10 @@ public sealed class PostgresServer : IAsyncDisposable
     }
 
     /// <summary>Freezes the whole server. The kernel still accepts connections.</summary>
-    public void Freeze() => Signal(19);
+    public void Freeze() => Signal(Signals.Stop);
 
     /// <summary>Ends the freeze.</summary>
-    public void Thaw() => Signal(18);
+    public void Thaw() => Signal(Signals.Continue);
 
     /// <summary>Runs a script as the superuser, in one transaction.</summary>
     public async Task<object?> ExecuteAsync(string sql)
@@ -209,11 +208,7 @@ public sealed class PostgresServer : IAsyncDisposable
     {
         foreach (var id in Children(_process!.Id).Append(_process.Id))
         {
-            _ = Kill(id, signal);
+            Signals.TrySend(id, signal);
         }
     }
-
-    [DllImport("libc", EntryPoint = "kill", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Kill(int id, int signal);
 }

@@ -78,21 +78,14 @@ internal sealed class RedisServer : IAsyncDisposable
     }
 
     /// <summary>Suspends the server with SIGSTOP. Connections stay open.</summary>
-    public void Freeze() => Signal("-STOP");
+    public void Freeze() => Signals.Freeze(_process!.Id);
 
-    public void Thaw() => Signal("-CONT");
+    public void Thaw() => Signals.Send(_process!.Id, Signals.Continue);
 
     public async ValueTask DisposeAsync()
     {
         await KillAsync();
         _folder.Dispose();
-    }
-
-    private void Signal(string signal)
-    {
-        using var kill = Process.Start("kill", [signal, _process!.Id.ToString(CultureInfo.InvariantCulture)]);
-        kill.WaitForExit();
-        Assert.Equal(0, kill.ExitCode);
     }
 
     private static string? Find(string program) =>

@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Globalization;
-using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
+using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
@@ -82,16 +81,16 @@ internal class WatchedProcess : IAsyncDisposable
     protected void EndInput() => _process.StandardInput.Close();
 
     /// <summary>Sends SIGINT, like Ctrl-C.</summary>
-    public void Interrupt() => Signal(2);
+    public void Interrupt() => Signals.Send(Id, Signals.Interrupt);
 
     /// <summary>Sends SIGHUP.</summary>
-    public void HangUp() => Signal(1);
+    public void HangUp() => Signals.Send(Id, Signals.HangUp);
 
     /// <summary>Sends SIGSTOP (Linux). The process does nothing until <see cref="Thaw"/>, and its connections stay open.</summary>
-    public void Freeze() => Signal(19);
+    public void Freeze() => Signals.Freeze(Id);
 
     /// <summary>Sends SIGCONT (Linux).</summary>
-    public void Thaw() => Signal(18);
+    public void Thaw() => Signals.Send(Id, Signals.Continue);
 
     /// <summary>Kills the process and its children with SIGKILL, without any chance to clean up.</summary>
     public async Task KillAsync()
@@ -149,16 +148,4 @@ internal class WatchedProcess : IAsyncDisposable
             }
         }
     }
-
-    private void Signal(int number)
-    {
-        if (Kill(_process.Id, number) != 0)
-        {
-            throw new InvalidOperationException(string.Create(CultureInfo.InvariantCulture, $"kill failed: {Marshal.GetLastPInvokeError()}"));
-        }
-    }
-
-    [DllImport("libc", EntryPoint = "kill", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
-    private static extern int Kill(int process, int signal);
 }

@@ -112,20 +112,14 @@ internal sealed class SlapdServer : IAsyncDisposable
     }
 
     /// <summary>Suspends the server with SIGSTOP. Connections stay open.</summary>
-    public void Freeze() => Signal("-STOP");
+    public void Freeze() => Signals.Freeze(_process!.Id);
 
-    public void Thaw() => Signal("-CONT");
+    public void Thaw() => Signals.Send(_process!.Id, Signals.Continue);
 
     public async ValueTask DisposeAsync()
     {
         await KillAsync();
         _folder.Dispose();
-    }
-
-    private void Signal(string signal)
-    {
-        using var kill = Process.Start("kill", [signal, _process!.Id.ToString(System.Globalization.CultureInfo.InvariantCulture)]);
-        kill.WaitForExit();
     }
 
     private string Configuration(TestAuthority? authority, string[] names)

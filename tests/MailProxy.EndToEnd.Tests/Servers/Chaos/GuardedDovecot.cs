@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Runtime.InteropServices;
 using MailProxy.EndToEnd.Tests.Dovecot;
 using MailProxy.EndToEnd.Tests.Moves.Chaos;
 using MailProxy.EndToEnd.Tests.Rig;
@@ -13,10 +12,6 @@ namespace MailProxy.EndToEnd.Tests.Servers.Chaos;
 /// </summary>
 internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJournal journal) : IAsyncDisposable
 {
-    private const int Freezing = 19;
-    private const int Thawing = 18;
-    private const int Killing = 9;
-
     private readonly CancellationTokenSource _stop = new();
     private readonly List<ChaosRun> _runs = [];
     private readonly Lock _lock = new();
@@ -79,7 +74,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
     public void Kill(int pause)
     {
         _startNotBefore = ChaosClock.Now + (pause / 1000.0);
-        Signal(Killing);
+        Signal(Signals.Kill);
     }
 
     /// <summary>
@@ -88,7 +83,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
     /// </summary>
     public void Freeze()
     {
-        Signal(Freezing);
+        Signal(Signals.Stop);
         lock (_lock)
         {
             if (_process is not null)
@@ -103,12 +98,12 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
     public void SlowFence(int seconds) => File.WriteAllText(options.Path("delay"), string.Create(CultureInfo.InvariantCulture, $"{seconds}\n"));
 
     /// <summary>Sends SIGCONT. This has no effect if the fence has killed the server in the meantime.</summary>
-    public void Thaw() => Signal(Thawing);
+    public void Thaw() => Signal(Signals.Continue);
 
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        Signal(Killing);
+        Signal(Signals.Kill);
         await _guarding.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stop.Dispose();
     }
@@ -165,16 +160,12 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
             }
 
             // Record the time before the signal is sent. The server was certainly alive until then.
-            _killed ??= number == Killing ? ChaosClock.Now : null;
+            _killed ??= number == Signals.Kill ? ChaosClock.Now : null;
 
             // Ignore errors, because the processes may have just exited.
-            _ = SignalGroup(-_process.Id, number);
+            Signals.TrySend(-_process.Id, number);
         }
     }
-
-    [DllImport("libc", EntryPoint = "kill")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
-    private static extern int SignalGroup(int group, int signal);
 
     private sealed class GroupProcess(ProcessStartInfo start) : WatchedProcess(start);
 }
