@@ -22,8 +22,8 @@ public sealed class ConsoleBrowser : IAsyncLifetime
     private IPlaywright? _playwright;
     private IBrowser? _browser;
 
-    /// <summary>The folder for screenshots of the pages, so that people can review them after a change.</summary>
-    private static readonly string Pictures = Path.Combine(FolderOfTests(), "..", "TestResults", "console");
+    /// <summary>The folder for screenshots of the pages, which people can look at after a change. Without it, no screenshots are taken.</summary>
+    private static readonly string? Pictures = Environment.GetEnvironmentVariable("CONSOLE_PICTURES");
 
     public async ValueTask InitializeAsync()
     {
@@ -62,8 +62,20 @@ public sealed class ConsoleBrowser : IAsyncLifetime
         return new ConsolePage(server, url, page);
     }
 
-    internal static Task SaveAsync(ConsolePage page, string name) =>
-        page.Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(Pictures, name + ".png"), FullPage = true });
+    /// <summary>Waits until the page is drawn, and takes a screenshot if screenshots are wanted.</summary>
+    internal static async Task SaveAsync(ConsolePage page, string name)
+    {
+        await page.Page.EvaluateAsync("""
+            async () => {
+                await new Promise(drawn => requestAnimationFrame(() => requestAnimationFrame(drawn)));
+                await Promise.allSettled(document.getAnimations().filter(one => one instanceof CSSTransition).map(one => one.finished));
+            }
+            """);
+        if (!string.IsNullOrEmpty(Pictures))
+        {
+            await page.Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(Pictures, name + ".png"), FullPage = true });
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -87,6 +99,4 @@ public sealed class ConsoleBrowser : IAsyncLifetime
         await application.StartAsync();
         return application;
     }
-
-    private static string FolderOfTests([System.Runtime.CompilerServices.CallerFilePath] string file = "") => Path.GetDirectoryName(Path.GetDirectoryName(file))!;
 }

@@ -6,7 +6,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Clients;
 
 /// <summary>Logins by GSSAPI, with MIT's KDC, and with curl and GNU SASL as clients.</summary>
-[Collection(nameof(DevClusterCollection))]
+[Collection(nameof(ClientsCollection))]
 public sealed class KerberosTests(DevClusterFixture cluster) : IDisposable
 {
     private readonly TempDirectory _folder = new();

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Clients;
 
-[Collection(nameof(DevClusterCollection))]
+[Collection(nameof(ClientsCollection))]
 public sealed class MailKitTests(DevClusterFixture cluster)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

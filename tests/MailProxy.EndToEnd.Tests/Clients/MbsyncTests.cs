@@ -7,7 +7,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Clients;
 
-[Collection(nameof(DevClusterCollection))]
+[Collection(nameof(ClientsCollection))]
 public sealed class MbsyncTests(DevClusterFixture cluster)
 {
     private const int Count = 500;

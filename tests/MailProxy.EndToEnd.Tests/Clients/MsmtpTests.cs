@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Clients;
 
-[Collection(nameof(DevClusterCollection))]
+[Collection(nameof(ClientsCollection))]
 public sealed class MsmtpTests(DevClusterFixture cluster)
 {
     [Theory]

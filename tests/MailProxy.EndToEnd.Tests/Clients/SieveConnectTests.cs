@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Clients;
 
-[Collection(nameof(DevClusterCollection))]
+[Collection(nameof(ClientsCollection))]
 public sealed class SieveConnectTests(DevClusterFixture cluster)
 {
     [Fact]

@@ -10,7 +10,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.HaProxy;
 
 /// <summary>A real HAProxy in front of listeners that require a PROXY header. The proxy must see the clients' real addresses.</summary>
-[Collection(nameof(DevClusterCollection))]
+[Collection(nameof(ClientsCollection))]
 public sealed class HaProxyTests(DevClusterFixture cluster)
 {
     private static readonly IPAddress ClientAddress = IPAddress.Parse("127.0.0.77");

@@ -9,7 +9,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Http;
 
 /// <summary>Debian's Roundcube as a client of the proxy, configured as docs/http.md says.</summary>
-[Collection(nameof(DevClusterCollection))]
+[Collection(nameof(ClientsCollection))]
 public sealed partial class RoundcubeTests(DevClusterFixture cluster) : IDisposable
 {
     private const string Root = "/var/lib/roundcube/public_html";

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Many;
 
@@ -6,6 +7,9 @@ namespace MailProxy.EndToEnd.Tests.Many;
 internal sealed class LiveMail
 {
     private const int Senders = 3;
+
+    // Without a pause, the senders would use all CPU time, and the moves would have to copy more and more mail.
+    private const int PauseMilliseconds = 100;
 
     private readonly ManyCluster _cluster;
     private readonly ConcurrentDictionary<string, ConcurrentBag<string>> _taken = new();
@@ -59,6 +63,7 @@ internal sealed class LiveMail
             var user = users[number % users.Count];
             await _cluster.DeliverAsync(user, $"live-{number}");
             Taken(user).Add($"live-{number}");
+            await Beat.WaitAsync(PauseMilliseconds);
         }
     }
 }

@@ -9,7 +9,7 @@ namespace MailProxy.EndToEnd.Tests.Moves;
 /// Tests the typical tasks of a mail director, one case each. Each test checks what the client reads, octet for octet, and where the mail is afterwards. To
 /// pause a move, a test uses a slow sender: the proxy does not confirm the move while a message to the user is in transit.
 /// </summary>
-[Collection(nameof(DevClusterCollection))]
+[Collection(nameof(MovesCollection))]
 public sealed class DirectorTests(DevClusterFixture cluster)
 {
     private const string Bye = "* BYE [UNAVAILABLE] Your mailbox has moved, please connect again.\r\n";

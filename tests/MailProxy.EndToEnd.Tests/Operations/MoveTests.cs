@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-[Collection(nameof(DevClusterCollection))]
+[Collection(nameof(MovesCollection))]
 public sealed class MoveTests(DevClusterFixture cluster)
 {
     [Fact]

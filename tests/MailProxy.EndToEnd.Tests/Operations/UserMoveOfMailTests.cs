@@ -9,7 +9,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary><c>mailproxy user move</c> between two of MailProxy's own stores. Tests what clients notice, and that no mail is lost.</summary>
-[Collection(nameof(DevClusterCollection))]
+[Collection(nameof(MovesCollection))]
 public sealed class UserMoveOfMailTests(DevClusterFixture cluster)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

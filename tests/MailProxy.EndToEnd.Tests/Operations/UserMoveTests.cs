@@ -7,7 +7,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary><c>mailproxy user move</c> in a running cluster. The mail is copied by a command of the test, which can pause the move.</summary>
-[Collection(nameof(DevClusterCollection))]
+[Collection(nameof(MovesCollection))]
 public sealed class UserMoveTests(DevClusterFixture cluster) : IDisposable
 {
     private readonly Copier _copier = new();

@@ -35,7 +35,7 @@ internal sealed class Machine : WatchedProcess
         string[] arguments = [root, folder.Path, $"--bind-ro={await BuiltPackage.FileAsync()}:/mnt/mailproxy.deb", .. options];
         var machine = new Machine(new ProcessStartInfo(ShippedFile.Path("tests", "machine"), arguments) { RedirectStandardInput = true }, folder);
         machine.Init = (await machine.SeeAsync("Its init is process")).Split(' ')[^1].TrimEnd('.');
-        await machine.RunAsync("systemctl set-environment MAILPROXY__Rehearsal=0s");
+        await machine.RunAsync($"systemctl set-environment MAILPROXY__Rehearsal=0s {string.Join(' ', ShortLived.Assignments)}");
         return machine;
     }
 
@@ -53,7 +53,8 @@ internal sealed class Machine : WatchedProcess
 
     public Task<ProgramResult> TryAsync(string commands) => ForeignProgram.RunAsync(
         "nsenter",
-        ["--all", "--target", Init, "env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "bash", "-ec", $"cd; exec 2>&1\n{commands}"],
+        ["--all", "--target", Init, "env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", .. ShortLived.Assignments,
+            "bash", "-ec", $"cd; exec 2>&1\n{commands}"],
         patience: TimeSpan.FromMinutes(5));
 
     /// <summary>Repeats a command until it succeeds.</summary>

@@ -22,7 +22,7 @@ public sealed class MailProgramTests
             set folder=imaps://localhost:{{node.Port(993)}} imap_user=$user imap_pass=secret spoolfile=+INBOX record=+Sent noconfirmcreate noconfirmappend
             END
             echo 'Sent by mutt.' | mutt -s Hello $user
-            timeout 100 script -qec 'mutt -e "push <copy-message><kill-line>/root/mutt<enter><exit>"' /dev/null < <(sleep 100) > screen
+            timeout 100 script -qec 'mutt -e "push <copy-message><kill-line>/root/mutt<enter><exit>"' /dev/null < <(sleep 100 2> /dev/null) > screen
 
             cat > .mbsyncrc <<END
             IMAPStore far

@@ -2,6 +2,14 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>The tests that share one cluster.</summary>
+/// <summary>The tests of commands and APIs share one cluster. The tests of a collection run one after the other, so there are three collections.</summary>
 [CollectionDefinition(nameof(DevClusterCollection))]
 public sealed class DevClusterCollection : ICollectionFixture<DevClusterFixture>;
+
+/// <summary>The tests with mail programs share one cluster.</summary>
+[CollectionDefinition(nameof(ClientsCollection))]
+public sealed class ClientsCollection : ICollectionFixture<DevClusterFixture>;
+
+/// <summary>The tests that move single users share one cluster.</summary>
+[CollectionDefinition(nameof(MovesCollection))]
+public sealed class MovesCollection : ICollectionFixture<DevClusterFixture>;

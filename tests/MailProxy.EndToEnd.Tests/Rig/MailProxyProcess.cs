@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
@@ -35,6 +36,8 @@ internal sealed class MailProxyProcess : WatchedProcess
             start.Environment["MAILPROXY__Rehearsal"] = "00:00:00";
         }
 
-        return new MailProxyProcess(start);
+        // Only the packed program is fast without the second compilation, and the warm-up exists to cause that compilation.
+        var warmsUp = arguments.Any(argument => argument.StartsWith("Rehearsal=", StringComparison.Ordinal));
+        return new MailProxyProcess(Packed is null || warmsUp ? start : start.AsShortLived());
     }
 }

@@ -4,7 +4,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.SameAnswers;
 
 /// <summary>Compares what mail programs see of odd messages at our store and at Debian's Dovecot. The differences are listed in docs/stores.md.</summary>
-[Collection(nameof(DevClusterCollection))]
+[Collection(nameof(ClientsCollection))]
 public sealed class SameAnswersTests(DevClusterFixture cluster, OtherServer dovecot) : IClassFixture<OtherServer>
 {
     [Theory]

@@ -3,6 +3,7 @@ using System.Globalization;
 using MailProxy.Store.Engine;
 using MailProxy.Store.KillTarget;
 using MailProxy.Store.Moves.Export;
+using MailProxy.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
@@ -93,7 +94,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
     private static async Task RunAndKillAsync(string data, int first, int killAfter, HashSet<int> acknowledged)
     {
         var program = Path.Combine(AppContext.BaseDirectory, "MailProxy.Store.KillTarget" + (OperatingSystem.IsWindows() ? ".exe" : ""));
-        var start = new ProcessStartInfo(program) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        var start = new ProcessStartInfo(program) { RedirectStandardInput = true, RedirectStandardOutput = true }.AsShortLived();
         foreach (var argument in new[] { data, first.ToString(CultureInfo.InvariantCulture), Messages.ToString(CultureInfo.InvariantCulture),
             MinFreeOctets.ToString(CultureInfo.InvariantCulture) })
         {

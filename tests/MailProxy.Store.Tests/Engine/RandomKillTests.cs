@@ -62,7 +62,7 @@ public abstract class RandomKillTests(EngineKind engine) : EngineTests(engine)
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-        })!;
+        }.AsShortLived())!;
         var errors = process.StandardError.ReadToEndAsync(Stop);
 
         // Read to the end of the pipe: what was written before the kill counts as acknowledged.

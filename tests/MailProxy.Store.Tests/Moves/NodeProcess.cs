@@ -36,7 +36,7 @@ internal sealed class NodeProcess : IAsyncDisposable
     {
         var start = new ProcessStartInfo(
             Path.Combine(AppContext.BaseDirectory, "MailProxy.Store.KillTarget"))
-        { RedirectStandardOutput = true, RedirectStandardInput = true };
+        { RedirectStandardOutput = true, RedirectStandardInput = true }.AsShortLived();
         foreach (var argument in new[] { "node", Data, _id, _port.ToString(CultureInfo.InvariantCulture) })
         {
             start.ArgumentList.Add(argument);
