@@ -1,4 +1,4 @@
-"""A proxy and its stores as processes, with TLS between them. Consul's agent and the certificates are those of `mailproxy dev`."""
+"""Runs a proxy and its stores as processes, with TLS between them. `mailproxy dev` provides the Consul agent and the certificates."""
 import contextlib
 import json
 import pathlib
@@ -16,7 +16,7 @@ def listeners(protocols, tls: str):
 
 @contextlib.contextmanager
 def agent(folder: pathlib.Path):
-    """Gives the address of a Consul agent. The certificates are in dev/tls."""
+    """Starts `mailproxy dev`, and yields the address of its Consul agent. It writes its certificates to dev/tls in the folder."""
     base = loopback.dev_base()
     dev = ["dotnet", str(stores.PROGRAM), "dev", "--one-process", "--stores", "1", "--port-base", str(base), "--data", str(folder / "dev")]
     with stores.running(dev, base + DEV_IMAP):
@@ -25,7 +25,9 @@ def agent(folder: pathlib.Path):
 
 @contextlib.contextmanager
 def cluster(folder: pathlib.Path, homes: dict[str, str], store_settings: dict, **proxy_sections):
-    """Gives the proxy's ports by protocol, and the stores' process numbers by name. `homes` names each user's store; every password is "secret"."""
+    """Starts the cluster. Yields the proxy's ports by protocol, the stores' process IDs by name, and the proxy's process ID.
+
+    `homes` maps each user to a store. Every password is "secret"."""
     tls = folder / "dev/tls"
     (folder / "users.json").write_text(json.dumps({
         "domains": ["example.org"], "users": [{"name": user, "password": "{PLAIN}secret", "home": home} for user, home in homes.items()]}))

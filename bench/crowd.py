@@ -1,29 +1,29 @@
-"""Users who are online by IMAP (LOGIN, SELECT, IDLE) and log in again at once when they are cut."""
+"""Simulates many IMAP clients that stay online (LOGIN, SELECT, IDLE). A client that is disconnected logs in again at once."""
 
 import errno
 import selectors
 import socket
 import time
 
-# After a refused connection or login.
+# Seconds that a client waits after a failed login. After a refused connection, it waits a fifth of this time.
 PAUSE = 0.05
 
 
 class Client:
     def __init__(self, user, port):
-        self.user, self.port, self.usual_port = user, port, port    # an index into the crowd's
+        self.user, self.port, self.usual_port = user, port, port    # both ports are indexes into Crowd.ports
         self.socket, self.phase, self.received = None, "", b""
         self.served_at, self.cut_at = 0.0, 0.0
 
 
 class Crowd:
-    """One thread: call `step` often."""
+    """Runs all clients on the caller's thread. They make progress only inside `step`, so call it often."""
 
     def __init__(self, ports, users, burst=100):
         self.ports, self.clients = ports, [Client(user, number % len(ports)) for number, user in enumerate(users)]
         self.refusals = []      # answers to logins other than OK, with their time
         self.cuts = []          # when sessions ended
-        self.waits = []         # seconds from a cut until the user was served again
+        self.waits = []         # seconds from each disconnect until the client was in IDLE again
         self.online = 0
         self._poll = selectors.EpollSelector()
         self._later = []        # (when, client)
@@ -31,14 +31,14 @@ class Crowd:
         self._waiting = list(self.clients)
 
     def start(self):
-        """Everybody logs in, a hundred at a time."""
+        """Logs in all clients. At most `burst` logins run at a time."""
         while self.online < len(self.clients):
             while self._waiting and len(self.clients) - self.online - len(self._waiting) < self._burst:
                 self._connect(self._waiting.pop())
             self.step(0.05)
 
     def change_to(self, users):
-        """Those who are not among these users log out, and the new ones log in. Everybody must be online before."""
+        """Disconnects the clients whose user is not in `users`, and logs in the new users. All clients must be online before the call."""
         wanted = set(users)
         for client in self.clients:
             if client.user not in wanted:
@@ -61,7 +61,7 @@ class Crowd:
             self._read(key.data)
 
     def step_until(self, is_true, patience, every=0.02):
-        """False: it took longer than that."""
+        """Runs the clients until is_true() returns true. Returns False if that takes more than `patience` seconds."""
         until, look_at = time.monotonic() + patience, 0.0
         while time.monotonic() < until:
             if time.monotonic() >= look_at:
@@ -72,14 +72,14 @@ class Crowd:
         return False
 
     def spread(self):
-        """Those who went elsewhere because their proxy was down return to it, as a balancer would see to."""
+        """Moves clients back to their usual proxy if they left it while it was down. This evens out the load, as a load balancer would."""
         strays = [client for client in self.clients if client.port != client.usual_port]
         for client in strays:
             client.port = client.usual_port
         self.leave(strays)
 
     def leave(self, clients):
-        """They close their connections and log in again."""
+        """Makes these clients close their connections and log in again."""
         for client in clients:
             self._cut(client)
 
@@ -114,7 +114,7 @@ class Crowd:
         if not data:
             self._cut(client)
 
-    # False: the session is over.
+    # Handles a line from the server. Returns False if the login was refused, which ends the session.
     def _hear(self, client, line):
         if client.phase == "greeting":
             client.phase = "login"
@@ -146,7 +146,7 @@ class Crowd:
             client.socket = None
             self._later.append((now + PAUSE, client))
 
-    # This proxy is down: the next one.
+    # The client's proxy is down, so the client tries the next proxy.
     def _elsewhere(self, client):
         client.socket.close()
         client.socket = None

@@ -1,4 +1,4 @@
-"""What the measuring scripts beside it share: a certificate, fake stores for IMAP and submission, a proxy node on ports of its own, its CPU time."""
+"""Helpers for the benchmark scripts: a certificate, fake stores for IMAP and submission, and a proxy on free ports whose CPU time can be read."""
 
 import asyncio
 import base64
@@ -13,15 +13,15 @@ import tempfile
 import time
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-PLAIN, IMPLICIT_TLS, SUBMISSION = 0, 1, 4  # Listeners of config/bench.json.
+PLAIN, IMPLICIT_TLS, SUBMISSION = 0, 1, 4  # Indexes of listeners in config/bench.json.
 LISTENERS = 6
 TICKS = os.sysconf("SC_CLK_TCK")
-DEV_PORTS = 24, 25, 110, 143, 465, 587, 993, 995, 7080, 7081, 7082, 7083, 7500, 9124, 9180, 9193, 9195  # Of `mailproxy dev --stores 1`, without its base.
+DEV_PORTS = 24, 25, 110, 143, 465, 587, 993, 995, 7080, 7081, 7082, 7083, 7500, 9124, 9180, 9193, 9195  # Offsets from --port-base in `mailproxy dev --stores 1`.
 _held = []
 
 
 def certificate(folder: pathlib.Path, algorithm: str) -> dict[str, str]:
-    """Makes a self-signed certificate (rsa or ec); returns the environment that config/bench.json takes it from."""
+    """Makes a self-signed certificate (rsa or ec). Returns the environment variables from which config/bench.json reads its file names."""
     key = {"rsa": ["rsa:2048"], "ec": ["ec", "-pkeyopt", "ec_paramgen_curve:P-256"]}[algorithm]
     files = {"YARDSTICK_CERT": str(folder / "cert.pem"), "YARDSTICK_KEY": str(folder / "key.pem")}
     command = ["openssl", "req", "-x509", "-nodes", "-days", "2", "-subj", "/CN=mail.example.org", "-newkey", *key]
@@ -30,15 +30,15 @@ def certificate(folder: pathlib.Path, algorithm: str) -> dict[str, str]:
 
 
 def compile_load(folder: pathlib.Path):
-    """Compiles the yardstick's fake store and its load into a folder."""
+    """Compiles fakestore.c and loadgen.c, and puts the programs into the folder."""
     for name, libraries in (("fakestore", []), ("loadgen", ["-lssl", "-lcrypto"])):
         subprocess.run(["gcc", "-O2", "-w", "-o", folder / name, ROOT / f"bench/{name}.c", *libraries], check=True)
 
 
 def free_port(port: int = 0) -> int:
-    """A port (any, or this very one) that nobody else is given while this process lives, as tests/MailProxy.Testing/HeldPort.cs has it.
+    """Reserves a port until this process ends, and returns it. With port=0, the system chooses it. tests/MailProxy.Testing/HeldPort.cs works the same way.
 
-    It is bound and does not listen. A server that sets SO_REUSEADDR, as they all do, may."""
+    A socket binds the port but does not listen. A server can still listen there if it sets SO_REUSEADDR, which all servers in these scripts do."""
     holder = socket.socket()
     holder.bind(("", port))
     holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
@@ -47,7 +47,7 @@ def free_port(port: int = 0) -> int:
 
 
 def dev_base() -> int:
-    """A --port-base for `mailproxy dev --stores 1` whose ports are free; they are held like those of free_port."""
+    """Returns a --port-base at which all ports of `mailproxy dev --stores 1` are free. Reserves these ports with free_port."""
     for _ in range(100):
         base = random.randrange(2_000, 23_000)
         with contextlib.suppress(OSError):
@@ -64,7 +64,7 @@ def cpu_of(process: int) -> float:
 
 
 class _Store(asyncio.Protocol):
-    """Says yes to everybody; one command per segment, as the proxy sends them."""
+    """A fake IMAP store that accepts every login. It expects one command in each TCP segment, which is how the proxy sends them."""
 
     def connection_made(self, transport):
         self._transport = transport
@@ -80,7 +80,7 @@ class _Store(asyncio.Protocol):
 
 
 class _SubmissionStore(asyncio.Protocol):
-    """The same by SMTP."""
+    """A fake SMTP submission server that accepts every login."""
 
     def connection_made(self, transport):
         self._transport = transport
@@ -108,7 +108,7 @@ def _serve(listener, protocol):
 
 @contextlib.contextmanager
 def store(protocol=_Store):
-    """A fake store in a process of its own, for IMAP unless told; gives its port."""
+    """Runs a fake store in a separate process, and yields its port. The default protocol is IMAP."""
     with socket.create_server(("127.0.0.1", 0), backlog=1024) as listener:
         process = multiprocessing.Process(target=_serve, args=(listener, protocol), daemon=True)
         process.start()
@@ -120,7 +120,9 @@ def store(protocol=_Store):
 
 
 class Node:
-    """`COMMAND proxy --config config/bench.json`, from exec on; ends with the block. With is_given, the node gets its socket as from systemd."""
+    """Runs `COMMAND proxy --config config/bench.json` until the `with` block ends. The constructor does not wait until the proxy listens.
+
+    With is_given, the proxy inherits its listening socket, as with systemd's socket activation."""
 
     def __init__(self, command, environment, store_port, listener, settings=(), is_given=False):
         self.port = free_port()
@@ -149,15 +151,15 @@ class Node:
 
     @property
     def pid(self) -> int:
-        """The node's process."""
+        """The proxy's process ID."""
         return self._process.pid
 
     def cpu(self) -> float:
-        """Seconds of CPU so far, user and system. The clock's number is that of clock_getcpuclockid(3); it is finer than /proc."""
+        """Returns the proxy's user and system CPU time in seconds. The clock ID is computed as in clock_getcpuclockid(3). It is more precise than /proc."""
         return time.clock_gettime((~self.pid << 3) | 2)
 
     def ended(self) -> str | None:
-        """What the node said if it ended already, which it should not; otherwise None."""
+        """Returns None while the proxy runs. If it has exited, which is an error, returns its output."""
         if self._process.poll() is None:
             return None
         self._words.seek(0)
@@ -176,7 +178,7 @@ class Node:
 
 
 def receive_line(connection) -> bytes:
-    """What came, once it ends in a line end; nothing when the peer ended."""
+    """Reads until the data ends with a newline, and returns all of it. Returns b"" if the peer closes the connection first."""
     received = b""
     while not received.endswith(b"\n"):
         piece = connection.recv(4096)
@@ -187,7 +189,7 @@ def receive_line(connection) -> bytes:
 
 
 def log_in(connection, user: str):
-    """Greeting and LOGIN; raises when the proxy does not say yes."""
+    """Reads the IMAP greeting, and sends LOGIN. Raises ConnectionError unless both are OK."""
     if not receive_line(connection).startswith(b"* OK"):
         raise ConnectionError("no greeting")
     connection.sendall(f"a LOGIN {user} secret\r\n".encode())
@@ -197,19 +199,19 @@ def log_in(connection, user: str):
 
 
 def log_out(connection):
-    """LOGOUT and everything up to the end."""
+    """Sends LOGOUT, and reads until the connection is closed."""
     connection.sendall(b"b LOGOUT\r\n")
     while connection.recv(4096):
         pass
 
 
 def submission_store():
-    """A fake store for submission; gives its port."""
+    """Returns a context manager that runs a fake submission server and yields its port."""
     return store(_SubmissionStore)
 
 
 def submit_in(connection, user: str):
-    """Greeting, EHLO and AUTH; raises when the proxy does not say yes."""
+    """Reads the SMTP greeting, and sends EHLO and AUTH. Raises ConnectionError if the login is refused."""
     receive_line(connection)
     connection.sendall(b"EHLO client.example\r\n")
     answer = b""
@@ -222,7 +224,7 @@ def submit_in(connection, user: str):
 
 
 def submit_out(connection):
-    """QUIT and everything up to the end."""
+    """Sends QUIT, and reads until the connection is closed."""
     connection.sendall(b"QUIT\r\n")
     while connection.recv(4096):
         pass

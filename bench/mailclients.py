@@ -1,4 +1,4 @@
-"""Mail programs for bench/load. They time each step, and check every message that they read against the digest in its header."""
+"""Mail clients for bench/load. They time each step, and check every message that they read against the digest in its header."""
 import asyncio
 import base64
 import collections
@@ -7,7 +7,7 @@ import hashlib
 import re
 import time
 
-LIMIT = 5  # Seconds for a step. DATA and RETR get one more for each 3,000 octets.
+LIMIT = 5  # Seconds that a protocol step may take. DATA and RETR get one more second for each 3,000 octets.
 PATIENCE = 60
 THUNDERBIRD = ("(UID RFC822.SIZE FLAGS BODY.PEEK[HEADER.FIELDS (From To Cc Bcc Subject Date Message-ID Priority X-Priority References Newsgroups In-Reply-To "
                "Content-Type Reply-To)])")
@@ -19,11 +19,11 @@ class Failure(Exception):
 
 
 class Tally:
-    """What the sessions of one run have seen."""
+    """Collects the timings and errors of all sessions of one run."""
 
     def __init__(self):
         self.seconds, self.late, self.errors = collections.defaultdict(list), collections.Counter(), collections.Counter()
-        self.sessions, self.failed = collections.Counter(), collections.Counter()  # By the user's store.
+        self.sessions, self.failed = collections.Counter(), collections.Counter()  # The key is the name of the user's store.
         self.checked, self.damaged = 0, 0
 
     def add(self, step: str, began: float, limit: float = LIMIT):
@@ -57,7 +57,7 @@ class Session:
         return await self.reader.readuntil(b"\r\n")
 
     async def ask(self, step: str, command: str | bytes | None, read, began: float = 0):
-        """Sends a command, and gives what `read` makes of the answer."""
+        """Sends a command, reads the answer with `read`, and records the time. Returns the result of `read`."""
         began = began or time.monotonic()
         self.writer.write(b"" if command is None else command if isinstance(command, bytes) else command.encode() + b"\r\n")
         answer = await read(self)
@@ -68,7 +68,7 @@ class Session:
 
 @contextlib.asynccontextmanager
 async def connected(tally: Tally, protocol: str, port: int, due: float, greeting):
-    """The greeting is timed from the moment at which the session was due, so that a load that falls behind hides nothing."""
+    """Connects, and reads the greeting. Its time counts from the session's scheduled start, so that delays still show if the load generator falls behind."""
     async with asyncio.timeout(PATIENCE):
         reader, writer = await asyncio.open_connection("127.0.0.1", port, limit=2**23)
         try:
@@ -126,7 +126,7 @@ async def send(tally: Tally, port: int, due: float, sender: str, recipients: lis
 
 
 async def check(tally: Tally, port: int, due: float, user: str) -> list[bytes]:
-    """Fetches and deletes all mail, and gives it."""
+    """Fetches and deletes all of the user's messages by POP3, and returns them."""
     async with connected(tally, "POP3", port, due, pop3_line) as session:
         await session.ask("USER", f"USER {user}", pop3_line)
         await session.ask("PASS", "PASS secret", pop3_line)
@@ -140,7 +140,7 @@ async def check(tally: Tally, port: int, due: float, user: str) -> list[bytes]:
 
 
 async def read(tally: Tally, port: int, due: float, user: str, headers: str, idle_seconds: float):
-    """Looks at the folders, reads up to three new messages, marks all new ones as seen, and waits in IDLE."""
+    """Lists the folders by IMAP, reads up to three new messages, marks all new messages as seen, and waits in IDLE."""
     async with connected(tally, "IMAP", port, due, Session.line) as session:
         async def ask(step, command):
             return await session.ask(step, f"a {command}", imap_answer)
@@ -163,7 +163,7 @@ async def read(tally: Tally, port: int, due: float, user: str, headers: str, idl
 
 
 async def smarthost(reader, writer):
-    """Takes the mail that users submit, and drops it."""
+    """A fake smarthost. It accepts the mail that users submit, and discards it."""
     with contextlib.suppress(ConnectionError, asyncio.IncompleteReadError), contextlib.closing(writer):
         writer.write(b"220 smarthost.example.net\r\n")
         while (verb := (await reader.readuntil(b"\r\n"))[:4].upper()) != b"QUIT":

@@ -1,4 +1,4 @@
-"""What the scripts with thousands of sessions share: a store that costs next to nothing, a proxy node in front of it, sessions up to their login."""
+"""Helpers for the scripts that open thousands of sessions: a fake store that uses little CPU time, a proxy in front of it, and IMAP logins."""
 
 import os
 import resource
@@ -26,7 +26,7 @@ def listen_nonblocking():
 
 
 def store_answers(data):
-    """One answer for each line: enough of IMAP for a login and for NOOP."""
+    """Returns an OK for each command line in the data. That is enough IMAP for a login and for NOOP."""
     answers = []
     for line in data.split(b"\r\n")[:-1]:
         tag, _, rest = line.partition(b" ")
@@ -68,7 +68,7 @@ def serve_store(listening):
 
 
 def log_in(port, number):
-    """A session up to the store's OK, one after the other: no concurrency to get wrong."""
+    """Opens a session, waits until the login has succeeded, and returns the socket. It blocks, so logins run one at a time, which keeps the scripts simple."""
     client = socket.create_connection(("127.0.0.1", port))
     client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     expect(client, b"* OK")

@@ -1,4 +1,4 @@
-"""A PostgreSQL server of Debian's package in a folder of its own. It syncs before it answers."""
+"""Runs Debian's PostgreSQL server with a separate data folder. The server syncs to disk before it confirms a commit."""
 import contextlib
 import os
 import pathlib
@@ -8,14 +8,15 @@ import subprocess
 import loopback
 
 PROGRAMS = max(pathlib.Path("/usr/lib/postgresql").glob("*/bin/initdb"), default=None)
-LOG_FILES = 64  # of 16 MB
+LOG_FILES = 64  # number of write-ahead log files, of 16 MB each
 
 
 @contextlib.contextmanager
 def server(folder: pathlib.Path, has_log_files: bool = False):
-    """Gives the connection string, or None if PostgreSQL is not installed.
+    """Starts the server. Yields the connection string, or None if PostgreSQL is not installed.
 
-    With has_log_files, the server is like one that has run for a while: it uses the files of its write-ahead log again. A new server fills each file with zeros first.
+    With has_log_files, the write-ahead log files are created in advance. The server then reuses them, like a server that has run for a while.
+    A new server must first fill each log file with zeros.
     """
     if PROGRAMS is None:
         print("postgresql is not installed: the engine database is left out")

@@ -1,4 +1,4 @@
-"""An HTML page with tables and plots. It needs no script and no other file."""
+"""Writes an HTML page with tables and plots. The page needs no JavaScript and no other file."""
 import html
 import math
 import pathlib
@@ -15,7 +15,7 @@ th:first-child, td:first-child { text-align: left; white-space: nowrap }
 
 
 def number(value) -> str:
-    """At least three digits, and no more than are needed."""
+    """Formats a number: without decimals from 100 up, and otherwise with up to three significant digits. Returns a string unchanged."""
     if isinstance(value, str):
         return value
     return f"{value:,.0f}" if abs(value) >= 100 else f"{value:.3g}" if abs(value) >= 0.001 else "0"
@@ -41,7 +41,7 @@ class Report:
         self.parts.append(f'<div class="table" tabindex="0"><table>{line(head, "th")}{"".join(line(row, "td") for row in rows)}</table></div>')
 
     def plots(self, plots: dict[str, dict[str, float]], logarithmic: bool = False):
-        """A plot of bars for each title. On a logarithmic scale, lines mark the powers of ten."""
+        """Adds a bar chart for each title. On a logarithmic scale, lines mark the powers of ten."""
         self.parts.append('<div class="plots">' + "".join(bars(title, values, logarithmic) for title, values in plots.items()) + "</div>")
 
     def save(self, path: pathlib.Path):

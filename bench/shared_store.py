@@ -1,4 +1,4 @@
-"""What server-death and server-drain share: a Consul, proxies, and a store whose servers share its mailboxes."""
+"""Helpers for server-death and server-drain: a Consul agent, proxies, and a store whose servers share its mailboxes."""
 
 import base64
 import hashlib
@@ -21,12 +21,12 @@ PATIENCE = 120.0
 
 
 def place_of(user):
-    """The user's place, as src/MailProxy.Routing/Places/PlaceHash.cs has it."""
+    """Returns the user's place: the hash bucket that decides which server gets the user. Must match src/MailProxy.Routing/Places/PlaceHash.cs."""
     return int.from_bytes(hashlib.sha256(user.encode()).digest()[4:8], "big") % PLACES
 
 
 def places_in(ranges):
-    """0-9,12 as a set."""
+    """Converts a list of ranges, such as "0-9,12", to a set of numbers."""
     found = set()
     for part in (ranges or "").split(","):
         if part:
@@ -47,16 +47,16 @@ def wait_for_port(port, process, log=None):
 
 
 class Cluster:
-    """A Consul and the proxies that use it; ends with the block."""
+    """Runs a Consul agent and the proxies that use it. Kills them all when the `with` block ends."""
 
     def __init__(self, folder, settings, log="information"):
-        """settings: Routing:Servers of the proxies."""
+        """`settings` becomes the section Routing:Servers of each proxy's configuration."""
         self.folder, self._settings, self._log, self._processes, self.nodes = folder, settings, log, [], {}
         self._consul = loopback.free_port()
         self._secret("token", "t" * 32)
 
     def __enter__(self):
-        signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))   # Else what is started here would go on.
+        signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))   # Run __exit__ on SIGTERM too, or the child processes would keep running.
         for program in (PROGRAM, BENCHMARKS):
             if not program.exists():
                 raise SystemExit("build first: dotnet build %s -c Release" % program.relative_to(loopback.ROOT).parents[3])
@@ -94,7 +94,7 @@ class Cluster:
         return json.loads(text)
 
     def register(self, server, port, spread=None):
-        """Adds a server of the store, on a Consul node of its own. With spread="free" users may be on several at a time."""
+        """Registers a server of the store, on its own Consul node. With spread="free", a user may be on several servers at a time."""
         meta = {"imap": str(port), "tls": "none", "login": "password"} | ({"spread": spread} if spread else {})
         self.call("PUT", "catalog/register", json.dumps({
             "Node": server, "Address": "127.0.0.1",
@@ -102,7 +102,7 @@ class Cluster:
             "Check": {"Name": "up", "CheckID": "up", "Status": "passing", "ServiceID": STORE}}))
 
     def start_proxy(self, name, command=("dotnet",), environment=None):
-        """Starts a proxy, or the same one again. Does not wait for it."""
+        """Starts a proxy, and does not wait until it listens. A proxy that has run before gets the same IMAP port again."""
         port, config = self.port_of(name), self._path(name + ".json")
         with open(config, "w") as file:
             json.dump({
@@ -140,19 +140,19 @@ class Cluster:
         return subprocess.Popen(["dotnet", str(PROGRAM), *words, "--config", config], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
     def table(self):
-        """The table of places; None: there is none yet."""
+        """Returns the table in Consul that assigns places (user hash buckets) to servers, or None if it does not exist yet."""
         pairs = self.call("GET", "kv/mailproxy/places/" + STORE)
         return json.loads(base64.b64decode(pairs[0]["Value"])) if pairs else None
 
     def is_settled(self, servers):
-        """So many servers are up, and no place is on the move or free."""
+        """Returns True if exactly `servers` servers are up and have places (user hash buckets), every place has a server, and no place is being moved."""
         table = self.table()
         return (table is not None and sum(server["state"] == "up" and bool(server.get("places")) for server in table["servers"]) == servers
                 and not any(server.get("gets") for server in table["servers"])
                 and sum(len(places_in(server.get("places"))) for server in table["servers"]) == PLACES)
 
     def log_lines(self, *words):
-        """What the proxies said that has one of these words."""
+        """Yields the proxies' log lines that contain any of these words."""
         for name in self.nodes:
             with open(self._path(name + ".log")) as log:
                 yield from (name + ": " + line.rstrip() for line in log if any(word in line for word in words))

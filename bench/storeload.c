@@ -1,10 +1,10 @@
-/* Load for a mail store: one thread for each session, each waiting for every answer.
+/* A load generator for a mail store. Each session has its own thread, which waits for every answer.
  * usage: storeload MODE PORT SESSIONS SECONDS USERS MASTER
  *   lmtp   deliveries of 10 KiB, each to the next user; the connection stays open
  *   pop3   connect, log in, STAT, UIDL, QUIT
  *   imap   connect, log in, LOGOUT
- * Logs in by SASL PLAIN with the password "secret": as MASTER for the user, or as the user if MASTER is empty.
- * Prints operations per second. Any refusal ends the program with 1. */
+ * Logs in by SASL PLAIN with the password "secret": as the master user MASTER on behalf of the user, or as the user if MASTER is empty.
+ * Prints operations per second. Exits with code 1 if the store refuses anything. */
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
 #include <pthread.h>
@@ -58,7 +58,7 @@ static char *line(struct connection *c) {
   }
 }
 
-/* Skips IMAP's untagged lines and SMTP's continued ones. */
+/* Sends the command, if any, and fails unless the answer begins with `start`. Skips untagged IMAP lines and SMTP continuation lines. */
 static void expect(struct connection *c, const char *command, const char *start) {
   if (command) say(c, command, strlen(command));
   char *answer = line(c);
@@ -90,7 +90,7 @@ static void log_in(struct connection *c, const char *verb, long user, const char
   expect(c, command, success);
 }
 
-/* Random words, a few of them frequent. This compresses about as well as English does. */
+/* Fills `prose` with random words, of which a few are frequent. Such text compresses about as well as English does. */
 static void make_prose(void) {
   static char words[WORDS][12];
   for (int word = 0; word < WORDS; word++)
@@ -136,7 +136,7 @@ static void *session(void *unused) {
       log_in(&c, "a AUTHENTICATE", number % users, "a OK");
       expect(&c, "b LOGOUT\r\n", "b OK");
     }
-    /* The server closes first, so that the client's ports are free at once. */
+    /* Wait until the server closes the connection. The client's port then skips TIME_WAIT, and is free at once. */
     while (read(c.socket, c.buffer, sizeof c.buffer) > 0) continue;
     close(c.socket);
   }

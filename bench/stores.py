@@ -1,4 +1,4 @@
-"""Mail stores as processes: the reference store and Debian's Dovecot. Both serve every user, whose password is "secret"."""
+"""Runs mail stores as processes: the reference store and Debian's Dovecot. Both accept any user name, and every password is "secret"."""
 import base64
 import contextlib
 import json
@@ -19,7 +19,7 @@ DOVECOT = "/usr/sbin/dovecot"
 
 
 def tree(process: int) -> list[int]:
-    """A process and everything below it."""
+    """Returns the IDs of a process and of all its descendants."""
     found = [process]
     for parent in found:
         for children in pathlib.Path(f"/proc/{parent}/task").glob("*/children"):
@@ -29,7 +29,7 @@ def tree(process: int) -> list[int]:
 
 
 def cpu_of_tree(process: int) -> float:
-    """Seconds of CPU of a process and those below it, the reaped ones included."""
+    """Returns the CPU time of a process and its descendants, in seconds. This includes children that have exited and were reaped."""
     ticks = 0
     for number in tree(process):
         with contextlib.suppress(OSError):
@@ -39,7 +39,7 @@ def cpu_of_tree(process: int) -> float:
 
 @contextlib.contextmanager
 def running(command, port: int, **more):
-    """A server; gives its process number once it listens."""
+    """Runs a server until the `with` block ends. Yields its process ID as soon as it listens on the port."""
     with tempfile.TemporaryFile(mode="w+") as words:
         process = subprocess.Popen(command, stdout=words, stderr=subprocess.STDOUT, **more)
         try:
@@ -62,7 +62,7 @@ def listens(port: int) -> bool:
 
 
 def memory_of_tree(process: int) -> int:
-    """Octets that a process and those below it keep in memory. What processes share counts once (PSS)."""
+    """Returns the resident memory of a process and its descendants, in octets. Shared memory counts only once (PSS)."""
     total = 0
     for number in tree(process):
         with contextlib.suppress(OSError):
@@ -71,7 +71,7 @@ def memory_of_tree(process: int) -> int:
 
 
 def configure(folder: pathlib.Path, settings: dict | None = None, **sections):
-    """Writes the files of a reference store. Gives its ports, and the arguments that name its configuration."""
+    """Writes the configuration of a reference store. Returns the store's ports, and the --config arguments to start it with."""
     ports = {protocol: loopback.free_port() for protocol in ("lmtp", "imap", "pop3")}
     folder.mkdir(exist_ok=True)
     (folder / "master").write_text("secret\n")
@@ -95,7 +95,7 @@ def reference(folder: pathlib.Path, settings: dict | None = None, **sections):
 
 @contextlib.contextmanager
 def dovecot(folder: pathlib.Path, mail_format: str):
-    """Set up for speed, as its documentation advises: processes serve many sessions one after the other. It syncs before it answers."""
+    """Runs a Dovecot that is tuned as its documentation advises: each process is reused for many sessions. It syncs to disk before it answers."""
     ports = {protocol: loopback.free_port() for protocol in ("lmtp", "imap", "pop3")}
     owner = pwd.getpwnam("nobody") if os.geteuid() == 0 else pwd.getpwuid(os.geteuid())
     (folder / "mail").mkdir(parents=True)
@@ -149,7 +149,7 @@ service lmtp {{
 
 
 def plain(store, user: str) -> str:
-    """The answer for SASL PLAIN."""
+    """Returns the base64 response for SASL PLAIN. It logs in as the store's master user, if the store has one."""
     return base64.b64encode((f"{user}\0{store.master}\0secret" if store.master else f"\0{user}\0secret").encode()).decode()
 
 

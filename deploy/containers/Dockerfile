@@ -1,4 +1,4 @@
-# The image of a proxy or a reference store. It is made of the tarball:
+# The image of a proxy or a reference store. It is built from the tarball:
 #
 #   deploy/tarball/build
 #   docker build --file deploy/containers/Dockerfile --tag mailproxy dist
@@ -12,7 +12,7 @@ RUN apt-get update \
   && install -d -o mailproxy -g mailproxy -m 700 /var/lib/mailproxy \
   && ln -s /opt/mailproxy/mailproxy /usr/local/bin/mailproxy
 
-# The folder must have one tarball only.
+# The build context (dist) must contain only one tarball.
 ADD mailproxy-*-linux-*.tar.gz /opt/
 
 USER 10001:10001

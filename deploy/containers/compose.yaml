@@ -7,7 +7,7 @@ services:
     volumes:
       - ./mailproxy:/etc/mailproxy:ro
       - state:/var/lib/mailproxy
-    # Longer than Drain:Deadline, so that all sessions end with a goodbye.
+    # Must be longer than Drain:Deadline, so that the proxy has time to end each session with a goodbye (such as IMAP's BYE).
     stop_grace_period: 40s
     read_only: true
     tmpfs: [/tmp, /var/tmp]

@@ -22,7 +22,8 @@ data:
       "Log": { "Format": "json" }
     }
 ---
-# A proxy keeps its name and its copy of the routes over restarts. Stores with several servers need both (docs/shared-storage.md).
+# In a StatefulSet, a proxy keeps its name and its saved copy of the routes over restarts.
+# Proxies need both if a store has several servers (docs/shared-storage.md).
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -38,7 +39,7 @@ spec:
     metadata:
       labels: {app: mailproxy}
     spec:
-      # More than preStop and Drain:Deadline together.
+      # Must be longer than the preStop sleep plus Drain:Deadline.
       terminationGracePeriodSeconds: 150
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -75,7 +76,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           lifecycle:
-            # The pod leaves the service when it begins to stop, but balancers need some seconds to hear of that.
+            # A stopping pod leaves the service at once, but balancers need some seconds to notice. The sleep keeps the proxy running until then.
             preStop:
               exec:
                 command: [sleep, "10"]
@@ -90,7 +91,7 @@ spec:
             - {name: state, mountPath: /var/lib/mailproxy}
             - {name: temporary, mountPath: /tmp}
       volumes:
-        # Without subPath, Kubernetes updates the files, and the proxy reads them again by itself.
+        # Mount this volume without subPath. Only then does Kubernetes update changed files, which the proxy then reloads.
         - name: files
           projected:
             defaultMode: 0440
@@ -116,7 +117,7 @@ metadata:
   name: mailproxy
 spec:
   type: LoadBalancer
-  # The proxies see the clients' own addresses, which they need to slow down password guessers.
+  # With Local, the proxies see the clients' real addresses. They need them to slow down password guessers.
   externalTrafficPolicy: Local
   selector: {app: mailproxy}
   ports:

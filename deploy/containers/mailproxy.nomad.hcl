@@ -37,7 +37,7 @@ job "mailproxy" {
     task "proxy" {
       driver = "docker"
 
-      # Drain:Deadline is 25 s, and Nomad allows at most 30 s by default.
+      # kill_timeout must be longer than Drain:Deadline (25 s). By default, Nomad allows at most 30 s.
       kill_signal  = "SIGTERM"
       kill_timeout = "30s"
 

@@ -2,7 +2,7 @@
 
     licences.py PROGRAM-FOLDER PROJECT.ASSETS.JSON OUTPUT-FOLDER
 
-The list comes from the program's own deps.json, so it has the .NET runtime too. Fails if a package has a licence that is not in ALLOWED.
+The list comes from the program's own deps.json, so it includes the .NET runtime. Fails if a package has a licence that is not in ALLOWED.
 """
 import dataclasses
 import json
@@ -13,13 +13,13 @@ import sys
 import urllib.parse
 import xml.etree.ElementTree
 
-# With these licences, MailProxy can be given away under the MIT licence.
+# Packages with these licences allow MailProxy to be distributed under the MIT licence.
 ALLOWED = {"MIT", "Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "PostgreSQL", "Zlib", "bzip2-1.0.6", "blessing"}
 
-# Packages that have their licence in a file, or on a web page, instead of naming it.
+# The licences of packages whose metadata points to a licence file or web page, instead of naming the licence.
 UNNAMED = {"BitFaster.Caching": "MIT", "K4os.Compression.LZ4": "MIT"}
 
-# Libraries in C and C++ that are inside a package.
+# The C and C++ libraries that a NuGet package contains, with their licences.
 INSIDE = {
     "RocksDB": {
         "rocksdb": "Apache-2.0", "snappy": "BSD-3-Clause", "lz4": "BSD-2-Clause", "zstd": "BSD-3-Clause", "zlib": "Zlib", "bzip2": "bzip2-1.0.6",

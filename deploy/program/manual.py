@@ -1,4 +1,4 @@
-"""Prints the manual page mailproxy(1). The texts of commands and options are those of --help, so that the two cannot differ.
+"""Prints the manual page mailproxy(1). The texts of commands and options come from --help, so that the page and the help always agree.
 
     manual.py PROGRAM
 """

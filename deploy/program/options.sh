@@ -1,5 +1,5 @@
-# The options of the scripts that pack the program. Sets output, source and program, and builds the program if no option names one.
-# The script must have set root, the folder of the repository.
+# Parses the options of deploy/deb/build and deploy/tarball/build, which source this file. They must first set $root to the repository's folder.
+# Sets $output, $source and $program. Builds the program, unless --program names a finished build.
 output=$root/dist source=$root program=
 while (($#)); do
   case $1 in

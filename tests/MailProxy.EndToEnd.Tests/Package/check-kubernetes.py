@@ -1,4 +1,4 @@
-"""Holds manifests against the types of Kubernetes' own Python client: no unknown field, no missing field, no value of another type.
+"""Checks the manifests on standard input against the types of the Kubernetes Python client. Finds unknown fields, missing fields and wrong types.
 
 Prints the errors, and exits with 1 if there are any. Otherwise prints the file proxy.json of the ConfigMap.
 """
