@@ -16,7 +16,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 PLAIN, IMPLICIT_TLS, SUBMISSION = 0, 1, 4  # Indexes of listeners in config/bench.json.
 LISTENERS = 6
 TICKS = os.sysconf("SC_CLK_TCK")
-DEV_PORTS = 24, 25, 110, 143, 465, 587, 993, 995, 7080, 7081, 7082, 7083, 7500, 9124, 9180, 9193, 9195  # Offsets from --port-base in `mailproxy dev --stores 1`.
+DEV_PORTS = 24, 25, 110, 143, 465, 587, 993, 995, 7080, 7081, 7082, 7083, 7500, 9124, 9180, 9193, 9195  # Added to --port-base by `mailproxy dev --stores 1`.
 _held = []
 
 
