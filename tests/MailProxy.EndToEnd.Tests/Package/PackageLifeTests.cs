@@ -43,6 +43,19 @@ public sealed class PackageLifeTests
     }
 
     [Fact]
+    public async Task A_store_with_the_engine_hashed_may_go_back_to_a_package_that_knows_only_its_layout()
+    {
+        await using var node = await ServingMachine.StartAsync();
+        Assert.Equal("3", await node.RunAsync("cat /usr/share/mailproxy/store-layout-hashed"));
+        await node.RunAsync("""
+            systemctl stop mailproxy-store
+            echo 99 > /usr/share/mailproxy/store-layout
+            runuser -u mailproxy -- mailproxy store convert hashed --config /etc/mailproxy/store.json
+            dpkg --install /mnt/mailproxy.deb
+            """);
+    }
+
+    [Fact]
     public async Task The_package_starts_nothing_and_has_a_manual_and_completion()
     {
         ForeignProgram.Require("man");
