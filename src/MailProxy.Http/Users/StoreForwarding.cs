@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MailProxy.Routing.Catalog;
 using MailProxy.Routing.Health;
 using MailProxy.Transport.Connections;
@@ -10,7 +11,7 @@ internal sealed class StoreForwarding(
     IHttpForwarder forwarder, StoreConnections connections, HttpOptions options, StoreHealthMonitor? health, ILogger logger)
 {
     private readonly ForwarderRequestConfig _request = new() { ActivityTimeout = options.IdleTimeout, Version = HttpVersion.Version11 };
-    private readonly ClosingServers _closing = new();
+    private readonly ConcurrentDictionary<(string Address, int Port), StoreWebServer> _servers = new();
 
     /// <summary>Returns null if no address of the store can be used. The client then has no response yet, so the caller must send one.</summary>
     public async Task<ForwarderError?> ForwardAsync(HttpContext context, StoreNode store, string user, StoreTransformer transformer, IHomeThreadFeature? home)
@@ -19,10 +20,9 @@ internal sealed class StoreForwarding(
         for (var i = 0; i < candidates.Count; i++)
         {
             var endpoint = candidates[i].For(StoreService.Http)!;
-            var destination = PrefixOf(candidates[i]);
-            var client = _closing.Contains(destination) ? connections.Once(store) : connections.For(store, home);
-            transformer.Answered = response => _closing.Note(destination, response);
-            var error = await forwarder.SendAsync(context, destination, client, _request, transformer, CancellationToken.None);
+            var server = transformer.Server = ServerOf(candidates[i]);
+            var client = server.ClosesConnections ? connections.Once(store) : connections.For(store, home);
+            var error = await forwarder.SendAsync(context, server.Prefix, client, _request, transformer, CancellationToken.None);
             if (error == ForwarderError.None)
             {
                 health?.Succeeded(endpoint);
@@ -45,12 +45,8 @@ internal sealed class StoreForwarding(
         return null;
     }
 
-    // In a URL, an IPv6 address must be in brackets (RFC 3986 3.2.2).
-    private static string PrefixOf(StoreCandidate candidate)
-    {
-        var port = candidate.Ports[StoreService.Http];
-        return candidate.Address.Contains(':', StringComparison.Ordinal) ? $"http://[{candidate.Address}]:{port}/" : $"http://{candidate.Address}:{port}/";
-    }
+    private StoreWebServer ServerOf(StoreCandidate candidate) =>
+        _servers.GetOrAdd((candidate.Address, candidate.Ports[StoreService.Http]), static key => new StoreWebServer(key.Address, key.Port));
 
     // Returns true only if the connection failed before the store received anything.
     private bool Failed(HttpContext context, StoreNode store, EndpointHealth endpoint)

@@ -24,8 +24,8 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
     /// <summary>The store's WWW-Authenticate if it answered 401 to the proxy's own credentials; otherwise null.</summary>
     public string? Refusal { get; private set; }
 
-    /// <summary>Called with the store's response before the response is sent to the client.</summary>
-    public Action<HttpResponseMessage>? Answered { get; set; }
+    /// <summary>The server that gets the request.</summary>
+    public StoreWebServer? Server { get; set; }
 
     public override async ValueTask TransformRequestAsync(
         HttpContext httpContext, HttpRequestMessage proxyRequest, string destinationPrefix, CancellationToken cancellationToken)
@@ -80,7 +80,7 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
     {
         if (proxyResponse is not null)
         {
-            Answered?.Invoke(proxyResponse);
+            Server?.Note(proxyResponse);
         }
 
         if (proxyResponse is { StatusCode: HttpStatusCode.Unauthorized } refused && !login.IsClients)
