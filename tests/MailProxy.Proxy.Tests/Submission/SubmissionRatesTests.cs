@@ -57,9 +57,10 @@ public sealed class SubmissionRatesTests
         Assert.Equal(taken, await TakenAsync(rates, Alice, 3));
 
         // A refusal by the shared count does not use up this node's limit.
-        var alone = new SubmissionRates(new Answering(false), _time);
+        var answers = new Queue<bool?>([false, null]);
+        var alone = new SubmissionRates(new Answering(null) { Before = () => Task.FromResult(answers.Dequeue()) }, _time);
         Assert.False(await alone.TakeAsync(SubmissionCount.Messages, Alice, 1));
-        Assert.False(await alone.TakeAsync(SubmissionCount.Messages, Alice, 1));
+        Assert.True(await alone.TakeAsync(SubmissionCount.Messages, Alice, 1));
     }
 
     [Fact]

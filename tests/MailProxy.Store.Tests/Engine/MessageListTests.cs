@@ -60,7 +60,7 @@ public sealed class MessageListTests
                 uids.Remove(gone);
             }
 
-            Assert.Equal(uids, list.Select(message => message.Uid));
+            Assert.Equal<uint>([.. uids], list.Select(message => message.Uid).ToArray().AsSpan());
         }
 
         Assert.InRange(list.Chunks.Length, 1, 30);
