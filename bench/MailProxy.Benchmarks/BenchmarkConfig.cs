@@ -10,7 +10,8 @@ using Perfolizer.Horology;
 namespace MailProxy.Benchmarks;
 
 /// <summary>
-/// Settings for all benchmarks. A run takes a minute or two. It shows a factor of two in time and every allocation, but not small differences.
+/// Settings for all benchmarks. A run takes a minute or two. It shows every allocation, and whether code has become twice as slow or fast. It cannot show small
+/// differences in time.
 /// </summary>
 internal sealed class BenchmarkConfig : ManualConfig
 {
@@ -18,8 +19,8 @@ internal sealed class BenchmarkConfig : ManualConfig
 
     public BenchmarkConfig()
     {
-        // Run in this process. The default toolchain generates and builds a project for each job below bin/. Our lock files and TreatWarningsAsErrors would
-        // apply to that project, and its restore would take minutes.
+        // Run in this process. For each job, the default toolchain would generate a project below bin/ and build it. Our lock files and TreatWarningsAsErrors
+        // would apply to that project, and its restore would take minutes.
         AddJob(Job.Default
             .WithToolchain(InProcessEmitToolchain.Instance)
             .WithWarmupCount(3)

@@ -10,7 +10,7 @@ namespace MailProxy.Laboratory;
 /// Runs the same operations on each format, and counts their cost. A format is reopened for each kind of operation. Its background work is counted with the
 /// operations that caused it.
 /// </summary>
-/// <param name="postgres">A connection string, or null to leave the engine <c>database</c> out.</param>
+/// <param name="postgres">The connection string for PostgreSQL, or null to skip the engine <c>database</c>.</param>
 internal sealed class FormatsRun(string folder, int userCount, string? postgres)
 {
     // The sizes of a mailbox's messages in KB: 28 messages and 686 KB in total.
@@ -29,7 +29,8 @@ internal sealed class FormatsRun(string folder, int userCount, string? postgres)
             var name = EngineChoice.NameOf(engine);
             if (engine != EngineKind.Database || postgres is not null)
             {
-                // The heap engine cleans up after deletions in its quiet hours. Make all hours quiet, so that this cost is measured.
+                // The heap engine cleans up after deletions only between QuietFrom and QuietUntil. Let that period last all day, so that the cleanup is
+                // measured too.
                 await RunAsync(name, name, data => new EngineFormat(
                     new()
                     {
@@ -77,7 +78,8 @@ internal sealed class FormatsRun(string folder, int userCount, string? postgres)
             var format = open(data);
             var before = Enum.GetValues<DiskCount>().ToDictionary(count => count, count => format.Files[count]);
 
-            // Deleting "counting-begins" and "counting-ends" marks the measured part in a trace of system calls.
+            // The calls that delete "counting-begins" and "counting-ends" are only markers. In a trace of system calls, they show where the measurement begins
+            // and ends.
             File.Delete(Path.Combine(folder, "counting-begins"));
             var began = Stopwatch.GetTimestamp();
             foreach (var user in _users)

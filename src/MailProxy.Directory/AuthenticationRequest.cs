@@ -11,7 +11,7 @@ namespace MailProxy.Directory;
 /// The SASL mechanism in upper case, such as <c>PLAIN</c> or <c>OAUTHBEARER</c>. For HTTP's Bearer scheme (RFC 6750), the value is <c>BEARER</c>.
 /// </param>
 /// <param name="Client">
-/// The client's address, or null on the in-memory transport. If the connection has a PROXY header, the client's address is taken from this header.
+/// The client's IP address and port, or null on the in-memory transport. If the connection has a PROXY header, they are taken from this header.
 /// </param>
 /// <param name="Facts">Further facts about the client's connection, or null if the caller knows none.</param>
 public sealed record AuthenticationRequest(
@@ -22,8 +22,8 @@ public sealed record AuthenticationRequest(
     public LoginProof? Proof { get; init; }
 
     /// <summary>
-    /// True if the directory must not check a password, but only whether the user exists and may log in. For example, another provider has already verified the
-    /// user's token, or the user has signed in on the proxy's own page. Clients cannot set this property.
+    /// True if no password is to be checked. The directory then checks only that the user exists and may log in. For example, another provider has already
+    /// verified the user's token, or the user has signed in on the proxy's own page. Clients cannot set this property.
     /// </summary>
     public bool IsVouched { get; init; }
 
@@ -36,7 +36,7 @@ public sealed record AuthenticationRequest(
     public CredentialKinds Kind => Mechanism is "OAUTHBEARER" or "XOAUTH2" or "BEARER" ? CredentialKinds.Tokens : CredentialKinds.Passwords;
 
     /// <summary>
-    /// Called with one sentence for each step of the login, or null if nobody traces the login. The sentences contain no secrets. The command
+    /// A callback that gets one sentence for each step of the login. Null if the login is not traced. The sentences contain no secrets. The command
     /// <c>mailproxy user test</c> shows the trace. A login with a trace bypasses the cache.
     /// </summary>
     public Action<string>? Trace { get; init; }

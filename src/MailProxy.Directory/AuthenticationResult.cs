@@ -11,8 +11,8 @@ namespace MailProxy.Directory;
 public sealed record AuthenticationResult(AuthenticationOutcome Outcome, DirectoryUser? User = null, string Detail = "", RefusalWords? Refusal = null)
 {
     /// <summary>
-    /// The user whose password was checked, if that user logs in on behalf of another user. Null for a normal login. The login must obey the access rules of
-    /// both users.
+    /// Set if one user logs in on behalf of another: this is the first user, whose password was checked. Null for a normal login. The access rules of both
+    /// users apply to the login.
     /// </summary>
     public DirectoryUser? Actor { get; init; }
 
@@ -33,7 +33,10 @@ public sealed record AuthenticationResult(AuthenticationOutcome Outcome, Directo
     /// </summary>
     public bool IsUntold { get; init; }
 
-    /// <summary>The text to log in place of the user name of a refused login. Null to log the name that the client sent (<see cref="TypedName"/>).</summary>
+    /// <summary>
+    /// The text that replaces the user name in the log line about a refused login. If null, the log shows the name that the client sent
+    /// (<see cref="TypedName"/>).
+    /// </summary>
     public string? LoggedName { get; init; }
 
     /// <summary>
@@ -51,7 +54,8 @@ public sealed record AuthenticationResult(AuthenticationOutcome Outcome, Directo
 
 /// <param name="Text">The text for the user: one line of printable ASCII, not empty.</param>
 /// <param name="Wait">
-/// The delay before the refusal is sent. The client may then try again. If null, the refusal is sent at once, and the connection is closed.
+/// How long the proxy waits before it sends the refusal. After the refusal, the client may try again. If null, the refusal is sent at once, and the connection
+/// is closed.
 /// </param>
 /// <param name="SmtpCode">The SMTP reply code, such as <c>535</c> or <c>535 5.7.8</c>, or null for the usual code.</param>
 public sealed record RefusalWords(string Text, TimeSpan? Wait, string? SmtpCode);

@@ -1,7 +1,8 @@
 namespace MailProxy.Directory;
 
 /// <summary>
-/// Exponential backoff with jitter: the pause doubles with each consecutive failure. The jitter keeps nodes that failed together from retrying together.
+/// Exponential backoff with jitter: the pause doubles with each consecutive failure. Because of the jitter, nodes that failed at the same time retry at
+/// different times.
 /// </summary>
 internal static class Backoff
 {

@@ -16,7 +16,7 @@ public enum DecidingFacts
     /// <summary>The host name that the client sent in the TLS handshake (SNI).</summary>
     ServerName = 4,
 
-    /// <summary>The address of the proxy to which the client connected.</summary>
+    /// <summary>The proxy's own IP address on the client's connection.</summary>
     LocalAddress = 8,
 
     /// <summary>The number of logins that the client has tried on this connection.</summary>

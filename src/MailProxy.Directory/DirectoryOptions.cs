@@ -6,7 +6,7 @@ namespace MailProxy.Directory;
 /// <summary>The settings in the section <c>Directory</c>: where users are looked up.</summary>
 public sealed class DirectoryOptions : ProviderOptions
 {
-    /// <summary>Where users are looked up. chain asks several providers in turn; static is for tests and benchmarks only.</summary>
+    /// <summary>Where users are looked up. The value chain asks several providers in turn. The value static is only for tests and benchmarks.</summary>
     [AllowedValues("file", "ldap", "postgresql", "mysql", "sqlite", "http", "oauth", "static", "chain")]
     public override string Provider { get; set; } = "file";
 
@@ -19,12 +19,12 @@ public sealed class DirectoryOptions : ProviderOptions
     /// <summary>Protection against password guessing: delays after wrong passwords.</summary>
     public ThrottleOptions Guard { get; set; } = new();
 
-    /// <summary>The made-up salt and rounds that SCRAM clients get for users that do not exist or have no SCRAM keys.</summary>
+    /// <summary>The made-up salt and rounds that a SCRAM client gets if the user does not exist or has no SCRAM keys.</summary>
     public ChallengeOptions Challenge { get; set; } = new();
 
     public bool IsChain => Provider.Equals("chain", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>True if one of the providers is a service for nginx's auth_http, which can return the address of a user's server.</summary>
+    /// <summary>True if one of the providers speaks nginx's auth_http protocol. Such a provider can return the address of a user's server.</summary>
     public bool NamesServers => IsChain ? Chain.Exists(link => link.IsHttp) : IsHttp;
 
     public CredentialKinds Takes => (IsChain ? Chain.AsEnumerable<ProviderOptions>() : [this])
@@ -46,7 +46,7 @@ public sealed class DirectoryOptions : ProviderOptions
     }
 
     /// <summary>
-    /// Returns, for each users' file, the first alias that leads to another domain. Call <see cref="Validate"/> first, so that the files have been read.
+    /// Returns the first alias in each users' file that forwards mail to a foreign domain. Call <see cref="Validate"/> first, so that the files have been read.
     /// </summary>
     public IEnumerable<string> FindForwards() => UsersFiles.Select(file => file.Elsewhere).OfType<string>();
 

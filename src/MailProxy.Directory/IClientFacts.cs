@@ -12,13 +12,15 @@ public interface IClientFacts
 
     string SessionId { get; }
 
-    /// <summary>The address of the proxy to which the client connected, or null on the in-memory transport.</summary>
+    /// <summary>The proxy's own IP address and port on the client's connection, or null on the in-memory transport.</summary>
     IPEndPoint? Local { get; }
 
     /// <summary>The client's address in the PROXY header, or null if the connection has no PROXY header.</summary>
     IPEndPoint? ForwardedFrom => null;
 
-    /// <summary>The address to which the client connected, from the PROXY header. Null if the connection has no PROXY header.</summary>
+    /// <summary>
+    /// The destination address in the PROXY header: the address to which the client originally connected. Null if the connection has no PROXY header.
+    /// </summary>
     IPEndPoint? ForwardedTo => null;
 
     /// <summary>The host name that the client sent in the TLS handshake (SNI, RFC 6066 3), or null if the client sent none.</summary>

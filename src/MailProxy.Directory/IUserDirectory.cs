@@ -7,7 +7,7 @@ namespace MailProxy.Directory;
 public interface IUserDirectory
 {
     /// <summary>
-    /// The kinds of credentials that this directory can check. The directory gets no other credentials, because it could mistake a token for a password.
+    /// The kinds of credentials that this directory can check. The proxy sends it no other kinds. Otherwise the directory could mistake a token for a password.
     /// </summary>
     CredentialKinds Takes => CredentialKinds.Passwords;
 
@@ -21,11 +21,11 @@ public interface IUserDirectory
     ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken);
 
     /// <summary>
-    /// The reason why the directory cannot answer: one sentence for <c>/readyz?verbose</c>. Null if the directory can answer, even if only from its cache.
+    /// The reason why the directory cannot answer: one sentence for <c>/readyz?verbose</c>. Null if the directory can answer. Answers from its cache count too.
     /// </summary>
     string? Unreadiness { get; }
 
-    /// <summary>Deletes the cached answers for a user's canonical name, or for an address. Returns the number of deleted answers.</summary>
+    /// <summary>Deletes the cached answers for a user's canonical name, or for a mail address. Returns the number of deleted answers.</summary>
     int Forget(string user) => 0;
 
     /// <summary>
@@ -39,7 +39,7 @@ public interface IUserDirectory
     IReadOnlyList<HeldBack> HeldBack(Func<string, bool> isMeant) => [];
 
     /// <summary>
-    /// Forgets the wrong passwords that were counted for a user's canonical name, or for a client's address. Returns the number of deleted records.
+    /// Forgets the wrong passwords that were counted for a user's canonical name, or for a client's IP address. Returns the number of deleted records.
     /// </summary>
     Task<int> UnblockAsync(string? user, IPAddress? client) => Task.FromResult(0);
 }

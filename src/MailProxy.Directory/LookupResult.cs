@@ -3,7 +3,7 @@ namespace MailProxy.Directory;
 /// <param name="Users">The user with this address, or all users behind an alias. The list is empty if the address was not found.</param>
 public sealed record LookupResult(LookupOutcome Outcome, IReadOnlyList<DirectoryUser> Users, string Detail = "")
 {
-    /// <summary>The members of an alias or group whose domains are not local. Their mail goes through the outbound relay.</summary>
+    /// <summary>For an alias or group: the members who have an address in a foreign domain. Their mail goes through the outbound relay.</summary>
     public IReadOnlyList<string> Elsewhere { get; init; } = [];
 }
 

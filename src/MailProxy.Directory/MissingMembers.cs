@@ -1,7 +1,7 @@
 namespace MailProxy.Directory;
 
 /// <summary>
-/// Logs aliases and groups that have members who do not exist. Each alias or group is logged at most once an hour, and not for every message to it.
+/// Logs each alias or group that lists a member who does not exist. The same alias or group is logged at most once an hour, however much mail it gets.
 /// </summary>
 internal sealed partial class MissingMembers(ILogger logger, TimeProvider time)
 {

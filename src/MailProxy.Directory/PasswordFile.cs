@@ -3,7 +3,7 @@ namespace MailProxy.Directory;
 public static class PasswordFile
 {
     /// <summary>
-    /// Returns the reason why no password can be read from a file, or null if the file contains a password. The reason is a sentence without its full stop.
+    /// Checks that a password can be read from the file. Returns null if so, and otherwise the reason. The reason is a sentence without its full stop.
     /// </summary>
     public static string? FindProblem(string path)
     {

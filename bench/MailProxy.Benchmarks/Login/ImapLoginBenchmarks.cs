@@ -35,7 +35,7 @@ public class ImapLoginBenchmarks
         }
     }
 
-    // The received data ends with the expected line, because the server sends nothing more until it gets the next command.
+    // Reads until the received data ends with a line feed. Nothing can follow the expected line, because the server then waits for the next command.
     private ReadOnlySpan<byte> ReceiveLine(Socket client)
     {
         var length = 0;

@@ -41,11 +41,12 @@ internal sealed class ScriptedStore : IDisposable
         }
         catch (SocketException) when (_isStopping)
         {
-            // The listener was closed to end this thread.
+            // The listener was closed on purpose, so that this thread ends.
         }
     }
 
-    // LOGIN is one line with the tag L. LOGOUT has the client's tag. Over loopback, each command arrives in a single read.
+    // The proxy sends LOGIN as one line with the tag L. LOGOUT comes from the client, and has the client's tag. Over loopback, each command arrives in a single
+    // read.
     private void Answer(Socket proxy)
     {
         proxy.Send("* OK [CAPABILITY IMAP4rev1 SASL-IR LITERAL+ AUTH=PLAIN] store\r\n"u8);

@@ -25,7 +25,9 @@ public class PumpBenchmarks
     [GlobalCleanup]
     public async Task Cleanup() => await _pair.DisposeAsync();
 
-    /// <summary>Sends a line to the store and back from a single thread. This takes four system calls here, and two passes through the proxy's pump.</summary>
+    /// <summary>
+    /// Sends a line from the client to the store and back. One thread plays both ends, and makes four system calls. The line passes through the proxy twice.
+    /// </summary>
     [Benchmark]
     public void Round_trip_of_a_line()
     {

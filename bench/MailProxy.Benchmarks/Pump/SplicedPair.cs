@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Connections;
 
 namespace MailProxy.Benchmarks.Pump;
 
-/// <summary>Plain sockets for a client and a store. Between them are two connections of a transport, which are spliced together.</summary>
+/// <summary>Two plain sockets that play a client and a store. Each is connected to the proxy's transport, which splices the two connections together.</summary>
 internal sealed class SplicedPair : IAsyncDisposable
 {
     private static readonly SpliceSettings Settings = new(TimeSpan.FromMinutes(30), TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(5));

@@ -4,8 +4,9 @@ using MailProxy.Routing.Places;
 namespace MailProxy.Benchmarks.Servers;
 
 /// <summary>
-/// Measures the cost when one of 100 servers dies in a store with a million users: the octets written to Consul in each step, and the CPU time of the
-/// coordinating proxy. The other proxies need less. The logins of users who reconnect are not counted, because they are ordinary logins.
+/// Measures what it costs when a server dies in a store with 100 servers and a million users. The results are the octets written to Consul in each step, and
+/// the CPU time of the coordinating proxy. The other proxies need less CPU time. The logins of users who reconnect are not counted, because they are ordinary
+/// logins.
 /// </summary>
 internal static class ManyServers
 {
@@ -47,6 +48,6 @@ internal static class ManyServers
 
 /// <summary>What the death of one server cost a proxy.</summary>
 /// <param name="Octets">The size of each write to Consul.</param>
-/// <param name="Ended">The number of sessions that this proxy had on the server.</param>
-/// <param name="Looks">The part of <paramref name="Cpu"/> that went into <see cref="PlaceUses"/>.</param>
+/// <param name="Ended">The number of sessions that this proxy had on the dead server.</param>
+/// <param name="Looks">The part of <paramref name="Cpu"/> that was spent in <see cref="PlaceUses"/>, to end sessions and to check whether any are left.</param>
 internal sealed record DeathCost(IReadOnlyList<int> Octets, int Ended, TimeSpan Cpu, TimeSpan Looks);

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace MailProxy.Benchmarks.Servers;
 
 /// <summary>
-/// Runs only the embedded Consul agent, for the scripts in bench/. It keeps its data in memory. Writing all keys to a file after each change would add a cost
-/// that a real Consul does not have.
+/// Runs only the embedded Consul agent, for the scripts in bench/. The agent keeps its data only in memory. With a data file, it would write all keys after
+/// each change, and a real Consul does not have that cost.
 /// </summary>
 internal static class ScriptConsul
 {

@@ -18,8 +18,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace MailProxy.Benchmarks.Servers;
 
 /// <summary>
-/// The parts of a proxy that are active when a server dies. They decide each step, write, read and publish the table that assigns users to servers, and check
-/// the sessions. The other proxies confirm at once, and fencing the server does nothing.
+/// The parts of a proxy that are active when a server dies. They work on the table that assigns users to servers: they decide each change, and write, read and
+/// publish the table. They also check the sessions. The rest is simulated: the other proxies confirm each change at once, and the dead server is not really
+/// fenced.
 /// </summary>
 internal sealed class SocketlessProxy : IDisposable
 {
@@ -66,7 +67,7 @@ internal sealed class SocketlessProxy : IDisposable
 
     private PlaceTable? Table => _book.Tables.GetValueOrDefault(Store)?.Table;
 
-    /// <summary>Takes steps until nothing is left to change.</summary>
+    /// <summary>Changes the table that assigns users to servers, step by step, until no further change is needed.</summary>
     public void Settle()
     {
         while (Act(isConfirmed: true))
@@ -93,7 +94,7 @@ internal sealed class SocketlessProxy : IDisposable
     }
 
     /// <summary>
-    /// Simulates that a server dies, its users move to other servers, and it comes back. The measurement ends when the other servers have its users.
+    /// Simulates the death of a server: its users move to other servers, and later the server comes back. The measurement ends as soon as the users have moved.
     /// </summary>
     public DeathCost Kill(string server)
     {
@@ -110,7 +111,7 @@ internal sealed class SocketlessProxy : IDisposable
             _ = 2 * _silences.Count > _proxies && _octets.Count == 0 && Act(isConfirmed: true);
         }
 
-        // Check after each session ends, because it may be the last one that the table's change waits for.
+        // The change of the table waits until the last session on the dead server has ended. So check again whenever a session ends.
         var looksBegan = Environment.CpuUsage.TotalTime;
         foreach (var session in ending)
         {
@@ -134,7 +135,7 @@ internal sealed class SocketlessProxy : IDisposable
 
     public void Dispose() => _registry.Dispose();
 
-    // Users who changed servers when the dead server came back log in again too.
+    // Logs in the users whose sessions ended with the dead server. Users who were moved to another server when the dead server came back also log in again.
     private void LogInAgain(List<Session> ended)
     {
         var gone = ended.ToHashSet();

@@ -6,7 +6,7 @@ namespace MailProxy.Laboratory.Formats;
 /// <param name="isStatusApart">True if only the index says which messages were read. Then reading a message does not change the mailbox.</param>
 internal sealed class IndexedMbox(string folder, bool isStatusApart) : MboxFormat(folder)
 {
-    // Offset, length and status, and room for a UIDL.
+    // The size of an index entry. An entry holds a message's offset, length and status, and has room for a UIDL.
     private const int EntryOctets = 64;
 
     protected override List<byte[]> LogIn(string path, Func<int, bool> isDeleted)
@@ -46,7 +46,7 @@ internal sealed class IndexedMbox(string folder, bool isStatusApart) : MboxForma
             });
         }
 
-        // The index is only a cache and needs no fsync, unless it is the only record of which messages were read.
+        // The index needs an fsync only if nothing else records which messages were read. Otherwise the index is just a cache.
         var first = Math.Min(unchanged, known.Count);
         Files.Write(index, [.. after.Skip(first).SelectMany(WriteEntry)], first * EntryOctets);
         if (after.Count < known.Count)

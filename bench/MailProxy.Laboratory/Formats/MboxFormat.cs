@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 namespace MailProxy.Laboratory.Formats;
 
 /// <summary>
-/// One file for each mailbox. Each message follows a line that begins with "From ", and a Status header field marks it as read. The test messages contain no
+/// One file for each mailbox. Each message begins with a "From " line. A Status header field marks a message as read. The test messages contain no further
 /// "From " lines, so no quoting is needed. The subclasses differ in what a login does.
 /// </summary>
 internal abstract class MboxFormat(string folder) : IMailFormat
@@ -37,7 +37,7 @@ internal abstract class MboxFormat(string folder) : IMailFormat
 
     protected abstract List<byte[]> LogIn(string path, Func<int, bool> isDeleted);
 
-    /// <summary>Finds the messages in a part of a mailbox that begins at this offset.</summary>
+    /// <summary>Finds the messages in a part of a mailbox file. <paramref name="offset"/> is the position of that part in the file.</summary>
     protected static List<MboxEntry> Parse(ReadOnlySpan<byte> octets, long offset)
     {
         List<MboxEntry> entries = [];
@@ -81,5 +81,5 @@ internal abstract class MboxFormat(string folder) : IMailFormat
     private string PathOf(string user) => Path.Combine(folder, user);
 }
 
-/// <summary>A message in a mailbox file, from its "From " line to the next one.</summary>
+/// <summary>A message in a mailbox file. It begins with its "From " line, and ends before the next "From " line.</summary>
 internal readonly record struct MboxEntry(long Offset, int Length, bool IsRead);

@@ -12,7 +12,9 @@ public sealed record EmbeddedAgentOptions
     /// <summary>The port to listen on. With port 0, the system chooses a free port: see <see cref="EmbeddedConsulAgent.Endpoint"/>.</summary>
     public int Port { get; init; } = 8500;
 
-    /// <summary>The file in which the agent saves keys and other nodes' services. Null to forget everything when the agent stops.</summary>
+    /// <summary>
+    /// The file in which the agent saves its keys, and the services that are registered for other nodes. Null to forget everything when the agent stops.
+    /// </summary>
     public string? DataFile { get; init; }
 
     public string NodeName { get; init; } = "embedded";

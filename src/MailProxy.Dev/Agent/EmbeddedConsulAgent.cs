@@ -16,7 +16,7 @@ public sealed class EmbeddedConsulAgent : IAsyncDisposable
     // When the agent stops, slow clients have 2 seconds to read their last answers.
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(2);
 
-    // Consul's limit of 200 connections from each client address would be too low here, because all clients have the same address.
+    // Consul allows 200 connections from each client address. That would be too few here, because all clients have the same address.
     private const int MaxConnections = 1000;
 
     // Twice a second, the agent looks for TTL checks and sessions that have expired, and for services that have been critical for too long.
@@ -44,7 +44,7 @@ public sealed class EmbeddedConsulAgent : IAsyncDisposable
         Endpoint = IPEndPoint.Parse(new Uri(bound).Authority);
     }
 
-    /// <summary>The address and port at which the agent listens, even if the system chose the port.</summary>
+    /// <summary>The address and port at which the agent listens. If port 0 was configured, this is the port that the system chose.</summary>
     public IPEndPoint Endpoint { get; }
 
     public string Address => $"http://{Endpoint}";
@@ -135,7 +135,8 @@ public sealed class EmbeddedConsulAgent : IAsyncDisposable
             kestrel.AddServerHeader = false;
             kestrel.Limits.MaxConcurrentConnections = MaxConnections;
 
-            // Kestrel must not refuse a body that is only a little too large: the endpoints refuse it with Consul's error message.
+            // Kestrel's limit is twice the agent's limit. So a body that is a little too large reaches the endpoint, which refuses it with Consul's error
+            // message.
             kestrel.Limits.MaxRequestBodySize = 2 * AgentRequest.MaxBody;
             kestrel.Listen(options.Address, options.Port);
         });

@@ -52,7 +52,7 @@ public sealed class FileLock : IDisposable
 
     public byte[]? Read() => System.IO.File.Exists(_path) ? System.IO.File.ReadAllBytes(_path) : null;
 
-    /// <exception cref="IOException">The old file stays, because the new file could not be written, or would belong to another user.</exception>
+    /// <exception cref="IOException">The new file could not be written, or would have a different owner. The old file is unchanged.</exception>
     public void Replace(byte[] octets)
     {
         _stream.Write(octets);
@@ -79,10 +79,11 @@ public sealed class FileLock : IDisposable
             return;
         }
 
-        // The owner and the group are set before the mode. Otherwise the file would be readable for a moment by the group of the user who runs the command.
+        // The owner and the group are set before the mode. A new file first has the group of whoever runs the command. If the mode were set first, that group
+        // could read the file for a moment.
         if (!System.IO.File.Exists(_path))
         {
-            // The service must be able to read the file, so the file gets the group of its folder. The folder /etc/mailproxy belongs to the service's group.
+            // A new file gets the group of its folder, so that the service can read it. This works because /etc/mailproxy belongs to the service's group.
             _ = FileOwner.Of(Path.GetDirectoryName(_path)!)?.TryOwnByGroup(_draft);
             System.IO.File.SetUnixFileMode(_draft, NewMode);
             return;

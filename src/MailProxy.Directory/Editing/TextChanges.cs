@@ -56,7 +56,7 @@ internal sealed class TextChanges(ReadOnlyMemory<byte> octets)
             tail--;
         }
 
-        // If the closing bracket has its own line, each new value gets its own line. In an empty array, each new object always gets its own line.
+        // If the closing bracket has its own line, each new value gets its own line. Objects that are added to an empty array get their own lines in any case.
         var hasLines = octets.Span[place.LastEnd..place.Close].IndexOfAny((byte)'\n', (byte)'\r') >= 0;
         var opensLines = !hasLines && place.IsEmpty && values[0].StartsWith('{');
         var before = hasLines || opensLines ? _newLine + (place.IsEmpty ? IndentAt(place.Close) + "  " : IndentAt(place.LastStart)) : " ";
@@ -91,8 +91,8 @@ internal sealed class TextChanges(ReadOnlyMemory<byte> octets)
 }
 
 /// <summary>
-/// The positions of a JSON array or object and of its last value, in octets from the beginning of the file. If the array or object is empty, the last value
-/// begins and ends right after the opening bracket.
+/// Where a JSON array or object is in the file, and where its last value is. Positions are counted in octets from the beginning of the file. If the array or
+/// object is empty, the last value begins and ends right after the opening bracket.
 /// </summary>
 /// <param name="LastStart">The position at which the last value begins. In an object, a value begins with its name.</param>
 internal readonly record struct JsonPlace(int Open, int LastStart, int LastEnd, int Close)

@@ -28,7 +28,7 @@ public sealed class UsersDocument
     private readonly Dictionary<string, UserPlace> _users = new(StringComparer.Ordinal);
     private readonly HashSet<string> _domains = new(StringComparer.Ordinal);
 
-    // New values for the members "domains" and "users", if the file does not have these members yet.
+    // If the file has no JSON property "domains" or "users" yet, the values to add under that property are collected here.
     private readonly Dictionary<string, List<string>> _missing = [];
 
     private UsersDocument(ReadOnlyMemory<byte> octets, string defaultDomain, string delimiters)
@@ -124,7 +124,7 @@ public sealed class UsersDocument
 
     private static string Text(string value) => JsonSerializer.Serialize(value, Json);
 
-    // Writes a value on one line, with a space after each comma and colon, which .NET's serializer cannot do.
+    // Writes a value on one line, with a space after each comma and colon. The serializer of .NET cannot write this format.
     private static string Spaced(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.Object => $"{{ {string.Join(", ", value.EnumerateObject().Select(member => $"{Text(member.Name)}: {Spaced(member.Value)}"))} }}",

@@ -12,7 +12,7 @@ internal static class CsvTable
 
     /// <summary>Returns the rows, each with the number of its first line. Blank rows are left out.</summary>
     /// <param name="unclosed">
-    /// The first line of the row with an unclosed quotation mark, or 0 if there is no such row. That row contains the whole rest of the file.
+    /// The number of the line that begins a row with an unclosed quotation mark, or 0 if there is no such row. That row contains the whole rest of the file.
     /// </param>
     public static List<(int Line, string[] Fields)> Read(string text, out int unclosed)
     {

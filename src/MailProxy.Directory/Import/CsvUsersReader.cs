@@ -3,8 +3,8 @@ namespace MailProxy.Directory.Import;
 /// <summary>Reads users from a CSV file that a spreadsheet or a database has written. The first line of the file must name the columns.</summary>
 public static class CsvUsersReader
 {
-    // The possible headings of the column with the user's name. If a file has several of these headings, the first match in this list is used. "name" comes
-    // last, because a column with this heading often contains the person's name.
+    // The possible headings of the column with the login name. If a file has several of these headings, the first match in this list is used. "name" comes
+    // last, because a column with this heading often contains the person's real name.
     private static readonly string[] Names = ["email", "emailaddress", "mail", "address", "username", "user", "login", "name"];
     private static readonly string[] Passwords = ["password", "passwd", "hash"];
     private static readonly string[] Homes = ["home", "store"];
@@ -88,7 +88,8 @@ public static class CsvUsersReader
         return users.ToFile();
     }
 
-    // Returns the index of the column for the first name that matches a heading, or -1. The comparison ignores case, blanks, "-" and "_".
+    // Tries the names in order, until one matches a heading. Returns the index of that column, or -1 if no name matches. The comparison ignores case, blanks,
+    // "-" and "_".
     private static int Find(string[] headings, string[] names)
     {
         var known = Array.ConvertAll(headings, heading => string.Concat(heading.Where(char.IsAsciiLetterOrDigit)).ToLowerInvariant());

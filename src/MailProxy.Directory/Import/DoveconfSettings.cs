@@ -80,8 +80,8 @@ internal sealed class DoveconfSettings
     }
 
     /// <summary>
-    /// Returns the ports and the login method that the Director uses for its servers, in the form of a mail store's metadata in Consul. The result is empty if
-    /// the file has no settings.
+    /// Returns the ports and the login method that the Director uses for its servers. The keys and values are those that a mail store has as metadata in
+    /// Consul. The result is empty if the file has no settings.
     /// </summary>
     public IReadOnlyDictionary<string, string> Meta(LineNotes notes)
     {

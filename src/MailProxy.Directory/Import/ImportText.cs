@@ -13,7 +13,8 @@ internal sealed record ImportText(string Text, bool IsGuess)
             octets = octets[3..];
         }
 
-        // UTF-16 without a byte order mark is recognised by a zero in the first two octets, because most characters are ASCII.
+        // Most characters are ASCII, and in UTF-16 each ASCII character has a zero octet. So a zero in the first two octets shows UTF-16 without a byte order
+        // mark.
         return octets switch
         {
             [0xFF, 0xFE, ..] => new ImportText(Encoding.Unicode.GetString(octets[2..]), false),
@@ -23,7 +24,7 @@ internal sealed record ImportText(string Text, bool IsGuess)
             _ when Utf8.IsValid(octets) => new ImportText(Encoding.UTF8.GetString(octets), false),
 
             // The file is in an unknown Windows code page, and is read as Latin-1. In Windows code pages, 0x85 is a visible character, but in Latin-1 it is a
-            // line end. So 0x85 is replaced, and the line does not end there.
+            // line end. So 0x85 is replaced, to keep it from splitting a line.
             _ => new ImportText(Encoding.Latin1.GetString(octets).Replace('\u0085', '\uFFFD'), true),
         };
     }

@@ -62,7 +62,7 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
         }
     }
 
-    /// <summary>Returns a new user. If the name is not valid or was in an earlier line, the method adds an error and returns null.</summary>
+    /// <summary>Returns a new user. If the name is not valid, or an earlier line has the same name, the method adds an error and returns null.</summary>
     public ImportedUser? Begin(int line, string name)
     {
         if (IsUnreadable(line, name, "name"))
@@ -101,8 +101,8 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
     /// <summary>Adds the password to a user. If the password cannot be used to log in, the method adds an error and returns null.</summary>
     /// <param name="written">The password as the file writes it, with or without a scheme.</param>
     /// <param name="usual">
-    /// The default password scheme of this file format, or null if there is none. The default is used only if neither the password nor the operator names a
-    /// scheme.
+    /// The default password scheme of this file format, or null if there is none. A scheme in the password itself, or in the operator's options, takes
+    /// precedence.
     /// </param>
     public ImportedUser? WithPassword(ImportedUser user, string written, string? usual, bool isElsewhere = false)
     {
@@ -195,7 +195,7 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
 /// <summary>The operator's options for an import. They supply what the imported file does not say.</summary>
 /// <param name="DefaultDomain">The domain that is added to names without a domain. Null if every name must have a domain.</param>
 /// <param name="Scheme">
-/// The scheme of passwords for which the file names no scheme: for example <c>SHA512-CRYPT</c>, or <c>PLAIN</c> for passwords in clear. Null means the default
+/// The scheme to assume if the file names none for a password: for example <c>SHA512-CRYPT</c>, or <c>PLAIN</c> for passwords in clear. Null means the default
 /// scheme of the file format.
 /// </param>
 public sealed record ImportOptions(string? DefaultDomain, string? Scheme)

@@ -2,8 +2,8 @@ namespace MailProxy.Directory.Import;
 
 internal static class StorePorts
 {
-    // Dovecot and Perdition have only one port number for all protocols of a user. In MailProxy, each protocol of a store has its own port. This table says
-    // which protocol usually has which port.
+    // Dovecot and Perdition store only one port number for each user, whatever the protocol. In MailProxy, each protocol of a store has its own port. This
+    // table says which protocol usually has which port.
     private static readonly Dictionary<string, string> Protocols = new()
     {
         ["143"] = "imap",

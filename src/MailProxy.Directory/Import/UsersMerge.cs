@@ -48,7 +48,7 @@ public sealed class UsersMerge(UsersDocument document, bool replaces)
         return Report();
     }
 
-    /// <summary>Sets the stores of users who are already in the file. If a user already has a store, it is replaced only if <c>replaces</c> is true.</summary>
+    /// <summary>Sets the stores of users who are already in the file. A store that is already set is replaced only if <c>replaces</c> is true.</summary>
     public MergeReport SetHomes(IReadOnlyList<ImportedUser> users)
     {
         foreach (var user in users)

@@ -15,7 +15,8 @@ internal sealed class CramMd5Hash : PasswordHash
     private const int BlockOctets = 64;
     private const int StateOctets = 16;
 
-    // The constants of MD5 (RFC 1321 3.4): 2^32 times the sine of the numbers 1 to 64, and the bits by which each round rotates.
+    // The constants of MD5 (RFC 1321 3.4). Sines holds 2^32 times the absolute sine of the numbers 1 to 64. Shifts holds the number of bits by which each step
+    // rotates.
     private static readonly uint[] Sines = [.. Enumerable.Range(1, 64).Select(step => (uint)(4294967296.0 * Math.Abs(Math.Sin(step))))];
     private static readonly int[] Shifts = [7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6, 10, 15, 21];
 

@@ -74,8 +74,8 @@ internal sealed class DigestHash : PasswordHash
 
     /// <param name="encoding">The encoding that follows the scheme's name, such as HEX in <c>{SHA256.HEX}</c>, or null if none follows.</param>
     /// <param name="hexSize">
-    /// The length of the digest in octets, or 0 if the value is never hexadecimal. As in doveadm, a value without a named encoding is read as hexadecimal if it
-    /// has twice this length.
+    /// The length of the digest in octets, or 0 if the value is never hexadecimal. If no encoding is named, a value with exactly twice this many characters is
+    /// read as hexadecimal, as in doveadm.
     /// </param>
     private static byte[]? Decode(string value, string? encoding, int hexSize) =>
         EncodedText.Decode(value, encoding ?? (hexSize > 0 && value.Length == hexSize * 2 ? "HEX" : "B64"));

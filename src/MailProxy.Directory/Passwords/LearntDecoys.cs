@@ -7,19 +7,19 @@ namespace MailProxy.Directory.Passwords;
 internal sealed class LearntDecoys
 {
     /// <summary>
-    /// The number of hashes in the sample. Most directories use only a few password schemes, so in 64 hashes each scheme has about the same share as in the
-    /// whole directory.
+    /// The number of hashes in the sample. Most directories use only a few password schemes. So 64 hashes are enough to have about the same mix of schemes as
+    /// the whole directory.
     /// </summary>
     private const int Places = 64;
 
     private readonly byte[] _key = RandomNumberGenerator.GetBytes(32);
     private readonly PasswordHash?[] _hashes = new PasswordHash?[Places];
 
-    /// <summary>Adds a user's hash to the sample, unless the array slot for this name is already taken.</summary>
+    /// <summary>Adds a user's hash to the sample. The name selects a slot in the sample. If that slot is already taken, nothing changes.</summary>
     public void Learn(string name, PasswordHash hash) => Interlocked.CompareExchange(ref _hashes[PlaceOf(name)], hash, null);
 
     /// <summary>
-    /// Returns the hash with which the client's password is compared if the name is unknown. Once the array is full, the result for a name is always the same.
+    /// Returns a decoy hash for an unknown name. The client's password is compared with this hash. Once the sample is full, a name always gets the same hash.
     /// </summary>
     public PasswordHash For(string name)
     {

@@ -35,7 +35,9 @@ internal static class LibCrypt
 
     /// <summary>Computes a hash. Returns null if crypt_r(3) fails, because it does not know the method or has too little memory.</summary>
     /// <param name="password">The password, without NUL. Its maximum length is <see cref="PasswordLimits.CryptPasswordOctets"/>.</param>
-    /// <param name="setting">A stored hash or its beginning, without NUL. The maximum length is <see cref="PasswordLimits.StoredCharacters"/>.</param>
+    /// <param name="setting">
+    /// The salt argument of crypt(3): a stored hash or its beginning, without NUL. The maximum length is <see cref="PasswordLimits.StoredCharacters"/>.
+    /// </param>
     public static byte[]? Hash(ReadOnlySpan<byte> password, byte[] setting)
     {
         if (Function.Value is not { } crypt)

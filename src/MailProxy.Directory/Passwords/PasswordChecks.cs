@@ -1,8 +1,9 @@
 namespace MailProxy.Directory.Passwords;
 
 /// <summary>
-/// Compares passwords with hashes. A slow hash takes up to two seconds of CPU time, so it is computed on the thread pool: the caller's thread may be serving
-/// connections. Fast hashes are computed on the caller's thread. At most one comparison per processor runs at a time, and the others wait in a bounded queue.
+/// Compares passwords with hashes. A slow hash takes up to two seconds of CPU time. It is computed on the thread pool, because the caller's thread may be
+/// serving connections. Fast hashes are computed on the caller's thread. At most one comparison per processor runs at a time, and the others wait in a bounded
+/// queue.
 /// </summary>
 internal sealed class PasswordChecks(int atOnce, int waiting) : IAsyncDisposable
 {

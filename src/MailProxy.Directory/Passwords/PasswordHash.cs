@@ -20,8 +20,8 @@ public abstract class PasswordHash
     /// <exception cref="InvalidOperationException">The system's library failed, for example for lack of memory. The password may still be right.</exception>
     public bool Verify(ReadOnlySpan<byte> password)
     {
-        // A password with a NUL is always refused (RFC 4616 2). A wrong password with a NUL could match, because crypt(3) ignores everything after a NUL, and
-        // HMAC ignores NULs at the end (RFC 2104 2).
+        // A password with a NUL is always refused (RFC 4616 2). Otherwise a wrong password could match: crypt(3) ignores everything after a NUL, and HMAC
+        // ignores NULs at the end (RFC 2104 2).
         return !password.Contains((byte)0) && Matches(password);
     }
 

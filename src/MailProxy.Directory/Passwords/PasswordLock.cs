@@ -22,7 +22,8 @@ internal static class PasswordLock
     /// True if a text without a scheme is a password in clear. A password in clear may begin with any character, even with "!".
     /// </param>
     /// <param name="beneath">
-    /// The original password, from before the lock, or null if it cannot be read. A user who enters the original password is told that the account is locked.
+    /// The password as it was before the account was locked, or null if it cannot be read. A user who enters the original password is told that the account is
+    /// locked.
     /// </param>
     public static bool IsLocked(string stored, bool mayBeClear, out PasswordHash? beneath)
     {

@@ -76,7 +76,8 @@ public static class PasswordParser
             _ when CramMd5Hash.IsScheme(scheme) => CramMd5Hash.TryParse(scheme, value),
             _ when Argon2Hash.IsScheme(scheme) => Argon2Hash.TryParse(scheme, value),
 
-            // PHP writes Argon2 hashes without a {SCHEME} prefix. Many administrators then add {CRYPT}, although crypt(3) does not support Argon2.
+            // PHP writes Argon2 hashes without a {SCHEME} prefix. Many administrators put {CRYPT} before such a hash, although crypt(3) does not support
+            // Argon2.
             "CRYPT" when value.StartsWith("$argon2", StringComparison.Ordinal) => Argon2Hash.TryParse("ARGON2", value),
             _ => CryptHash.TryParse(scheme, value),
         };

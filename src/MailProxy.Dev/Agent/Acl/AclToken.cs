@@ -26,8 +26,8 @@ internal sealed record AclToken(string Accessor, IReadOnlyList<AclRule>? Rules)
     public string Refusal(string resource, string access, string name) =>
         $"Permission denied: token with AccessorID '{Accessor}' lacks permission '{resource}:{access}' on \"{name}\"";
 
-    // The rule for the exact name applies, or else the rule with the longest matching prefix. Among rules with the same name, "deny" wins, and otherwise the
-    // rule that allows the most.
+    // A rule for the exact name applies first. If there is none, the rule with the longest matching prefix applies. If several rules have the same name, a
+    // "deny" rule wins. Without a "deny" rule, the rule that allows the most wins.
     private static AclPolicy Allowed(string resource, string name, IEnumerable<AclRule>? rules) => rules is null
         ? AclPolicy.Write
         : rules.Where(r => r.Resource == resource && (r.IsPrefix ? name.StartsWith(r.Name, StringComparison.Ordinal) : name == r.Name))
@@ -46,8 +46,8 @@ internal enum AclPolicy
     Read,
 
     /// <summary>
-    /// Allows reading keys. If Consul's setting <c>acl.enable_key_list_policy</c> is on, only this value and <see cref="Write"/> allow listing a folder of
-    /// keys.
+    /// Allows reading keys, and listing a folder of keys. If Consul's setting <c>acl.enable_key_list_policy</c> is on, listing needs this value or
+    /// <see cref="Write"/>.
     /// </summary>
     List,
 

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace MailProxy.Dev.Agent.Acl;
 
 /// <summary>The JSON of a token in requests and answers of <c>PUT /v1/acl/token</c>.</summary>
-/// <param name="Policies">The policies that give the token its rights. Only their ids are read.</param>
+/// <param name="Policies">The policies that give the token its rights. The agent reads only the ids of these policies.</param>
 internal sealed record AclTokenBody(
     [property: JsonPropertyName("AccessorID")] string? AccessorId, [property: JsonPropertyName("SecretID")] string? SecretId,
     IReadOnlyList<AclPolicyBody>? Policies);

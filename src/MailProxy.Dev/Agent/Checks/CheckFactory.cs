@@ -4,7 +4,9 @@ namespace MailProxy.Dev.Agent.Checks;
 internal static class CheckFactory
 {
     /// <summary>Returns the error that Consul sends for unknown fields or invalid durations; null if the definition is valid.</summary>
-    /// <param name="inService">True if the check was sent as part of a service. For such a check, Consul expects other names for some fields.</param>
+    /// <param name="inService">
+    /// True if the check was sent as part of a service. Consul then expects other names for some fields, such as <c>CheckID</c> in place of <c>ID</c>.
+    /// </param>
     public static string? DecodeProblem(CheckDefinition definition, bool inService)
     {
         string?[] durations = [definition.Ttl, definition.Interval, definition.Timeout, definition.DeregisterCriticalServiceAfter];
@@ -49,7 +51,7 @@ internal static class CheckFactory
             : null;
     }
 
-    /// <summary>Returns the time from the last update until a TTL check becomes critical; null for other checks.</summary>
+    /// <summary>Returns how long a TTL check can go without an update before it becomes critical. Returns null for other kinds of checks.</summary>
     public static TimeSpan? Ttl(CheckDefinition definition) =>
         GoDuration.TryParse(definition.Ttl, out var ttl) && ttl > TimeSpan.Zero ? ttl : null;
 

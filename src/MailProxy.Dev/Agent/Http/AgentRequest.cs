@@ -12,7 +12,7 @@ internal sealed record AgentRequest(HttpContext Context, string Rest, AclToken T
     /// <summary>Maximum size of a body or value in octets, as in Consul (kv_max_value_size and txn_max_req_len).</summary>
     public const int MaxBody = 512 * 1024;
 
-    // Consul's default and maximum for the time that a blocking query waits for a change.
+    // How long a blocking query waits for a change: by default, and at most. Both values are the same as in Consul.
     private static readonly TimeSpan DefaultWait = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(10);
 
@@ -34,7 +34,9 @@ internal sealed record AgentRequest(HttpContext Context, string Rest, AclToken T
 
     public string? Text(string parameter) => Context.Request.Query.TryGetValue(parameter, out var values) ? values.ToString() : null;
 
-    /// <summary>Reads a parameter as a number. Returns false if the parameter is not a number. The number is null if the parameter is missing.</summary>
+    /// <summary>
+    /// Reads a parameter as a number. Returns false if its value is not a number. If the parameter is missing, <paramref name="number"/> is null.
+    /// </summary>
     public bool TryNumber(string parameter, out ulong? number)
     {
         number = null;

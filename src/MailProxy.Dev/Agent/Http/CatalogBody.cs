@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace MailProxy.Dev.Agent.Http;
 
 /// <summary>
-/// The body of <c>/v1/catalog/register</c> and <c>/v1/catalog/deregister</c>, which are for services on nodes without their own Consul agent.
+/// The body of <c>/v1/catalog/register</c> and <c>/v1/catalog/deregister</c>. These requests manage services on nodes that have no Consul agent of their own.
 /// </summary>
 internal sealed record CatalogBody
 {

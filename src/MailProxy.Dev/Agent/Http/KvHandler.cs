@@ -84,7 +84,7 @@ internal sealed partial class KvHandler(AgentState state, bool refusesSpecialKey
         { IsFiltered = isFiltered };
     }
 
-    // The answer leaves out keys that the token has no right to read. But the answer's index also rises when one of these keys changes.
+    // The answer leaves out keys that the token has no right to read. A change of such a hidden key still raises the answer's index.
     private async Task<(List<KvPair> Entries, ulong Index, bool IsFiltered)> ListAsync(AgentRequest request, BlockingQuery blocking)
     {
         var prefix = request.Rest;

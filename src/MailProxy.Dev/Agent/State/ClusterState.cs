@@ -14,8 +14,8 @@ internal sealed record ClusterState
     public ImmutableDictionary<string, SessionRecord> Sessions { get; init; } = ImmutableDictionary.Create<string, SessionRecord>(StringComparer.Ordinal);
 
     /// <summary>
-    /// For each key in a lock delay, the time at which the delay ends. As in Consul, when a session ends, the keys that it had locked cannot be locked again
-    /// for a while.
+    /// The time at which each key's lock delay ends. As in Consul, a lock delay begins when the session that locked the key ends. During the delay, nobody can
+    /// lock the key.
     /// </summary>
     public ImmutableDictionary<string, DateTimeOffset> LockDelays { get; init; } = ImmutableDictionary.Create<string, DateTimeOffset>(StringComparer.Ordinal);
 
@@ -24,7 +24,9 @@ internal sealed record ClusterState
     /// <summary>The keys, services and sessions that the current change affects. Empty between changes.</summary>
     public ImmutableList<Topic> Touched { get; init; } = [];
 
-    /// <summary>The index of the last change that the agent's file must contain: a change of a key, a service or a check. Sessions are not saved.</summary>
+    /// <summary>
+    /// The index of the last change to a key, a service or a check. The agent's file must be up to date with this index. Sessions are not saved.
+    /// </summary>
     public ulong LastSaved => Math.Max(Kv.LastIndex, Catalog.LastIndex);
 
     /// <summary>The index of the change that is being made.</summary>

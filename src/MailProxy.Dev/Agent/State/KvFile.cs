@@ -39,7 +39,7 @@ internal sealed class KvFile(string path) : IDisposable
         }
     }
 
-    /// <summary>Waits until all changes up to an index are on disk. If a change arrives during a write, the next write saves it.</summary>
+    /// <summary>Waits until all changes up to the given Consul index are on disk. If a change arrives during a write, the next write saves it.</summary>
     public async Task SaveAsync(ulong index, Func<ClusterState> current, CancellationToken cancellationToken)
     {
         await _writing.WaitAsync(cancellationToken);

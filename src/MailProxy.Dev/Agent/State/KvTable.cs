@@ -45,13 +45,15 @@ internal sealed record KvTable
         };
     }
 
-    /// <summary>Returns the entry of a key and its index. If the key does not exist, returns null and the index of the last change of any key.</summary>
+    /// <summary>
+    /// Returns a key's entry, and the index of its last change. For a missing key, the entry is null, and the index is that of the last change to any key.
+    /// </summary>
     public (KvPair? Entry, ulong Index) Get(string key) =>
         Entries.TryGetValue(key, out var entry) ? (entry, entry.ModifyIndex) : (null, Math.Max(1, LastIndex));
 
     /// <summary>
-    /// Returns the entries whose key begins with a prefix, and the index of their last write or deletion. If no such key was ever written, returns the index of
-    /// the last change of any key.
+    /// Returns the entries whose keys begin with the prefix, and a Consul index. The index is that of the last write or deletion under the prefix. If nothing
+    /// was ever written there, it is the index of the last change to any key.
     /// </summary>
     public (IReadOnlyList<KvPair> Entries, ulong Index) List(string prefix)
     {

@@ -2,7 +2,7 @@ namespace MailProxy.Dev.Agent.State;
 
 internal static class SessionWrites
 {
-    /// <summary>The value of <see cref="SessionInfo.Behavior"/> for sessions whose locked keys are deleted when the session ends.</summary>
+    /// <summary>A value of <see cref="SessionInfo.Behavior"/>. It means that the keys that a session has locked are deleted when the session ends.</summary>
     public const string DeleteBehavior = "delete";
 
     public static ClusterState Create(ClusterState state, SessionRecord session, DateTimeOffset now)
@@ -33,7 +33,7 @@ internal static class SessionWrites
     }
 }
 
-/// <param name="LockDelay">For this time after the session's end, its keys cannot be locked.</param>
+/// <param name="LockDelay">How long nobody can lock the session's keys after the session has ended.</param>
 /// <param name="Ttl">The time within which the client must renew the session; null if the session never expires.</param>
 /// <param name="Deadline">The time at which the session expires if it is not renewed: twice the TTL after the last renewal, as in Consul.</param>
 internal sealed record SessionRecord(SessionInfo Info, TimeSpan LockDelay, TimeSpan? Ttl, DateTimeOffset Deadline)

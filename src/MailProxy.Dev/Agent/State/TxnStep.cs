@@ -1,7 +1,7 @@
 namespace MailProxy.Dev.Agent.State;
 
 /// <summary>The result of an operation in a transaction.</summary>
-/// <param name="Entries">The entries for the answer. As in Consul, entries that were written come without their value.</param>
+/// <param name="Entries">The entries for the answer. As in Consul, the answer to a write does not repeat the written value.</param>
 /// <param name="Problem">The reason why the operation fails; null if it succeeds. If one operation fails, the whole transaction fails.</param>
 internal sealed record TxnStep(ClusterState Next, IReadOnlyList<KvPair> Entries, string? Problem)
 {

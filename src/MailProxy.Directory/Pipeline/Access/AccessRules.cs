@@ -12,12 +12,12 @@ internal static class AccessRules
 
     public const string Protocols = "protocols";
 
-    // In the LDAP schema config/mailproxy.schema, the names of the attributes for allow_nets and protocols begin with this prefix.
+    // The LDAP schema config/mailproxy.schema puts this prefix before its names for allow_nets and protocols, as in mailProxyAllowNets.
     private const string Prefix = "mailproxy";
 
     private static readonly char[] Separators = [',', ' ', '\t', '\r', '\n'];
 
-    // Other servers call submission "smtp", and sieve "managesieve".
+    // Other servers use the name "smtp" for submission, and the name "managesieve" for sieve.
     private static readonly (string Word, string Protocol)[] Synonyms = [("smtp", "submission"), ("managesieve", "sieve")];
 
     /// <summary>

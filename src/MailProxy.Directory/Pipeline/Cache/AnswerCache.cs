@@ -1,14 +1,15 @@
 namespace MailProxy.Directory.Pipeline.Cache;
 
 /// <summary>
-/// Caches the directory's answers to one kind of request. Positive answers and refusals have separate caches, so that many refusals cannot evict the positive
+/// Caches the directory's answers to one kind of request. Positive answers and refusals have separate caches. So a flood of refusals cannot evict the positive
 /// answers, which are needed while the directory is down.
 /// </summary>
 internal sealed class AnswerCache<TKey, TAnswer>(DirectoryCacheOptions options, IEqualityComparer<TKey> comparer, TimeProvider time)
     where TKey : notnull
     where TAnswer : class
 {
-    // The cache for refusals is an eighth of the size of the cache for positive answers, because refusals are kept for only a few seconds.
+    // The cache for positive answers is this many times as large as the cache for refusals. Refusals need less room, because they are kept for only a few
+    // seconds.
     private const int RefusalShare = 8;
 
     private readonly ConcurrentLru<TKey, Kept<TAnswer>> _good = new(Environment.ProcessorCount, options.Entries, comparer);

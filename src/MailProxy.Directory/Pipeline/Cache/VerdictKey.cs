@@ -2,7 +2,7 @@ namespace MailProxy.Directory.Pipeline.Cache;
 
 /// <summary>
 /// The cache key of a login: a hash of everything that the answer depends on. The hash is made with a secret key, so that a copy of the cache reveals no
-/// passwords. If the hash left out one of these inputs, a user could get another user's answer (CVE-2025-30189).
+/// passwords. If the hash left out anything that the answer depends on, a user could get another user's answer (CVE-2025-30189).
 /// </summary>
 internal readonly record struct VerdictKey(ulong A, ulong B, ulong C, ulong D)
 {

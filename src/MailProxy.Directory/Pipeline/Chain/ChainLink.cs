@@ -18,13 +18,13 @@ internal sealed class ChainLink
     public string Name { get; }
 
     /// <summary>
-    /// The name of the provider that looks up the users, if this provider only verifies tokens. Null if this provider looks up its users itself.
+    /// If this provider only verifies tokens: the name of another provider, which looks up the users. Null if this provider looks up its users itself.
     /// </summary>
     public string? Users { get; }
 
     public IDirectoryProvider Provider { get; }
 
-    /// <summary>True if the provider lists no domains, and is responsible for all domains that no other provider lists.</summary>
+    /// <summary>True if the provider lists no domains. It is then responsible for all domains that no other provider lists.</summary>
     public bool IsForAll => _domains.Count == 0 && _parents.Length == 0;
 
     public bool Names(string domain) => DomainForms.ToAscii(LowerCase.Of(domain)) is var one
