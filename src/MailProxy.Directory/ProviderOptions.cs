@@ -8,7 +8,7 @@ namespace MailProxy.Directory;
 
 public class ProviderOptions
 {
-    /// <summary>Where users are looked up. static is for tests and benchmarks only.</summary>
+    /// <summary>Where users are looked up. The value static is only for tests and benchmarks.</summary>
     [AllowedValues("file", "ldap", "postgresql", "mysql", "sqlite", "http", "oauth", "static")]
     public virtual string Provider { get; set; } = "file";
 

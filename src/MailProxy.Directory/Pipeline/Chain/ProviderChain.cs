@@ -90,8 +90,8 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
         }
     }
 
-    // Decides whether a user with a valid token may log in. The token's issuer must be configured for the user's domain, and the provider named in the setting
-    // Users must accept the user.
+    // Decides whether a user with a valid token may log in. The token's issuer must be configured for the user's domain. If the issuer's setting Users names
+    // another provider, that provider must also accept the user.
     private async ValueTask<AuthenticationResult> AdmitAsync(
         ChainLink link, DirectoryUser user, AuthenticationResult result, AuthenticationRequest request, CancellationToken cancellationToken)
     {
@@ -124,7 +124,8 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
             Detail = $"{result.Detail}; {knowing.Name}: {known.Detail}",
             GoodUntil = result.GoodUntil,
 
-            // The token's user becomes the Actor, so that the access rules in the token apply in addition to those from the provider that looked up the user.
+            // Two sets of access rules must apply: those in the token, and those from the provider that looked up the user. So the token's user is set as
+            // Actor, whose rules are checked too.
             Actor = user.Attributes.Count > 0 ? user : null,
         };
     }
@@ -194,7 +195,7 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
 
     private IEnumerable<ChainLink> Taking(CredentialKinds kind) => links.Where(link => (link.Provider.Takes & kind) != 0);
 
-    // Returns the providers to ask. If a token comes without a user name that has a domain, every provider that accepts tokens is asked.
+    // Returns the providers to ask. A token may come with no user name, or with a name that has no domain. Then every provider that accepts tokens is asked.
     private IEnumerable<ChainLink> Asked(AuthenticationRequest request) =>
         request.Kind == CredentialKinds.Tokens && !request.AuthenticationId.Contains('@', StringComparison.Ordinal)
             ? Taking(CredentialKinds.Tokens)

@@ -5,7 +5,7 @@ namespace MailProxy.Directory.Pipeline.Throttle;
 /// </summary>
 internal sealed class AddressRecord
 {
-    // The retry interval in seconds for a login attempt that must wait because too many attempts from its IP address are running. Most directories answer
+    // If too many login attempts from one IP address are running, a further attempt waits this many seconds and then tries again. Most directories answer
     // within this time.
     private const double AskAgain = 0.05;
 
@@ -44,8 +44,8 @@ internal sealed class AddressRecord
     /// <param name="now">The current time in seconds.</param>
     /// <param name="wait">The seconds to wait before the attempt, or before another call of this method.</param>
     /// <returns>
-    /// True if the attempt can begin after the wait. False with a wait of 0 if the attempt is refused. False with a wait above 0 if too many attempts are
-    /// running: call this method again after the wait.
+    /// True if the attempt can begin after the wait. If the result is false, <paramref name="wait"/> tells why. A wait of 0 means that the attempt is refused.
+    /// A longer wait means that too many attempts are running: call this method again after the wait.
     /// </returns>
     public bool TryEnter(double now, ThrottleLimits limits, Chance chance, out double wait)
     {
@@ -101,7 +101,7 @@ internal sealed class AddressRecord
     }
 
     /// <summary>
-    /// Returns true if password guessing from this address should be logged, which is at most once per <see cref="ThrottleOptions.Memory"/> period.
+    /// Returns true if password guessing from this address should be logged now. It is logged at most once per <see cref="ThrottleOptions.Memory"/> period.
     /// </summary>
     public bool IsToBeTold(double now, ThrottleLimits limits)
     {

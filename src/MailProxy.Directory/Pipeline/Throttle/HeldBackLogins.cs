@@ -11,8 +11,8 @@ internal sealed class HeldBackLogins(ThrottleOptions options, TimeProvider time)
 
     private readonly ConcurrentLru<VisitorKey, Note> _notes = new(Environment.ProcessorCount, Most, VisitorKey.Comparer);
 
-    // The time in which the count of wrong passwords falls by one. An entry is shown for this long, because the user's next login would still be delayed or
-    // refused.
+    // How long an entry is shown: the time that the count of wrong passwords needs to fall by one. During this time, the user's next login would still be
+    // delayed or refused.
     private readonly TimeSpan _lasting = options.Memory / (2 * options.Free);
 
     public static string ReasonOf(ThrottleRefusal refusal) => refusal switch

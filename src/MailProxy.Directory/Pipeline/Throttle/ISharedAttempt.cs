@@ -13,7 +13,7 @@ internal interface ISharedAttempt
 
     void CameIn();
 
-    /// <summary>Reports that the attempt ended before it was known whether the password is right.</summary>
+    /// <summary>Reports that the attempt ended without a result, so it is not known whether the password is right.</summary>
     void Ended();
 }
 

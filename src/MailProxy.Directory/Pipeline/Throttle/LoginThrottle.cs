@@ -1,14 +1,14 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>
-/// Slows down password guessing without disturbing the real users. Each new wrong password raises three counts: for the user at this IP address, for the
-/// address, and for the user at all addresses. If the user has recently logged in from the address, only the first count can delay a login. Once a count is
-/// over its limit, logins are checked one at a time, even if many arrive at once. The nodes can share their counts in Redis. If Redis cannot be reached, each
-/// node uses its own counts.
+/// Slows down password guessing without disturbing the real users. Each new wrong password raises three counts: one for the user at this IP address, one for
+/// the IP address, and one for the user. If the user has recently logged in from this IP address, only the first count can delay a login. Once a count is over
+/// its limit, logins are checked one at a time, even if many arrive at once. The nodes can share their counts in Redis. If Redis cannot be reached, each node
+/// uses its own counts.
 /// </summary>
 internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, Random random, ISharedThrottle? shared = null)
 {
-    // Wrong tokens are counted under names that begin with this character, which no user's name can contain.
+    // A wrong token is counted under a made-up name that begins with this character. No real user's name can contain the character.
     private const char TokenMark = '\u0001';
 
     private readonly ThrottleLimits _limits = new(options);
@@ -112,7 +112,9 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
         AddressOf(attempt).CameIn(now, own, isNew: true, _limits);
     }
 
-    /// <summary>Forgets the wrong passwords that were counted for a user or an address. Returns the number of records that were deleted on this node.</summary>
+    /// <summary>
+    /// Forgets the wrong passwords that were counted for a user or an IP address. Returns the number of records that were deleted on this node.
+    /// </summary>
     public async Task<int> UnblockAsync(string? user, IPAddress? client)
     {
         var forgotten = 0;
@@ -314,8 +316,8 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
         }
     }
 
-    // Returns the user's record if the user has recently logged in from this address. A token is also looked up by its user's name, because clients get a new
-    // token every hour, and a login with an earlier token must count.
+    // Returns the user's record if the user has recently logged in from this address. For a login with a token, the record is searched under the token and then
+    // under the user's name. Clients get a new token every hour, so the earlier login may have used another token.
     private Visitor? Known(ThrottledAttempt attempt, double now) =>
         attempt.HasAddress
         && ((_known.TryGet(attempt.Key, out var visitor) && visitor.IsKnown(now, _limits))

@@ -9,7 +9,7 @@ internal sealed class RefusalDelay(TimeProvider time)
     // The longest delay. A directory that was slow once must not delay everybody.
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(1);
 
-    // The slowest refusal of a period is remembered until the end of the next period.
+    // Time is divided into periods of this length. The slowest refusal of each period is remembered until the next period ends.
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(10);
 
     private readonly Lock _gate = new();

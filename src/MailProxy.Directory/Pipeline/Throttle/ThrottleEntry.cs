@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>
-/// The throttle's decision about a login attempt. Visitor (the user at this IP address), Address and User are the records in which the attempt is counted as
-/// running. Each is null if the attempt is not counted there.
+/// The throttle's decision about a login attempt. A running attempt is counted in up to three records: Visitor (this user at this IP address), Address (the IP
+/// address) and User. A record is null if the attempt is not counted in it.
 /// </summary>
 /// <param name="Refusal">The reason for a refusal, or None if the attempt may be made.</param>
 /// <param name="IsQueued">True if the attempt had to wait because of earlier wrong passwords.</param>
@@ -16,7 +16,7 @@ internal enum ThrottleRefusal
 
     Visitor = 1,
 
-    /// <summary>Too many wrong passwords came from this address, for any user.</summary>
+    /// <summary>Too many wrong passwords came from this IP address, counted for all users together.</summary>
     Address = 2,
 
     /// <summary>Too many wrong passwords for this user came from many addresses.</summary>

@@ -1,22 +1,23 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>
-/// The limits for wrong passwords, computed from the settings. By default, an attacker can try 45 passwords an hour against one user from one IP address, and
-/// about 450 from all addresses together. An address from which nobody logs in can try 175 passwords an hour against all users together.
+/// The limits for wrong passwords, computed from the settings. With the defaults, an attacker can try this many passwords an hour: 45 against one user from one
+/// IP address, and about 450 against one user from all addresses together. Against all users together, the limit is 175 an hour from an address where nobody
+/// logs in.
 /// </summary>
 internal sealed class ThrottleLimits(ThrottleOptions options)
 {
-    // An IP address's limit for all users together is this many times its limit for one user. The factor is high because of offices: among 300 people, a third
-    // of the phones may still have an old password, and they all connect after a restart.
+    // The limit of wrong passwords for a whole IP address is this many times the limit for one user at that address. The factor is high because of offices.
+    // Among 300 people, a third of the phones may still have an old password, and they all connect after a restart.
     private const int UsersOfAnAddress = 25;
 
-    // A user's limit for all IP addresses together is this many times the limit for one address. The factor is low, because a user's own mistakes come from few
-    // addresses.
+    // The limit of wrong passwords for one user, from all IP addresses together, is this many times the user's limit at one address. The factor is low, because
+    // a user's own mistakes come from few addresses.
     private const int AddressesOfAUser = 4;
 
     /// <summary>
-    /// Each user who has logged in from an address raises the address's limit by this many wrong passwords. Real users mistype passwords, and attackers never
-    /// log in.
+    /// Each user who has logged in from an address raises the address's limit by this many wrong passwords. This leaves room for the typing errors of real
+    /// users. Attackers gain nothing, because they never log in.
     /// </summary>
     public const int ForEachResident = 3;
 
@@ -24,8 +25,8 @@ internal sealed class ThrottleLimits(ThrottleOptions options)
     public const int MostResidents = 100_000;
 
     /// <summary>
-    /// The weight of a failed SCRAM, CRAM-MD5 or APOP login, where a wrong password has the weight 1. The weight is lower because a mail program may keep
-    /// retrying an old password, and with these mechanisms the proxy cannot tell a retry from a new guess.
+    /// How much a failed SCRAM, CRAM-MD5 or APOP login counts. An ordinary wrong password counts as 1. With these mechanisms, the proxy cannot tell a repeated
+    /// password from a new guess. The weight is lower because a mail program may keep retrying an old password.
     /// </summary>
     public const double OfAProof = 0.2;
 
@@ -51,12 +52,12 @@ internal sealed class ThrottleLimits(ThrottleOptions options)
     public double ForgottenByVisitor { get; } = 2 * options.Free / options.Memory.TotalSeconds;
 
     /// <summary>
-    /// How fast the count of wrong passwords for one user at all IP addresses falls, per second. A single address may not guess this fast, so an attacker with
-    /// one address cannot delay the user's logins from other addresses.
+    /// How fast the count of wrong passwords for one user at all IP addresses falls, per second. The count falls faster than a single address is allowed to
+    /// guess. So an attacker with one address cannot delay the user's logins from other addresses.
     /// </summary>
     public double ForgottenByUser { get; } = 3 * options.Free / options.Memory.TotalSeconds;
 
-    /// <summary>How fast an IP address's count of wrong passwords falls, per second, as a fraction of the address's limit.</summary>
+    /// <summary>The fraction of an IP address's limit by which its count of wrong passwords falls each second.</summary>
     public double ForgottenByAddress { get; } = 0.1 / options.Memory.TotalSeconds;
 
     /// <summary>The longest time in seconds that a login attempt may wait.</summary>
@@ -68,8 +69,8 @@ internal sealed class ThrottleLimits(ThrottleOptions options)
     public double Known { get; } = options.Known.TotalSeconds;
 
     /// <summary>
-    /// Returns the seconds between two attempts for a user from one address. The pause grows exponentially. Above twice the allowed number of wrong passwords,
-    /// the pause is the time in which the count falls by one.
+    /// Returns the seconds between two attempts for a user from one address. The pause grows exponentially. Once the count of wrong passwords is more than
+    /// twice the allowed number, each attempt must wait until the count has fallen by one.
     /// </summary>
     /// <param name="beyond">The number of wrong passwords above the allowed number, including this attempt.</param>
     public double VisitorTurn(double beyond, int free, double chance) => beyond > free
@@ -77,14 +78,14 @@ internal sealed class ThrottleLimits(ThrottleOptions options)
         : Backoff.After((int)Math.Ceiling(beyond) - 1, options.FirstDelay, options.LongestDelay, chance).TotalSeconds;
 
     /// <summary>
-    /// Returns the seconds between two attempts for one user from addresses that are new for this user. This pause applies while many addresses guess the
-    /// user's password.
+    /// Returns the pause in seconds between a user's login attempts from new IP addresses. The pause applies while attackers guess this user's password from
+    /// many addresses.
     /// </summary>
     public double NewcomerTurn(double chance) => options.LongestDelay.TotalSeconds * (0.5 + (chance / 2));
 
     /// <summary>
-    /// Returns the delay in seconds for attempts from an address that has sent more than half of its allowed wrong passwords. The delay is at most half a
-    /// second, because the address may belong to an office.
+    /// Returns the delay in seconds for an IP address that has used up more than half of its limit of wrong passwords. The delay is at most half a second,
+    /// because the address may belong to an office.
     /// </summary>
     public double Slowness(double chance) => Math.Min(1, options.FirstDelay.TotalSeconds) * (0.25 + (chance / 4));
 }

@@ -4,8 +4,8 @@ namespace MailProxy.Directory.Pipeline.Throttle;
 public sealed class ThrottleOptions
 {
     /// <summary>
-    /// Number of different wrong passwords that a user may send from one address before delays begin. The limit for one address and all its users together is
-    /// 25 times as high. The limit for one user and all addresses together is 4 times as high.
+    /// Number of different wrong passwords that a user may send from one address before delays begin. One address may send 25 times as many for all users
+    /// together. All addresses together may send 4 times as many for one user.
     /// </summary>
     /// <remarks>Most people have a few passwords and mistype them, so five wrong passwords are normal.</remarks>
     [Range(1, 1_000_000)]
@@ -24,8 +24,8 @@ public sealed class ThrottleOptions
     /// been forgotten (see Memory).
     /// </summary>
     /// <remarks>
-    /// While somebody guesses a user's password from many addresses, the longest delay applies to every address from which the user has not logged in lately.
-    /// The default is short, because the real user may be at such an address.
+    /// The longest delay also applies while somebody guesses a user's password from many addresses. It then affects every address from which the user has not
+    /// logged in lately. The default is short, because the real user may be at such an address.
     /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "90.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan LongestDelay { get; set; } = TimeSpan.FromSeconds(15);
@@ -40,7 +40,7 @@ public sealed class ThrottleOptions
     public TimeSpan Memory { get; set; } = TimeSpan.FromMinutes(15);
 
     /// <summary>How long an address stays known for a user after a login.</summary>
-    /// <remarks>A login from a known address is delayed only because of wrong passwords that were sent for this user from the same address.</remarks>
+    /// <remarks>At a known address, only wrong passwords for this user from this address can delay a login.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "90.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan Known { get; set; } = TimeSpan.FromDays(7);
 

@@ -37,7 +37,8 @@ internal sealed class ThrottledDirectory(
     {
         if (request.IsVouched || request.Proof is { IsVerified: true } || (!_exempt.IsEmpty && _exempt.Contains(request.Client)))
         {
-            // This login is not throttled: either the client was already verified, so it cannot be guessing a password, or its address is exempt.
+            // This login is not throttled, for one of two reasons. Either the client was already verified and so is not guessing a password, or its IP address
+            // is exempt.
             return await Inner.AuthenticateAsync(request, cancellationToken);
         }
 

@@ -1,6 +1,6 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
-/// <summary>Counts the wrong passwords for one user from all addresses where the user has never logged in.</summary>
+/// <summary>Counts the wrong passwords for one user. Only passwords from IP addresses where the user has never logged in are counted.</summary>
 internal sealed class UserRecord
 {
     private readonly Lock _gate = new();

@@ -35,8 +35,8 @@ internal sealed class Visitor
     }
 
     /// <summary>
-    /// Returns true if this address has sent no wrong password for this user yet. If an earlier attempt was refused before its password was checked, the result
-    /// is true only for the same password: real users repeat their password, but attackers try another one.
+    /// Returns true if this address has sent no wrong password for this user yet. There is one more condition if an earlier attempt was refused before its
+    /// password was checked: this attempt must have the same password. Real users repeat their password, but attackers try another one.
     /// </summary>
     public bool IsNew(ulong hash)
     {
@@ -142,7 +142,9 @@ internal sealed class Visitor
         }
     }
 
-    /// <summary>Records a successful login. Returns the number of wrong passwords since the previous login, which count as the user's own mistakes.</summary>
+    /// <summary>
+    /// Records a successful login. Returns the number of wrong passwords since the previous login. These passwords count as the user's own mistakes.
+    /// </summary>
     public int CameIn(double now)
     {
         lock (_gate)

@@ -13,8 +13,8 @@ internal static class AnswerReader
     // codes and tags.
     private const int TextLimit = 300;
 
-    // The maximum lengths of a name and a password in octets. Clients cannot send longer names or passwords either. A password must also fit into the headers
-    // of a response, which have at most 8 KB.
+    // The maximum lengths of a name and a password in octets. Clients cannot send longer names or passwords either. The service's answer has at most 8 KB of
+    // headers, and the password must fit into them.
     private const int NameLimit = 255;
     private const int PasswordLimit = 8_192;
 
@@ -87,7 +87,7 @@ internal static class AnswerReader
             return OfUser("it sent Auth-Port without Auth-Server");
         }
 
-        // The password is read last, so that an error in an earlier header does not leave a password in memory that must be wiped.
+        // The password is read last. So if another header has an error, no password is in memory yet, and none has to be wiped.
         Secret? password = null;
         if (one("Auth-Pass") is { Length: > 0 } given)
         {

@@ -32,7 +32,7 @@ public sealed class HttpAuthOptions
     [Range(typeof(TimeSpan), "00:00:00", "00:02:00")]
     public TimeSpan LongestWait { get; set; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Maximum number of times that a request for one login is repeated while the service answers Auth-Status: WAIT.</summary>
+    /// <summary>How many times the proxy asks again about one login if the service keeps answering Auth-Status: WAIT.</summary>
     /// <remarks>nginx has no such limit.</remarks>
     [Range(0, 100)]
     public int Repeats { get; set; } = 5;

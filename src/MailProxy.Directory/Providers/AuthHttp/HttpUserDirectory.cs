@@ -129,8 +129,8 @@ public sealed class HttpUserDirectory : IDirectoryProvider
         }
     }
 
-    // If the address is an alias, the service returns the users behind the alias. If the service names a store, the address is local, even if its domain is not
-    // configured.
+    // If the address is an alias, the service returns the users behind the alias. If the service names a store, the address counts as local. Its domain then
+    // need not be among the configured domains.
     private LookupResult Found(HttpAnswer.Accepted accepted, string address, string url)
     {
         var names = accepted is { User: { } said, Home: null, Address: null }
@@ -179,7 +179,8 @@ public enum HttpLookUp
     None,
 
     /// <summary>
-    /// The proxy asks the service about each address, with the header <c>Auth-Method: none</c>. nginx sends the same request for SMTP without a login.
+    /// The proxy asks the service about each address, with the header <c>Auth-Method: none</c>. nginx sends the same request for an SMTP client that has not
+    /// logged in.
     /// </summary>
     Auth,
 }

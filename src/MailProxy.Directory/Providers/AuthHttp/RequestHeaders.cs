@@ -62,7 +62,7 @@ internal static class RequestHeaders
         return headers.All;
     }
 
-    /// <summary>Returns the headers with which nginx asks about a mail's recipient if the client has not logged in.</summary>
+    /// <summary>Returns the headers for a request about a recipient. nginx sends the same headers for an SMTP client that has not logged in.</summary>
     public static List<KeyValuePair<string, string>> OfLookUp(string address) => new Builder()
         .Add("Auth-Method", "none")
         .Add("Auth-User", "")

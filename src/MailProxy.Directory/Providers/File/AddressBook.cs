@@ -66,7 +66,7 @@ internal sealed class AddressBook(FileErrors errors, int expected)
 
 /// <param name="Line">The number of the line, from 1, or 0 if the address is not defined yet.</param>
 /// <param name="User">The index of the user in the file, or -1 if the alias belongs to no single user.</param>
-/// <param name="Alias">The position among the user's own aliases, or -1 if the address is the user's name.</param>
+/// <param name="Alias">The position of the address in the user's own list of aliases, or -1 if the address is the user's name.</param>
 internal readonly record struct AddressPlace(int Line, int User = -1, int Alias = -1)
 {
     public string Pointer(string address) => User < 0 ? $"/aliases/{address}" : Alias < 0 ? $"/users/{User}/name" : $"/users/{User}/aliases/{Alias}";

@@ -19,7 +19,7 @@ internal sealed record AddressName(string Local, string Domain)
     // The characters that are allowed in a local part only if it is quoted (RFC 5321 4.1.2).
     private static readonly SearchValues<char> Quoted = SearchValues.Create("<>()[]\\,;:\"@ ");
 
-    /// <summary>The address <c>@domain</c>, which gets the mail for all addresses of the domain that do not exist.</summary>
+    /// <summary>The catch-all address <c>@domain</c>. It gets the mail for all unknown addresses in the domain.</summary>
     public AddressName CatchAll => this with { Local = "" };
 
     /// <summary>This name with its domain in Unicode, or null if the domain has only ASCII letters. Some directories write domains in Unicode.</summary>

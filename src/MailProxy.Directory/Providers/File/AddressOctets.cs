@@ -42,7 +42,7 @@ internal static class AddressOctets
             ? AddressName.ParseDomain(text[1..]) is { } domain ? $"@{domain}" : null
             : AddressName.Parse(text, defaultDomain)?.ToString();
 
-        // The name always fits into the buffer. A domain whose ASCII form (xn--) would be too long stays in Unicode.
+        // The name always fits into the buffer, because a domain stays in Unicode if its ASCII form (xn--) would be too long.
         var length = name is null || !Encoding.UTF8.TryGetBytes(name, octets, out var written) ? 0 : written;
         at = octets[..length].LastIndexOf((byte)'@');
         return length;

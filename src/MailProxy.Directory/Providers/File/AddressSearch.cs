@@ -7,7 +7,9 @@ internal ref struct AddressSearch(Span<byte> octets, string delimiters)
     private readonly Span<byte> _octets = octets;
     private readonly int _at = octets.LastIndexOf((byte)'@');
 
-    /// <summary>Describes, for operators, how the form that was returned last differs from the original address. Empty if they are the same.</summary>
+    /// <summary>
+    /// A text for operators. It says how the most recently returned form differs from the original address, and is empty if they are the same.
+    /// </summary>
     public string How { get; private set; } = "";
 
     private int _step;

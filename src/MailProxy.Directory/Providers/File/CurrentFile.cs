@@ -1,12 +1,14 @@
 namespace MailProxy.Directory.Providers.File;
 
-/// <summary>Keeps the version of the users' file that is in use, and the errors of a newer version that cannot be used.</summary>
+/// <summary>
+/// Holds the version of the users' file that is in use. If a newer version has errors and cannot be used, this class also holds those errors.
+/// </summary>
 /// <param name="read">The version that was already read to check the configuration, or null if the file has not been read yet.</param>
 internal sealed class CurrentFile(string path, string defaultDomain, string delimiters, UserFile? read, ILogger logger, TimeProvider time)
 {
     /// <summary>
-    /// A file that was modified within this time is read again, even if its time stamp is unchanged. Some file systems (FAT) store times in steps of two
-    /// seconds, so two changes may have the same time stamp.
+    /// If the file's last modification is more recent than this, the file is read again, even if its time stamp is unchanged. Some file systems (FAT) store
+    /// times in steps of two seconds, so two changes may have the same time stamp.
     /// </summary>
     private static readonly TimeSpan StampDoubt = TimeSpan.FromSeconds(2);
 

@@ -17,9 +17,9 @@ internal sealed class DomainSet
     public bool HasDomainOf(string name) => name.LastIndexOf('@') is > 0 and var at && at < name.Length - 1 && Contains(name[(at + 1)..]);
 
     /// <summary>
-    /// Returns the user who gets the mail for an address, for directories that know their domains but not their users. If <paramref name="delimiters"/>
-    /// includes a plus sign, a subaddress such as <c>+shop</c> is removed. Other delimiters are ignored, because they can be part of a name, as in
-    /// <c>jean-pierre</c>.
+    /// Returns the user who gets the mail for an address. This method is for directories that know their domains but not their users. If
+    /// <paramref name="delimiters"/> includes a plus sign, a subaddress such as <c>+shop</c> is removed. Other delimiters are ignored, because they can be part
+    /// of a name, as in <c>jean-pierre</c>.
     /// </summary>
     public string UserOf(string address, string delimiters)
     {

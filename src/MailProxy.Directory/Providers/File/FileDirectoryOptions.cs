@@ -16,7 +16,9 @@ public sealed class FileDirectoryOptions
     /// </summary>
     public string DefaultDomain { get; set; } = "";
 
-    /// <summary>The first alias in the file that leads to another domain, or null if there is none. <see cref="Validate"/> must be called first.</summary>
+    /// <summary>
+    /// The first alias in the file that forwards mail to a foreign domain, or null if there is none. <see cref="Validate"/> must be called first.
+    /// </summary>
     internal string? Elsewhere { get; private set; }
 
     /// <summary>
@@ -53,8 +55,8 @@ public sealed class FileDirectoryOptions
     }
 
     /// <summary>
-    /// Returns the file that <see cref="Validate"/> has parsed, so that a starting node need not read the file again. After the first call, the method returns
-    /// null.
+    /// Returns the file that <see cref="Validate"/> has parsed, so that a starting node need not read the file again. Only the first call returns the file;
+    /// later calls return null.
     /// </summary>
     internal UserFile? TakeRead() => Interlocked.Exchange(ref _read, null) is { } read && read.TryGetTarget(out var file) ? file : null;
 }

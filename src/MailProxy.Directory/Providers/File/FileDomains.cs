@@ -77,7 +77,7 @@ internal sealed class FileDomains
         HaveChanged |= forms.Count != Count;
     }
 
-    /// <summary>Adds the errors that concern no single domain: the file has no domains, or the default domain is not among them.</summary>
+    /// <summary>Checks the list of domains as a whole. Adds an error if the file has no domains, or if the default domain is not in the list.</summary>
     /// <param name="root">The location to report for these errors if the file has no list of domains.</param>
     public void JudgeWhole(FileError root, FileErrors errors)
     {

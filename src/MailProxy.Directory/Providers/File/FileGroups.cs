@@ -6,13 +6,13 @@ namespace MailProxy.Directory.Providers.File;
 /// </summary>
 internal sealed class FileGroups
 {
-    /// <summary>The value for a member that is not a valid address. The error for this member has already been reported.</summary>
+    /// <summary>The value that is stored for an alias member whose address is not valid. The error for this member has already been reported.</summary>
     public const int NoMember = int.MinValue;
 
     private readonly List<(int Name, int Line, int First)> _groups = [];
 
-    // Name is the index of the member's address in AddressBook.Names. For a member that is a whole domain or an address in a foreign domain, Name is the
-    // bitwise complement (~) of the index.
+    // Name is the index of the member's address in AddressBook.Names. If the member is a whole domain or a foreign address, Name is the bitwise complement (~)
+    // of that index.
     private readonly List<(int Name, int Line)> _members = [];
 
     public int Count => _groups.Count;

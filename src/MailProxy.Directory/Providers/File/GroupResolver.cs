@@ -17,8 +17,8 @@ internal sealed class GroupResolver(FileErrors errors, AddressBook book, FileGro
     /// </summary>
     public const int MaxDepth = 16;
 
-    // The members of all aliases of the kind Several. For each alias, the list has the number of its members, followed by the index of each member. For a
-    // member in a foreign domain, the list has the complement (~) of its index.
+    // The members of all aliases of the kind AddressKind.Several, one alias after the other. Each alias begins with the number of its members. The index of
+    // each member follows. A member in a foreign domain is stored as the complement (~) of its index.
     private readonly List<int> _several = [];
     private readonly AddressMeaning[] _resolved = new AddressMeaning[groups.Count];
     private readonly byte[] _height = new byte[groups.Count];
@@ -55,7 +55,7 @@ internal sealed class GroupResolver(FileErrors errors, AddressBook book, FileGro
         return [.. _several];
     }
 
-    /// <param name="path">The aliases that led to the current alias, from the first to the last, at most <see cref="MaxDepth"/>.</param>
+    /// <param name="path">The chain of aliases that led to the current alias, outermost first. The chain has at most <see cref="MaxDepth"/> aliases.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private AddressMeaning Resolve(int group, List<int> path)
     {
@@ -199,7 +199,7 @@ internal sealed class GroupResolver(FileErrors errors, AddressBook book, FileGro
 
 internal enum AddressKind
 {
-    /// <summary>An alias in the file has this address as a member, but the file has no user and no alias with this address.</summary>
+    /// <summary>The address appears only as a member of an alias. The file does not define it as a user or an alias.</summary>
     Nobody,
 
     /// <summary>The address is a user's name or one of the user's own aliases. The user gets mail for the address, and can log in with it.</summary>

@@ -7,7 +7,8 @@ internal ref struct JsonEntry
     private readonly ReadOnlyMemory<byte> _json;
 
     // The path to the current value, with one number for each level of nesting. For a value in an object, the number is the offset of the value's name in
-    // _json. For a value in an array, the number is the complement (~) of the value's index, which is negative. Before the first value, the number is 0.
+    // _json. For a value in an array, the number is the complement (~) of the value's index, which is negative. The number is 0 until the first value of its
+    // level has been read.
     private readonly int[] _path;
 
     private Utf8JsonReader _reader;
@@ -41,7 +42,7 @@ internal ref struct JsonEntry
 
     public int Line()
     {
-        // Line ends are counted from the position of the previous call. Counting from the start of the entry would be slow if the entry has a long list.
+        // The count of line ends continues where the previous call stopped. Counting from the start of the entry would be slow if the entry has a long list.
         var at = (int)_reader.TokenStartIndex;
         _line += _json.Span[_counted..at].Count((byte)'\n');
         _counted = at;
@@ -121,7 +122,9 @@ internal ref struct JsonEntry
 
     public void Skip() => _reader.Skip();
 
-    /// <summary>Adds an error about the current value. After the end of an array or object, the error is about the whole array or object.</summary>
+    /// <summary>
+    /// Adds an error about the current value. If the reader has just passed the end of an array or object, the error is about that whole array or object.
+    /// </summary>
     /// <param name="line">The line for the error, or 0 for the line of the current value.</param>
     public void Fail(string message, int line = 0) => Add(Error(message, line));
 

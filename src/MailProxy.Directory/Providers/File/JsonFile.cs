@@ -111,8 +111,8 @@ internal sealed class JsonFile(Stream stream, FileErrors errors, IncrementalHash
         }
     }
 
-    // Reads the next value. If isWhole is false, only the beginning of an array or object is read. Returns false after the last value of the array or object
-    // that is being read.
+    // Reads the next value. If isWhole is false, only the beginning of an array or object is read. Returns false if the enclosing array or object has no more
+    // values.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool Read(bool isWhole, out string? name)
     {
@@ -188,7 +188,8 @@ internal sealed class JsonFile(Stream stream, FileErrors errors, IncrementalHash
         return true;
     }
 
-    // Skips to the end of the current value. Invalid strings must throw here, because later code does not expect an exception from GetString.
+    // Skips to the end of the current value. Strings are validated on the way, so that an invalid string causes its exception here. Later code does not expect
+    // an exception from GetString.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static bool TrySkip(ref Utf8JsonReader reader)
     {

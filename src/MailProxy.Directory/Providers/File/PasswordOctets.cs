@@ -10,8 +10,8 @@ internal sealed class PasswordOctets
     // time.
     private const int PadOctets = 4096;
 
-    // The length of the header before each user's passwords. Two octets hold the offset into the mask. The third octet says whether the user has only a main
-    // password without further data, as nearly all users do.
+    // The length of the header before each user's passwords. Two octets hold the offset into the mask. The third octet marks the usual case: the user has only
+    // a main password, with no further data.
     private const int HeadOctets = sizeof(ushort) + 1;
     private const byte One = 1;
     private const byte Several = 2;
@@ -89,8 +89,8 @@ internal sealed class PasswordOctets
             return new StoredPassword(hash);
         }
 
-        // A password that fails to parse here must be locked, because a file with any other invalid password is rejected. Nobody can log in with a locked
-        // password.
+        // This password cannot be parsed, so it is a locked password. Any other invalid password would have caused the whole file to be rejected. Nobody can
+        // log in with a locked password.
         _ = PasswordLock.IsLocked(stored, mayBeClear: false, out hash);
         return new StoredPassword(hash ?? DefaultDecoy.Value, IsLocked: true);
     }

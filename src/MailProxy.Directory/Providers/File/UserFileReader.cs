@@ -186,7 +186,7 @@ internal sealed class UserFileReader(FileErrors errors, FileDomains domains, str
             entry.Fail("has no \"name\"", line);
         }
 
-        // A user without a valid password is not added, but no other user can take the name.
+        // A user without a valid password is not added. The name is still reserved, so that no other user can take it.
         var passwords = _userPasswords.Finish(ref entry, line, members.Has("password"), isExpired);
         var meaning = passwords.Length == 0 ? default : new AddressMeaning(AddressKind.Login, _users.Count);
         if (name < 0 || !_book.Take(name, meaning, new AddressPlace(nameLine, element)) || passwords.Length == 0)

@@ -161,7 +161,7 @@ internal sealed class UserPasswords
             return octets;
         }
 
-        // A locked password is not an error. After an error, the previous version of the file would stay in use, and the locked user could still log in.
+        // A locked password is not an error. If it were an error, the previous version of the file would stay in use, and the locked user could still log in.
         var text = entry.ToString();
         if (PasswordParser.TryParse(text, out _, out var error) || PasswordLock.IsLocked(text, mayBeClear: false, out _))
         {

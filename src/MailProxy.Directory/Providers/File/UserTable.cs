@@ -11,7 +11,8 @@ internal sealed class UserTable(
     /// <summary>In the list of users on whose behalf a user may log in, this value means "all users".</summary>
     public const int Everybody = -1;
 
-    // This key chooses the user whose hash serves as the decoy for an unknown name (see Decoy). It is secret, so that clients cannot predict the choice.
+    // The password for an unknown name is compared with a real user's hash (see Decoy). This key decides which user that is. The key is secret, so that clients
+    // cannot predict the choice.
     private readonly byte[] _decoyKey = RandomNumberGenerator.GetBytes(32);
 
     // The parsed passwords of users who have logged in. A password is parsed only once, because parsing takes longer than a comparison.
@@ -19,7 +20,7 @@ internal sealed class UserTable(
 
     public int UserCount => users.Length;
 
-    /// <summary>The number of entries in the file's member <c>aliases</c>. Aliases in the users' entries do not count.</summary>
+    /// <summary>The number of aliases in the file's top-level object <c>aliases</c>. Aliases that are listed in a user's entry do not count.</summary>
     public int GroupCount { get; init; }
 
     public int DomainCount => domains.Count;
@@ -78,8 +79,8 @@ internal sealed class UserTable(
     }
 
     /// <summary>
-    /// Returns a decoy hash to compare an unknown user's password with, so that the refusal takes as long as for a real user. The decoy is a real user's hash,
-    /// because the time of a comparison depends on the scheme. The same name always gets the same decoy.
+    /// Returns a decoy hash for an unknown user. The password is compared with this hash, so that the refusal takes as long as for a real user. The decoy is a
+    /// real user's hash, because the time of a comparison depends on the scheme. The same name always gets the same decoy.
     /// </summary>
     public PasswordHash Decoy(string name)
     {
@@ -174,7 +175,7 @@ internal sealed class UserTable(
 /// <summary>A user's data. To save memory, the record has the index of each text, and not the text itself.</summary>
 /// <param name="Home">The index of the text with the store's id, or -1 if the file names no store.</param>
 /// <param name="Attributes">The user's attributes (see <see cref="AttributeOctets"/>), as the index of their text. -1 if the user has none.</param>
-/// <param name="MayActAs">The position of the list of users on whose behalf this user may log in, or -1 if there are none.</param>
+/// <param name="MayActAs">This user may log in on behalf of the users in the list at this position. -1 if there is no such list.</param>
 /// <param name="IsInLetters">
 /// True if the users' file writes the user's domain in Unicode (see <see cref="DomainForms"/>). The stores know each user by the name in the users' file.
 /// </param>

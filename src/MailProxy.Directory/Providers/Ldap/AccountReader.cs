@@ -18,8 +18,8 @@ internal sealed class AccountReader(LdapDirectoryOptions options)
     private static readonly (string Attribute, List<string> Values)[] Locks =
         [("nsAccountLock", []), ("userAccountControl", ["&2"]), (PolicyLock, ["000001010000Z"])];
 
-    // The attributes that show a change of the password. A failed login does not change these attributes. The attribute modifyTimestamp changes with every
-    // change to the entry (RFC 4512 3.4.4).
+    // The attributes that change when the user's password changes. A failed login does not change these attributes. The attribute modifyTimestamp changes with
+    // every change to the entry (RFC 4512 3.4.4).
     private static readonly string[] Changes = ["pwdChangedTime", "pwdLastSet", "krbLastPwdChange", "modifyTimestamp"];
 
     // The values that mean yes. RFC 4517 3.3.3 defines only TRUE, but people also type "yes" and "1".

@@ -5,8 +5,8 @@ namespace MailProxy.Directory.Providers.Ldap;
 
 /// <summary>
 /// Reads the reason for a failed login from Active Directory's error text. The result code gives no reason, because it is 49 for every failed login. Active
-/// Directory gives the state of an account only if the password is right. If an account is locked, Active Directory does not check the password, and always
-/// reports the lock (775).
+/// Directory gives the state of an account only if the password is right. A locked account is the exception: Active Directory reports the lock (775) without
+/// checking the password.
 /// </summary>
 internal static class ActiveDirectoryError
 {

@@ -12,8 +12,8 @@ internal static class BindJudge
     private const int InappropriateAuthentication = 48;
     private const int UnwillingToPerform = 53;
 
-    // 389 Directory Server returns code 53 for a disabled account, but also for problems of the connection or the server. If the server's text contains one of
-    // these words, the account is not disabled.
+    // 389 Directory Server returns code 53 for a disabled account, but also for problems of the connection or the server. If the error text contains one of
+    // these words, code 53 means such a problem, and says nothing about the account.
     private static readonly string[] OfConnection = ["SSF", "secure connection", "restricted", "not allowed", "read-only", "read only", "shutting down"];
 
     /// <summary>Returns the result of the check, or null if the answer says nothing about the user.</summary>
@@ -55,7 +55,7 @@ internal static class BindJudge
 /// <param name="Code">The result code (RFC 4511 4.1.9).</param>
 /// <param name="Text">The server's error text, or an empty text if there is none.</param>
 /// <param name="IsExpired">True if the answer has the control "password expired" (2.16.840.1.113730.3.4.4), as sent by 389 Directory Server.</param>
-/// <param name="Policy">The error in the control for the password policy, or null if there is none.</param>
+/// <param name="Policy">The error that the answer's password policy control reports, or null if there is none.</param>
 internal readonly record struct BindAnswer(int Code, string Text = "", bool IsExpired = false, PolicyError? Policy = null);
 
 /// <summary>

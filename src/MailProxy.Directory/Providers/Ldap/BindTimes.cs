@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Providers.Ldap;
 
 /// <summary>
-/// Remembers how long the LDAP server took for the last password checks. If a login is refused without asking the server, it is delayed for as long as a recent
-/// password check took. A quick refusal could reveal who has an account.
+/// Remembers how long the LDAP server took for the last password checks. The proxy refuses some logins without asking the server. It delays such a refusal by
+/// the duration of a recent password check. A quick refusal could reveal who has an account.
 /// </summary>
 internal sealed class BindTimes
 {
@@ -17,7 +17,9 @@ internal sealed class BindTimes
 
     public void Learn(TimeSpan time) => Volatile.Write(ref _ticks[(Interlocked.Increment(ref _learnt) - 1) % Places], time.Ticks);
 
-    /// <summary>Returns the duration of one of the recent password checks, each in turn, or zero if no delay is needed.</summary>
+    /// <summary>
+    /// Returns the duration of a recent password check, or zero if no delay is needed. Successive calls go through the recent checks in turn.
+    /// </summary>
     public TimeSpan Next()
     {
         var known = Math.Min(Volatile.Read(ref _learnt), Places);

@@ -9,7 +9,9 @@ internal sealed record LdapAccount(
     DirectoryUser User, string Dn, bool IsDisabled, bool IsExpired, IReadOnlyList<string> MayActAs, IReadOnlyList<string> Passwords,
     IReadOnlyList<string> AppPasswords)
 {
-    /// <summary>True if the entry has the server's own mark for disabled accounts, so that the server refuses every login.</summary>
+    /// <summary>
+    /// True if the account is disabled by the LDAP server's own attribute, such as <c>nsAccountLock</c>. The server then refuses every login.
+    /// </summary>
     public bool IsLocked { get; init; }
 
     /// <summary>True if there were so many wrong passwords that the server may refuse even the right password for some time.</summary>

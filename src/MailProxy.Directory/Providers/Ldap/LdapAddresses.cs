@@ -3,7 +3,7 @@ namespace MailProxy.Directory.Providers.Ldap;
 /// <summary>Finds the users behind mail addresses. The methods block, so they must be called on the LDAP provider's own threads.</summary>
 internal sealed class LdapAddresses(LdapDirectoryOptions options, LdapQueries queries, LdapDomains domains, string delimiters, ILogger logger)
 {
-    // The maximum number of groups whose last warning about missing members is remembered. The warning is logged again only if its text changes.
+    // A group's warning about missing members is logged again only if its text changes. The last warning is remembered for at most this many groups.
     private const int Warned = 10_000;
 
     private readonly ConcurrentLru<string, string> _warnings = new(Warned);

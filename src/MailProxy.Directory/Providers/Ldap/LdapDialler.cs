@@ -5,7 +5,7 @@ internal sealed class LdapDialler(LdapDirectoryOptions options, TimeProvider tim
 {
     /// <summary>Connects to a server, begins TLS if it is configured, and logs in with the service account.</summary>
     /// <param name="isForUsers">True if the connection is for checking users' passwords. Such a connection does not log in with the service account.</param>
-    /// <exception cref="LdapFaultException">The connection failed for the reason in the text.</exception>
+    /// <exception cref="LdapFaultException">The connection failed. The exception's message gives the reason.</exception>
     public LdapLink Dial(LdapServerAddress server, bool isForUsers, Deadline deadline)
     {
         var connection = LibLdap.Create(server, deadline.AtMost(options.ConnectTimeout), options.Timeout);

@@ -144,8 +144,8 @@ public sealed class LdapDirectoryOptions
     public int Members { get; set; } = 5000;
 
     /// <summary>
-    /// For mode bind: longest pause before the LDAP server is asked again about the same wrong password of a user. Servers lock an account after a few wrong
-    /// passwords, and the pauses prevent this. If the user's entry changes, the server is asked at once. 0: ask each time.
+    /// For mode bind: if a user repeats the same wrong password, the proxy waits up to this long before it asks the LDAP server again. Without this pause, the
+    /// server would lock the account after a few repetitions. If the user's entry changes, the server is asked at once. 0: ask each time.
     /// </summary>
     /// <remarks>The pause after the first wrong password is 10 min. Each later pause is six times as long as the pause before it, up to this setting.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "7.00:00:00")]

@@ -14,7 +14,9 @@ internal sealed class LdapDomains(LdapDirectoryOptions options, LdapQueries quer
         options.Domains.Select(domain => DomainForms.ToAscii(LowerCase.Of(domain))).ToFrozenSet(StringComparer.Ordinal);
     private readonly ConcurrentLru<string, (bool IsOurs, long At)> _asked = new(Entries);
 
-    /// <summary>Returns false if the settings alone show that the domain is not local. True means that it may be local. The LDAP server is not asked.</summary>
+    /// <summary>
+    /// Checks the domain against the settings, without asking the LDAP server. Returns true if the domain may be local, and false if it is certainly foreign.
+    /// </summary>
     public bool MayBeOurs(LdapName name) => name.Domain.Length == 0 || _listed.Count == 0 || options.DomainFilter.Length > 0 || _listed.Contains(name.Domain);
 
     /// <summary>Returns true if the domain is local. The directory is asked if necessary. A name without a domain counts as local.</summary>

@@ -19,8 +19,8 @@ internal sealed record LdapEntry(string Dn, IReadOnlyDictionary<string, string[]
             string[] these = [.. entry.Attributes[name].GetValues(typeof(byte[])).Select(octets => Encoding.UTF8.GetString((byte[])octets))];
             if (!ValueRange.TryParse(name, out var range))
             {
-                // If a server returns a range of an attribute's values, it also returns the plain attribute with no values. Appending keeps that empty list
-                // from overwriting the range.
+                // A server may return only a range of an attribute's values. It then also returns the same attribute without a range and without values. The
+                // values are appended here, so that this empty list cannot overwrite the range.
                 values[name] = [.. values.GetValueOrDefault(name) ?? [], .. these];
                 continue;
             }
@@ -39,6 +39,6 @@ internal sealed record LdapEntry(string Dn, IReadOnlyDictionary<string, string[]
     public LdapEntry With(string attribute, IEnumerable<string> more) =>
         this with { Values = new Dictionary<string, string[]>(Values, StringComparer.OrdinalIgnoreCase) { [attribute] = [.. this[attribute], .. more] } };
 
-    /// <summary>Returns only the entry's name, and no attributes, because they may contain passwords.</summary>
+    /// <summary>Returns only the entry's name. The attributes are left out, because they may contain passwords.</summary>
     public override string ToString() => Dn;
 }

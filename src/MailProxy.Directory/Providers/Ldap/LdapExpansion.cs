@@ -138,7 +138,7 @@ internal sealed partial class LdapExpansion(
         AddressName.Elsewhere(written.StartsWith("smtp:", StringComparison.OrdinalIgnoreCase) ? written["smtp:".Length..] : written);
 
     // Recognises a distinguished name (RFC 4514 3), such as "uid=alice,dc=example,dc=org". The pattern requires at least two components, because no user is
-    // directly below the root. A mail address cannot match unless it is quoted.
+    // directly below the root. Among mail addresses, only quoted ones can match.
     [GeneratedRegex("^[A-Za-z0-9.-]+=.+,[ ]*[A-Za-z0-9.-]+=")]
     private static partial Regex IsDn();
 }

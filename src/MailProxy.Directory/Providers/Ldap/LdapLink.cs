@@ -10,7 +10,7 @@ internal sealed class LdapLink : IDisposable
     private int _isCut;
 
     /// <param name="connection">The connection of the LDAP library, which is disposed together with this object.</param>
-    /// <param name="limit">The time after which a call is ended by shutting down the connection.</param>
+    /// <param name="limit">The time limit for a call. If a call takes longer, the connection is shut down, which ends the call.</param>
     public LdapLink(LdapConnection connection, TimeProvider time, TimeSpan limit)
     {
         (_connection, _time, _limit) = (connection, time, limit);

@@ -10,7 +10,8 @@ internal sealed record LdapName(string Local, string Domain)
     /// <param name="defaultDomain">The domain that is added to names without a domain, in lower case. Empty if names without a domain are valid.</param>
     public static LdapName? Parse(string text, string defaultDomain)
     {
-        // Without a default domain, "alice" is a valid name. AddressName.Parse accepts it only if its second argument is an empty text, not null.
+        // Without a default domain, "alice" is a valid name. To make AddressName.Parse accept such a name, pass an empty text as the default domain. With null,
+        // it would refuse the name.
         var isBare = defaultDomain.Length == 0 && !text.Contains('@', StringComparison.Ordinal);
         return AddressName.Parse(text, isBare ? "" : defaultDomain.Length == 0 ? null : DomainForms.ToAscii(defaultDomain)) is { } name
             ? new LdapName(name.Local, name.Domain) : null;

@@ -83,7 +83,7 @@ internal sealed class LdapQueries
         return found.Any(entry => entry.Unread.Count > 0) ? [.. found.Select(entry => Complete(entry, deadline))] : found;
     }
 
-    // Gets the missing values of attributes that the server has not returned completely. The setting Members limits the number of values.
+    // If the server returned only some of an attribute's values, this method fetches the rest. The setting Members limits the number of values.
     private LdapEntry Complete(LdapEntry entry, Deadline deadline)
     {
         foreach (var (attribute, first) in entry.Unread)

@@ -4,7 +4,7 @@ namespace MailProxy.Directory.Providers.Ldap;
 /// <param name="deadline">If no thread is free before this time, the request is not sent.</param>
 internal sealed class LdapRequest<T>(Func<Deadline, T> ask, Deadline deadline)
 {
-    // The caller continues on the thread pool, and does not block this LDAP thread.
+    // The caller continues on the thread pool, so that it does not block the LDAP provider's thread.
     private readonly TaskCompletionSource<T> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _isDropped;
 
