@@ -9,7 +9,8 @@ public sealed class SealedSecret
     private const int NonceOctets = 12;
     private const int TagOctets = 16;
 
-    // Only this process knows this key. A client's password alone would not protect the secret, because passwords can be guessed.
+    // Secrets are encrypted with both the client's password and this key, which only this process knows. The password alone would not protect the secret,
+    // because passwords can be guessed.
     private static readonly byte[] Key = RandomNumberGenerator.GetBytes(32);
 
     private readonly byte[] _sealed;

@@ -17,7 +17,7 @@ internal static class ServiceHttp
             MaxConnectionsPerServer = connections,
             ConnectTimeout = timeout,
 
-            // A connection is replaced after this time, because the addresses of a host name may change.
+            // A connection is replaced after this time, because the host name may point to another IP address by then.
             PooledConnectionLifetime = TimeSpan.FromMinutes(2),
 
             // nginx closes idle connections after 75 s, so the proxy closes them earlier. If a server has already closed a connection (Apache: after 5 s), the

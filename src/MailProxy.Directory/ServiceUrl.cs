@@ -6,7 +6,7 @@ namespace MailProxy.Directory;
 /// user's data may be the cause.
 /// </summary>
 /// <param name="name">The URL as log lines show it, without secrets.</param>
-/// <param name="problem">The reason why the URL cannot be used yet, or null if it can.</param>
+/// <param name="problem">The reason why the URL cannot be used at the start, or null if it can be used at once.</param>
 internal class ServiceUrl(Uri url, string name, TimeSpan shortestPause, TimeSpan longestPause, TimeProvider time, string? problem = null)
 {
     private const int Several = 3;
@@ -27,7 +27,7 @@ internal class ServiceUrl(Uri url, string name, TimeSpan shortestPause, TimeSpan
     /// <summary>The last failure, or null if the URL works.</summary>
     public string? Problem => _problem;
 
-    /// <summary>True if the URL fails for all users. False if only the requests for one user fail.</summary>
+    /// <summary>True if the URL counts as down: it cannot be reached, or requests for three different users have failed.</summary>
     public bool IsDown => _isDown;
 
     /// <summary>The timestamp at which the pause after the last failure ends.</summary>

@@ -22,7 +22,7 @@ public static class UserDirectoryFactory
         options.PassOn();
         var directory = Unguarded(options, loggers, time);
 
-        // The static provider is only for tests and benchmarks, so its wrong passwords are not counted.
+        // Wrong passwords are not counted with the static provider, because that provider is only for tests and benchmarks.
         return new ChallengingDirectory(directory is StaticUserDirectory ? directory : Guarded(), options.Challenge);
 
         IDirectoryProvider Guarded()

@@ -30,7 +30,7 @@ internal sealed class WorkerThreads<T> : IAsyncDisposable
         }
         catch (InvalidOperationException)
         {
-            // The queue was disposed: ObjectDisposedException is derived from InvalidOperationException.
+            // The queue was disposed. This block also catches ObjectDisposedException, which is derived from InvalidOperationException.
             return false;
         }
     }

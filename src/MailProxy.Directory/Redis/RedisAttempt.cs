@@ -6,7 +6,7 @@ namespace MailProxy.Directory.Redis;
 /// <param name="keys">The keys, in the order in which <see cref="RedisThrottleScripts"/> lists them.</param>
 /// <param name="limits">The limits, in the order in which <see cref="RedisThrottleScripts"/> lists them.</param>
 /// <param name="clock">The clock for tests, or null for the clock of the Redis server.</param>
-/// <param name="weight">The amount to add to the count for this user and address if the password is wrong.</param>
+/// <param name="weight">How much a wrong password adds to the failure count for this user at this IP address.</param>
 internal sealed class RedisAttempt(RedisLink link, RedisKey[] keys, RedisValue[] limits, TimeProvider? clock, int guess, bool hasAddress, double weight) :
     ISharedAttempt
 {

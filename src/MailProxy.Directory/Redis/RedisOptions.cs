@@ -9,8 +9,8 @@ public sealed class RedisOptions
     private const int ShortestKey = 32;
 
     /// <summary>
-    /// One server that speaks the Redis protocol (Redis, Valkey) and its replicas, each as host or host:port (6379). Clusters are not supported. Empty: each
-    /// proxy counts wrong passwords and sessions by itself.
+    /// Addresses of one Redis or Valkey server and of its replicas, each as host or host:port. The default port is 6379. Clusters are not supported. Empty:
+    /// each proxy counts wrong passwords and sessions by itself.
     /// </summary>
     public List<string> Servers { get; set; } = [];
 

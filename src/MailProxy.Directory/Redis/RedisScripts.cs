@@ -18,8 +18,8 @@ internal static class RedisScripts
     /// address.
     /// </summary>
     /// <remarks>
-    /// KEYS: the user's sessions, and the user's sessions from one address. ARGV: the session, its lifetime without a renewal, the user's limit, the user's
-    /// limit at one address, and 1 if sessions at the address are counted. A limit of 0 means "no limit".
+    /// KEYS: (1) all sessions of the user, (2) the user's sessions from the client's IP address. ARGV: (1) the session, (2) its lifetime if it is not renewed,
+    /// (3) the limit for the first key, (4) the limit for the second key, (5) 1 if the second key is used. A limit of 0 means "no limit".
     /// </remarks>
     public const string Enter = """
         local time = redis.call('TIME')

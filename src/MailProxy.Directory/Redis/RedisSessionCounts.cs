@@ -12,7 +12,7 @@ public sealed class RedisSessionCounts : IAsyncDisposable
     // The time between two renewals. A session expires only if three renewals in a row fail.
     private static readonly TimeSpan SweepPeriod = Lease / 3;
 
-    // The maximum number of sessions that are renewed at the same time, so that logins do not have to wait.
+    // Sessions are renewed in batches of at most this size, so that a login's request to Redis does not wait behind all the renewals.
     private const int Batch = 256;
 
     private readonly Lock _gate = new();
@@ -31,7 +31,7 @@ public sealed class RedisSessionCounts : IAsyncDisposable
     }
 
     /// <summary>Adds a session. If Redis cannot be reached, the method returns null, and the next renewal adds the session.</summary>
-    /// <param name="address">The client's address in any form. Null if the sessions from an address are not counted.</param>
+    /// <param name="address">The client's IP address, as text in any format. Null if sessions are not counted by IP address.</param>
     /// <param name="perUser">The maximum number of sessions of the user, or 0 for no limit.</param>
     /// <param name="perUserAndAddress">The maximum number of sessions of the user from one address, or 0 for no limit.</param>
     public async ValueTask<RedisCap?> EnterAsync(ulong session, string user, string? address, int perUser, int perUserAndAddress)

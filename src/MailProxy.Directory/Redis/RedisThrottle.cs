@@ -44,7 +44,7 @@ internal sealed class RedisThrottle : ISharedThrottle
 
     private static string NameOf(ClientPrefix prefix) => string.Create(CultureInfo.InvariantCulture, $"{(prefix.IsV6 ? 6 : 4)}:{prefix.Prefix:x}");
 
-    // A count expires in Redis after four times ThrottleOptions.Memory, because it has fallen to zero by then.
+    // A count's lifetime in Redis is four times ThrottleOptions.Memory. Counts decrease over time, and have reached zero by then.
     private static long Kept(ThrottleOptions options) => 4 * Milliseconds(options.Memory);
 
     private static long Milliseconds(TimeSpan span) => Math.Max(1, (long)span.TotalMilliseconds);

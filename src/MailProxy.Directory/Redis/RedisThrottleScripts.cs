@@ -2,11 +2,11 @@ namespace MailProxy.Directory.Redis;
 
 // mailproxy:visitor:H   a hash for a user at one address:
 //                       n = the count of wrong passwords, at = the time of this count, turn = the earliest time of the next attempt,
-//                       p0 to p7 = bits of the last wrong passwords, i = how many wrong passwords there were in all,
-//                       own = how many there were since the user's last login, in = the time of that login,
+//                       p0 to p7 = bits of the last wrong passwords, i = the total number of wrong passwords,
+//                       own = the number of wrong passwords since the user's last login, in = the time of that login,
 //                       back = a password that was refused without being checked
 // mailproxy:trying:H    a sorted set with the passwords that are being checked for a user at one address;
-//                       "w" before a password = its attempt must wait, score = the time when the password is removed
+//                       the prefix "w" marks a password whose attempt must wait; the score is the time when the entry expires
 // mailproxy:from:H      a hash for an address: n, at and turn as above, r = the number of users who logged in from there,
 //                       t = the number of running attempts, tt = the time when the last one began
 // mailproxy:guessed:H   a hash for a user at all addresses: n, at, turn, t and tt as above,
@@ -14,15 +14,15 @@ namespace MailProxy.Directory.Redis;
 // mailproxy:pardon:H    the time when an operator unblocked a user or an address
 
 // The parameters of Turn, Failed, CameIn and Ended:
-// KEYS      visitor, trying, from, guessed, the pardon of the user, the pardon of the address
+// KEYS      visitor, trying, from, guessed, pardon (for the user), pardon (for the address)
 // ARGV 1    the bits of the password's hash
 //      2    1 if the client has an address
 //      3    1 if this node knows that the user has logged in from this address
 //      4    a random number from 0 to 1
 //      5    1 if the attempt is counted as running
-//      6-17 the limits, in the order of RedisThrottle
-//      18   the time, or an empty text for the server's clock
-//      19   the number that a wrong password adds to the count for this user and address
+//      6-17 the limits, in the order in which RedisThrottle's constructor lists them
+//      18   the current time, or an empty text to use the Redis server's clock
+//      19   how much a wrong password adds to the count n in the key "visitor"
 
 /// <summary>
 /// Lua scripts for Redis 5 and later. The scripts limit wrong passwords by the same rules as <see cref="MailProxy.Directory.Pipeline.Throttle.LoginThrottle"/>.
@@ -69,8 +69,8 @@ internal static class RedisThrottleScripts
         """;
 
     /// <summary>
-    /// Begins an attempt. Returns four numbers: the reason for a refusal (0 if the attempt is allowed), the milliseconds to wait, whether the caller must ask
-    /// again after the wait, and whether the attempt is counted as running.
+    /// Begins an attempt. Returns four numbers. The first is the reason for a refusal, or 0 if the attempt is allowed. The second is the time to wait, in
+    /// milliseconds. The third is 1 if the caller must ask again after the wait. The fourth is 1 if the attempt is counted as running.
     /// </summary>
     public const string Turn = Common + """
         local chance = tonumber(ARGV[4])
@@ -188,7 +188,8 @@ internal static class RedisThrottleScripts
 
     /// <summary>Forgets the wrong passwords that were counted for a user or an address, because an operator asked for it.</summary>
     /// <remarks>
-    /// KEYS: the key for the time of the operator's request, and the key of the count. ARGV: how long the request is remembered, in milliseconds.
+    /// KEYS: (1) the key that records when the operator unblocked the user or address, (2) the count to clear. ARGV: the lifetime of the first key, in
+    /// milliseconds.
     /// </remarks>
     public const string Pardon = """
         local time = redis.call('TIME')

@@ -1,7 +1,8 @@
 namespace MailProxy.Directory.Scram;
 
 /// <summary>
-/// The settings in the section <c>Directory:Challenge</c>: the made-up salt and rounds that SCRAM clients get for users who have no SCRAM keys or do not exist.
+/// The settings in the section <c>Directory:Challenge</c>: how the proxy makes up a salt and a number of rounds for SCRAM. A client gets made-up values if its
+/// user has no SCRAM keys or does not exist.
 /// </summary>
 public sealed class ChallengeOptions
 {
@@ -14,8 +15,8 @@ public sealed class ChallengeOptions
     public int Rounds { get; set; } = 4_096;
 
     /// <summary>
-    /// File with at least 32 random bytes, the same on all proxies. Not set: each proxy makes random bytes of its own. The salt of a user that does not exist
-    /// then differs between proxies.
+    /// File with at least 32 random bytes, from which the proxy makes up salts for unknown users. Use the same file on all proxies. Not set: each proxy uses
+    /// random bytes of its own, so the salt of an unknown user differs between proxies.
     /// </summary>
     public string? KeyFile { get; set; }
 

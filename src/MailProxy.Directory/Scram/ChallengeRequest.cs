@@ -5,8 +5,7 @@ namespace MailProxy.Directory.Scram;
 public sealed record ChallengeRequest(string UserName, string Scheme, string Protocol, IPEndPoint? Client);
 
 /// <param name="Parameters">
-/// The user's salt and rounds, or null if a provider finds no SCRAM keys. If a provider returns null, <see cref="ChallengingDirectory"/> adds a salt and
-/// rounds.
+/// The user's salt and rounds, or null if a provider finds no SCRAM keys. <see cref="ChallengingDirectory"/> replaces null with a made-up salt and rounds.
 /// </param>
 /// <param name="UserName">
 /// The canonical form of the name, in lower case and with its domain. Null if the name is not valid. The canonical name is returned even if the user does not
@@ -14,6 +13,6 @@ public sealed record ChallengeRequest(string UserName, string Scheme, string Pro
 /// </param>
 public sealed record ChallengeResult(ChallengeOutcome Outcome, ScramParameters? Parameters = null, string? UserName = null, string Detail = "");
 
-/// <summary>The data from which a SCRAM client derives the user's keys, together with the password (RFC 5802 5.1).</summary>
+/// <summary>The salt and the rounds. A SCRAM client derives the user's keys from these values and the password (RFC 5802 5.1).</summary>
 /// <param name="Salt">Random octets, which are not secret.</param>
 public sealed record ScramParameters(ReadOnlyMemory<byte> Salt, int Rounds);

@@ -12,9 +12,7 @@ internal sealed class ChallengingDirectory : DelegatingDirectory
     private readonly byte[] _key;
     private readonly int _rounds;
 
-    /// <param name="directory">
-    /// The directory that is asked first, which must not be started yet. The directory is disposed together with the new object.
-    /// </param>
+    /// <param name="directory">The directory to wrap. It must not have been started yet. Disposing the wrapper also disposes this directory.</param>
     /// <exception cref="ArgumentException">The file with the secret key cannot be read.</exception>
     public ChallengingDirectory(IDirectoryProvider directory, ChallengeOptions options)
         : base(directory)
@@ -29,7 +27,7 @@ internal sealed class ChallengingDirectory : DelegatingDirectory
         ArgumentNullException.ThrowIfNull(request);
         var result = await Inner.ChallengeAsync(request, cancellationToken);
 
-        // A salt is computed for every name, even if it is not needed, so that the answer always takes the same time.
+        // A made-up salt is computed even for a user who has a stored salt, so that the answer always takes the same time.
         var made = new ScramParameters(SaltOf(result.UserName ?? request.UserName, request.Scheme), _rounds);
         return result.Outcome == ChallengeOutcome.TemporarilyUnavailable ? result : result with { Parameters = result.Parameters ?? made };
     }

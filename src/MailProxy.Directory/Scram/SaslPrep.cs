@@ -2,8 +2,8 @@ namespace MailProxy.Directory.Scram;
 
 /// <summary>
 /// Prepares a password for SCRAM in the same way as the client (SASLprep, RFC 4013 2.1). All kinds of blanks become spaces, and invisible characters are
-/// removed. A stored password must already have the Unicode form NFKC (2.2), because .NET can convert it only with the library ICU. Characters that SASLprep
-/// forbids are accepted.
+/// removed. The password is not normalized (RFC 4013 2.2), because .NET needs the library ICU for that. So a stored password must already be in the Unicode
+/// form NFKC. Characters that SASLprep forbids are accepted.
 /// </summary>
 internal static class SaslPrep
 {

@@ -27,7 +27,7 @@ internal static class StoredKeys
 }
 
 /// <summary>
-/// The result of a <see cref="ChallengeRequest"/>. Except for TemporarilyUnavailable, all results look the same to clients, so that they cannot find out who
+/// The result of a <see cref="ChallengeRequest"/>. Except for TemporarilyUnavailable, all results look the same to a client. So a client cannot find out who
 /// has an account.
 /// </summary>
 public enum ChallengeOutcome
@@ -35,8 +35,8 @@ public enum ChallengeOutcome
     Found,
 
     /// <summary>
-    /// The directory returns no SCRAM keys: the user has none, the directory does not reveal them, or the password is stored in clear. No other provider is
-    /// asked. From a password in clear, the proxy can compute the keys for any salt.
+    /// The directory returns no SCRAM keys, and no other provider is asked. Either the user has no keys, or the directory does not reveal them, or the password
+    /// is stored in clear. In the last case SCRAM still works, because the proxy can compute the keys from the password.
     /// </summary>
     NoKeys,
 

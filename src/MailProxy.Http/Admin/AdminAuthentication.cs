@@ -3,7 +3,7 @@ namespace MailProxy.Http.Admin;
 /// <summary>If an admin token is configured, refuses requests without it. Client certificates were already checked in the TLS handshake.</summary>
 /// <param name="readToken">Returns the token for read-only access; null if there is none.</param>
 /// <param name="isOpen">True if programs on this machine need no token, except for paths under <c>/v1/</c>.</param>
-/// <param name="console">Signs people in to the web console; null if the node has none.</param>
+/// <param name="console">Signs people in to the web console; null if the node has no console.</param>
 internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminToken?> readToken, bool isOpen, ConsoleSignIn? console, ILogger logger)
 {
     // The scheme of the Authorization header (RFC 6750 2.1).
@@ -63,13 +63,14 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
     private static bool IsRight(AdminToken? expected, string header) =>
         expected is not null && header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) && expected.Is(header[Scheme.Length..].Trim());
 
-    // Detects cross-site requests (CSRF) by the Origin header. A page from any site can make the browser send a request with the user's client certificate, or
-    // from this machine's address.
+    // Detects cross-site requests (CSRF) by the Origin header. Any website can make the user's browser send a request. Such a request would look trustworthy:
+    // it may carry the user's client certificate, or come from this machine.
     private static bool IsFromForeignPage(HttpContext context) =>
         context.Request.Headers.Origin.ToString() is { Length: > 0 } origin
         && !origin.EndsWith($"://{context.Request.SentHost().Value}", StringComparison.OrdinalIgnoreCase);
 
-    // The Host header must also name this machine. This prevents DNS rebinding, in which another site points its own host name at the loopback address.
+    // The client must have a loopback address, and the Host header must name this machine. Checking the header prevents DNS rebinding, in which a website
+    // points its own host name at the loopback address.
     private static bool IsFromThisMachine(HttpContext context) =>
         context.Connection.RemoteIpAddress is { } client && IPAddress.IsLoopback(client) && context.Request.SentHost().Host is var host
         && (host == "localhost" || (IPAddress.TryParse(host.Trim('[', ']'), out var address) && IPAddress.IsLoopback(address)));

@@ -66,8 +66,8 @@ public sealed class AdminClient : IDisposable
         SendAsync(HttpMethod.Get, node, "/v1/logins", AdminJson.Default.AdminLogins, cancellationToken);
 
     /// <summary>
-    /// Streams a node's trace of the logins of a user or a client address, and calls <paramref name="tell"/> for each line. Returns null if the node ended the
-    /// trace normally, and otherwise the reason for the failure.
+    /// Asks a node to trace the logins of a user, or the logins from an IP address. Calls <paramref name="tell"/> for each line of the trace. Returns null if
+    /// the node ended the trace normally, and otherwise the reason for the failure.
     /// </summary>
     public async Task<string?> TraceAsync(
         Uri node, string? user, string? client, int seconds, Action<AdminTraceLine> tell, CancellationToken cancellationToken)

@@ -25,7 +25,10 @@ internal sealed class LdapServer(LdapServerAddress address, LdapDialler dialler,
     /// <summary>The reason why the server is not used at the moment, or null if it is used.</summary>
     public string? Problem => Volatile.Read(ref _problem);
 
-    /// <summary>Sends a request. Searches and checks of users' passwords have separate connections, because only searches use the service account.</summary>
+    /// <summary>
+    /// Sends a request. Password checks do not share connections with searches, because a search runs as the service account, and a password check logs in as
+    /// the user.
+    /// </summary>
     public T Ask<T>(bool asUser, Deadline deadline, Func<LdapConnection, T> question)
     {
         var links = asUser ? _binding : _searching;
@@ -109,7 +112,8 @@ internal sealed class LdapServer(LdapServerAddress address, LdapDialler dialler,
             }
             else
             {
-                // After a time-out the connection is closed, because the next request could otherwise get the late answer.
+                // After a time-out the connection is closed, because the answer may still arrive. The next request on this connection could mistake that answer
+                // for its own.
                 link.Dispose();
             }
 

@@ -5,7 +5,7 @@ namespace MailProxy.Directory.Providers.Ldap;
 /// <param name="Port">The port. The default is 636 with TLS and 389 without TLS.</param>
 internal sealed record LdapServerAddress(string Host, int Port, bool IsTls)
 {
-    /// <summary>True if the server is on this machine, so that passwords without TLS cross no network.</summary>
+    /// <summary>True if the server is on this machine. Passwords then never cross a network, even if TLS is off.</summary>
     public bool IsLoopback { get; private init; }
 
     public override string ToString() => $"{(IsTls ? "ldaps" : "ldap")}://{Host}:{Port}";

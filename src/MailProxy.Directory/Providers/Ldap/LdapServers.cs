@@ -8,7 +8,7 @@ internal sealed class LdapServers(IReadOnlyList<LdapServer> servers)
 {
     public IReadOnlyList<LdapServer> All => servers;
 
-    /// <summary>The problems of the servers that are not used at the moment, or null if all servers are used.</summary>
+    /// <summary>The reasons why some servers are out of use at the moment, or null if all servers are in use.</summary>
     public string? Problems
     {
         get

@@ -3,9 +3,9 @@ using System.Reflection;
 namespace MailProxy.Directory.Providers.Ldap;
 
 /// <summary>
-/// Finds the socket of an LDAP connection, so that a search that hangs can be aborted by shutting the socket down. The library's own timeouts do not work:
-/// System.DirectoryServices.Protocols passes two ints to libldap, which expects two longs. The descriptor is duplicated (dup(2)), because the original's number
-/// may be reused for another connection.
+/// Finds the socket of an LDAP connection. Shutting this socket down aborts a search that hangs. The library's own timeouts do not work:
+/// System.DirectoryServices.Protocols passes two ints to libldap, which expects two longs. This class works with a copy of the socket's descriptor (dup(2)).
+/// After the original descriptor is closed, another connection may get the same number.
 /// </summary>
 internal static class LdapSocket
 {

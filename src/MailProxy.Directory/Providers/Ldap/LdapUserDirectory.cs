@@ -1,12 +1,13 @@
 namespace MailProxy.Directory.Providers.Ldap;
 
 /// <summary>
-/// Finds users in an LDAP directory, which docs/directory.md describes. The calls of the LDAP library block, so they run on dedicated threads. All waits,
-/// queues and connections have limits in <see cref="LdapDirectoryOptions"/>. If an answer is unclear, the login fails with a temporary fault.
+/// Finds users in an LDAP directory (see docs/directory.md). The calls of the LDAP library block, so they run on dedicated threads. All waits, queues and
+/// connections have limits in <see cref="LdapDirectoryOptions"/>. If an answer is unclear, the login fails with a temporary fault.
 /// </summary>
 public sealed class LdapUserDirectory : IDirectoryProvider
 {
-    // This encoding throws for invalid UTF-8. If .NET replaced the invalid octets, the server would get a different password.
+    // This encoding throws for invalid UTF-8. The default encoding would replace invalid octets, and the LDAP server would then get a password that the client
+    // did not send.
     private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
 
     private readonly LdapDirectoryOptions _options;
@@ -200,7 +201,7 @@ public sealed class LdapUserDirectory : IDirectoryProvider
     }
 
     // Finds a user without checking a password. This happens when another provider has already verified the user's token, or when an operator asks about the
-    // user. An expired password matters only for the operator's question, because a login with a token does not use the password.
+    // user. Only the operator is told if the password has expired. A login with a token does not use the password, so it still succeeds.
     private async Task<AuthenticationResult> AnswerVouchedAsync(LdapParts parts, AuthenticationRequest request, CancellationToken cancellationToken)
     {
         var account = LdapName.Parse(request.AuthenticationId, _options.DefaultDomain) is { } name && parts.Domains.MayBeOurs(name)
@@ -241,7 +242,10 @@ public sealed class LdapUserDirectory : IDirectoryProvider
         return (account, verdict);
     }
 
-    /// <summary>The password is always compared first, because a quick answer could reveal that an account is unknown or disabled.</summary>
+    /// <summary>
+    /// Compares the client's password with the stored passwords. A comparison is made even for an unknown or disabled account, because a quick refusal would
+    /// reveal the account's state.
+    /// </summary>
     private async Task<BindVerdict> CompareAsync(AuthenticationRequest request, LdapAccount? account, CancellationToken cancellationToken)
     {
         var stored = account is null
@@ -281,7 +285,8 @@ public sealed class LdapUserDirectory : IDirectoryProvider
             }
         }
 
-        // If a stored password cannot be read, it may be the one that the user entered. The result is then a temporary fault, and not "wrong password".
+        // No password has matched. But if one of the stored passwords cannot be parsed, the user may have entered exactly that password. The result is then a
+        // temporary fault, and not "wrong password".
         return stored.Problem is null
             ? new BindVerdict(
                 AuthenticationOutcome.WrongPassword,
@@ -329,7 +334,7 @@ public sealed class LdapUserDirectory : IDirectoryProvider
             return new AuthenticationResult(AuthenticationOutcome.Authenticated, owner.User, verdict.Detail);
         }
 
-        // The answer is the same whether or not the other user exists, so that nobody can find out who has an account.
+        // The client wants to act as another user. The refusal is the same whether or not that user exists, so that nobody can find out who has an account.
         if (other is null || !owner.MayBe(other))
         {
             return new AuthenticationResult(AuthenticationOutcome.NotAuthorized, Detail: $"{owner.User.Name} may not act as the requested user");

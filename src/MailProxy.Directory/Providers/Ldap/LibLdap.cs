@@ -7,7 +7,7 @@ namespace MailProxy.Directory.Providers.Ldap;
 /// </summary>
 internal static class LibLdap
 {
-    /// <summary>The library's name for <see cref="DllImportAttribute"/>, without a version.</summary>
+    /// <summary>The name of the library in each <see cref="DllImportAttribute"/>. The name has no version number.</summary>
     public const string Name = "libldap";
 
     // Constants of ldap.h: LDAP_OPT_X_TLS_DEMAND and LDAP_OPT_X_TLS_PROTOCOL_TLS1_2.
@@ -60,7 +60,7 @@ internal static class LibLdap
         }
     }
 
-    /// <summary>Makes a connection trust only the CAs in a PEM file. The change takes effect with the next TLS context that is created.</summary>
+    /// <summary>Makes a connection trust only the CAs in a PEM file. The change takes effect when libldap next creates a TLS context.</summary>
     public static void Trust(nint handle, string authorities) => Check(Option.AuthoritiesFile, SetOption(handle, Option.AuthoritiesFile, authorities));
 
     /// <summary>Returns the descriptor of the connection's socket, or a negative number if the connection is not open.</summary>

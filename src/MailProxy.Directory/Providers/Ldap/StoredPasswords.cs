@@ -6,14 +6,14 @@ namespace MailProxy.Directory.Providers.Ldap;
 /// <param name="Problem">
 /// The reason why some of the passwords cannot be used, or null if all of them can be used. The reason contains no part of a password.
 /// </param>
-/// <param name="HasLocked">True if one of the passwords has a mark, such as "!", with which an administrator locked the account.</param>
+/// <param name="HasLocked">True if an administrator has locked one of the passwords by putting a mark such as "!" before it.</param>
 internal sealed record StoredPasswords(IReadOnlyList<StoredPassword> All, string? Problem, bool HasLocked = false)
 {
     /// <summary>At most this many passwords of a user are tried at a login. Each of them can take half a second of CPU time.</summary>
     public const int MaxValues = 16;
 
     /// <summary>Reads the passwords. A value without a scheme is a password in clear (RFC 4519 2.41 and RFC 2307 5.3).</summary>
-    /// <param name="labelled">The values of the attribute for application passwords. Each value has a label and protocols before the password.</param>
+    /// <param name="labelled">The values of the attribute for application passwords. Each value has the form <c>label:protocols:hash</c>.</param>
     public static StoredPasswords Parse(IReadOnlyList<string> values, IReadOnlyList<string> labelled)
     {
         var count = values.Count + labelled.Count;

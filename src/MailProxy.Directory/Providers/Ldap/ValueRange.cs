@@ -6,13 +6,13 @@ namespace MailProxy.Directory.Providers.Ldap;
 /// An attribute name with a range, such as <c>member;range=0-1499</c>. If an attribute has more than 1,500 values, Active Directory returns them in parts, and
 /// adds each part's range to the attribute's name.
 /// </summary>
-/// <param name="Attribute">The name of the attribute without the positions.</param>
-/// <param name="Next">The position of the next value, or null if this was the last part.</param>
+/// <param name="Attribute">The name of the attribute without the range, such as <c>member</c>.</param>
+/// <param name="Next">The index of the first value in the next part, or null if this is the last part.</param>
 internal readonly record struct ValueRange(string Attribute, int? Next)
 {
     private const string Option = ";range=";
 
-    /// <summary>Reads the name of an attribute. Returns false if the name contains no positions.</summary>
+    /// <summary>Reads the name of an attribute. Returns false if the name has no range such as <c>;range=0-1499</c>.</summary>
     public static bool TryParse(string description, out ValueRange range)
     {
         range = default;
@@ -39,7 +39,7 @@ internal readonly record struct ValueRange(string Attribute, int? Next)
 
     public static string From(string attribute, int first) => string.Create(CultureInfo.InvariantCulture, $"{attribute}{Option}{first}-*");
 
-    // The largest int is not accepted, because the next position must be an int as well.
+    // int.MaxValue is refused, because the next range begins at this number plus 1, which would overflow.
     private static bool TryNumber(string text, out int number) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number) && number < int.MaxValue;
 }

@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Providers.Ldap;
 
 /// <summary>
-/// Remembers wrong passwords, so that a phone that keeps retrying an old password does not make the LDAP server lock the account. A wrong password is sent to
-/// the server again only after the user's entry has changed, or after a pause that grows with each refusal.
+/// Remembers the passwords that the LDAP server has refused. Otherwise a phone that keeps retrying an old password would make the server lock the account. A
+/// refused password is sent to the server again only after a pause, which grows with each refusal. A change of the user's LDAP entry ends the pause.
 /// </summary>
 /// <param name="longest">The longest pause before a wrong password is sent again, or zero if passwords are always sent.</param>
 internal sealed class WrongPasswords(TimeSpan longest, TimeProvider time)
@@ -11,14 +11,14 @@ internal sealed class WrongPasswords(TimeSpan longest, TimeProvider time)
     private const int Entries = 50_000;
 
     // Each pause is six times as long as the previous pause: 10 minutes, an hour, 6 hours, a day. Active Directory locks an account after several failures
-    // within half an hour. With these pauses, it gets the same wrong password only twice in half an hour.
+    // within half an hour. With these pauses, Active Directory gets the same wrong password at most twice in half an hour.
     private const int Growth = 6;
 
     // While an account is locked, a server may refuse even the right password. The first pause is short, so that the user can log in soon after the account is
     // unlocked.
     private static readonly TimeSpan First = TimeSpan.FromMinutes(10);
 
-    // Only this process knows this key, so nobody else can use a copy of the remembered hashes.
+    // Passwords are remembered as hashes that are made with this key. Only this process knows the key, so the hashes are useless to anybody who copies them.
     private readonly byte[] _key = RandomNumberGenerator.GetBytes(32);
     private readonly ConcurrentLru<string, (string User, long At, int Refusals)> _known = new(Entries);
 
@@ -38,8 +38,8 @@ internal sealed class WrongPasswords(TimeSpan longest, TimeProvider time)
         var key = KeyOf(account, password);
         var isKnown = _known.TryGet(key, out var known);
 
-        // If the password was right before and the user's entry has not changed, a refusal is not remembered. The password is probably still right, and the
-        // server refuses it for another reason, for example because the account is locked.
+        // One kind of refusal is not remembered: the server has accepted this password before, and the user's LDAP entry has not changed since. The password is
+        // then probably still right. The server refuses it for another reason, for example because the account is locked.
         if (!isWrong || !isKnown || known.Refusals > 0)
         {
             _known.AddOrUpdate(key, (account.User.Name, time.GetTimestamp(), isWrong ? known.Refusals + 1 : 0));
@@ -65,8 +65,8 @@ internal sealed class WrongPasswords(TimeSpan longest, TimeProvider time)
             return TimeSpan.Zero;
         }
 
-        // The pause does not grow if the server does not report when an entry changes. Otherwise a user whose new password was refused before it was set would
-        // have to wait a long time.
+        // The pause grows only if the server reports when the user's LDAP entry last changed. Without that time, the proxy cannot notice a password change. A
+        // user may try a new password before it is set, and would then have to wait out a long pause.
         var pause = First;
         for (var refusal = 1; refusal < refusals && pause < longest && account.Changed.Length > 0; refusal++)
         {

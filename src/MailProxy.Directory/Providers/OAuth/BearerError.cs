@@ -9,8 +9,8 @@ namespace MailProxy.Directory.Providers.OAuth;
 /// </summary>
 internal static class BearerError
 {
-    /// <summary>Returns the error in JSON, or null if the login mechanism sends no error about tokens.</summary>
-    /// <param name="discovery">The URL at which clients learn how to get a token, or null if the error contains no URL.</param>
+    /// <summary>Returns the error in JSON, or null if this SASL mechanism has no error message for tokens.</summary>
+    /// <param name="discovery">The URL at which clients learn how to get a token, or null to leave the URL out.</param>
     public static byte[]? Of(string mechanism, bool lacksScope = false, IReadOnlyCollection<string>? scopes = null, Uri? discovery = null)
     {
         var isAncestor = mechanism == "XOAUTH2";

@@ -6,7 +6,7 @@ internal interface ITokenVerifier : IAsyncDisposable
     /// <summary>The reason why no token can be verified at the moment, or null if tokens can be verified.</summary>
     string? Unreadiness { get; }
 
-    /// <summary>A warning about a problem that does not stop tokens from being verified, or null if there is none.</summary>
+    /// <summary>A warning for the operator while tokens can still be verified, or null if there is no warning.</summary>
     string? Notice { get; }
 
     /// <summary>A number that changes whenever the issuer's keys change.</summary>

@@ -10,7 +10,7 @@ namespace MailProxy.Directory.Providers.OAuth;
 /// </summary>
 internal sealed class IntrospectionVerifier : ITokenVerifier
 {
-    // If the issuer's answer does not say when the token expires, the answer is used for at most this time, even while the issuer is down.
+    // The longest time for which a token counts as valid if the issuer's answer has no expiry time. The limit also applies while the issuer is down.
     private static readonly TimeSpan GoodWithoutEnd = TimeSpan.FromMinutes(5);
 
     // An invalid token, which is sent only to test whether the issuer answers.

@@ -123,7 +123,8 @@ internal sealed class JwtVerifier : ITokenVerifier
             ? $"it is a '{Show(header.Text("typ"))}' (typ), not an access token" : null;
     }
 
-    // The issuer has already been checked. TokenRules checks the token's lifetime later, so that expired tokens can be told apart from forged ones.
+    // The library is told to accept the token's issuer and any lifetime. The caller has already checked the issuer. TokenRules checks the lifetime after the
+    // signature, so that expired tokens can be told apart from forged ones.
     private TokenValidationParameters Parameters(string issuer, IReadOnlyList<JsonWebKey> keys) => new()
     {
         ValidIssuer = issuer,
@@ -155,7 +156,10 @@ internal sealed class JwtVerifier : ITokenVerifier
 /// <param name="Problem">The reason why the issuer's keys are not known at the moment, or null if they are known.</param>
 internal readonly record struct KeyAnswer(IReadOnlyList<JsonWebKey> Keys, string? Problem = null);
 
-/// <param name="Outcome">Authenticated if the token is valid, even if its user does not exist. NoSuchUser if the token is from another issuer.</param>
+/// <param name="Outcome">
+/// The result of the check. <c>Authenticated</c> means that the token is valid, but not that its user exists. <c>NoSuchUser</c> means that the token is from
+/// another issuer.
+/// </param>
 /// <param name="Detail">The check that failed, for the log. The detail does not contain the token.</param>
 /// <param name="Claims">The claims of the token, or null if the token is not valid.</param>
 internal sealed record TokenVerdict(AuthenticationOutcome Outcome, string Detail, TokenClaims? Claims = null, DateTimeOffset? Until = null)

@@ -9,8 +9,8 @@ internal sealed class KeyRing(Func<CancellationToken, Task<KeySet>> load, OAuthO
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
 
-    // If tokens name unknown keys, the issuer's keys are fetched at most once in this time. A token with a new key is refused until the next fetch, so users
-    // may have to log in again.
+    // A token with an unknown key causes a fetch of the issuer's keys, but only if the last fetch is at least this long ago. Until the next fetch, even a valid
+    // token with a new key is refused. Its user then has to log in again.
     private static readonly TimeSpan UnknownKeyPause = TimeSpan.FromSeconds(10);
 
     private readonly CancellationTokenSource _stop = new();
@@ -42,7 +42,7 @@ internal sealed class KeyRing(Func<CancellationToken, Task<KeySet>> load, OAuthO
         _refreshing = RefreshAsync();
     }
 
-    /// <summary>Finds the keys that may have signed a token, by the token's header and issuer.</summary>
+    /// <summary>Finds the keys that may have signed a token. The keys must fit the token's key id, algorithm and issuer.</summary>
     public async Task<KeyAnswer> FindAsync(string? kid, string algorithm, string? issuer, CancellationToken cancellationToken)
     {
         var keys = Current;

@@ -26,7 +26,7 @@ internal sealed class KeySet
 
     public int Count => _keys.Count;
 
-    /// <summary>Reads a set of keys. Keys that are too short or cannot verify signatures are ignored.</summary>
+    /// <summary>Reads a set of keys. A key is ignored if it is too short, or if it is not meant for verifying signatures.</summary>
     public static KeySet Parse(byte[] json)
     {
         if (TokenClaims.TryParse(json)?.Objects("keys", MostKeys) is not { } entries)

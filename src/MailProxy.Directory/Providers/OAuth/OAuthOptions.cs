@@ -57,19 +57,22 @@ public sealed class OAuthOptions
     /// <summary>Claim with the user's name: email, preferred_username, upn, username, sub or another.</summary>
     public string UserClaim { get; set; } = "email";
 
-    /// <summary>Domain that is added to user names without a domain. Empty: tokens with such a name are refused.</summary>
+    /// <summary>Domain that is added if the user name in a token has no domain. Empty: such tokens are refused.</summary>
     public string Domain { get; set; } = "";
 
     /// <summary>Claim with the id of the user's store. Empty: none.</summary>
     public string HomeClaim { get; set; } = "";
 
     /// <summary>
-    /// In a chain: name of the provider that knows the users. This provider decides whether a user may log in, and where the user's mail is. Empty: everybody
-    /// with a valid token is a user.
+    /// Name of another provider in the chain of providers. That provider decides whether a user may log in, and where the user's mail is. Empty: everybody with
+    /// a valid token is a user.
     /// </summary>
     public string Users { get; set; } = "";
 
-    /// <summary>Without Users: local domains, for MX and LMTP. The proxy accepts every address in them; the store refuses unknown users at RCPT.</summary>
+    /// <summary>
+    /// Local domains for MX and LMTP, if the setting Users is empty. The proxy accepts every address in these domains, and the store refuses unknown users at
+    /// RCPT.
+    /// </summary>
     public List<string> Domains { get; set; } = [];
 
     /// <summary>How often the issuer's keys are fetched again.</summary>
@@ -80,7 +83,7 @@ public sealed class OAuthOptions
     [Range(typeof(TimeSpan), "00:01:00", "1.00:00:00")]
     public TimeSpan Refresh { get; set; } = TimeSpan.FromHours(1);
 
-    /// <summary>How long the last keys are used while the issuer cannot be reached. At least Refresh.</summary>
+    /// <summary>How long the proxy keeps using the keys that it last fetched, if the issuer cannot be reached. Must be at least as long as Refresh.</summary>
     /// <remarks>
     /// The default is a day, so that users can log in while the issuer is down. A longer time would be dangerous, because the issuer may have to withdraw a
     /// stolen key.
@@ -95,7 +98,9 @@ public sealed class OAuthOptions
     /// <summary>PEM file with the CAs that sign the issuer's certificate. Empty: the system's CAs.</summary>
     public string Authorities { get; set; } = "";
 
-    /// <summary>Allow http URLs of other machines. An attacker in the network can then forge tokens for every user.</summary>
+    /// <summary>
+    /// Allow http:// URLs (without TLS) even if they lead to other machines. An attacker in the network can then forge tokens for every user.
+    /// </summary>
     public bool AllowHttp { get; set; }
 
     internal bool Introspects => Introspection.Urls.Count > 0;

@@ -14,7 +14,7 @@ internal static class OAuthOptionsValidator
             .Concat(SettingRanges.Validate(options.Introspection, $"{path}:{nameof(options.Introspection)}"));
 
     /// <summary>Returns the reason why a URL is forbidden, or null if it is allowed.</summary>
-    /// <param name="allowHttp">True to allow HTTP without TLS to other machines. To this machine, it is always allowed.</param>
+    /// <param name="allowHttp">True to allow HTTP without TLS to other machines. HTTP to this machine is always allowed.</param>
     public static string? ProblemOfUrl(string url, bool allowHttp)
     {
         if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || uri.Scheme is not ("http" or "https"))

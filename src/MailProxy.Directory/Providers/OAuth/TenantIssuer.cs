@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Providers.OAuth;
 
 /// <summary>
-/// In Entra ID, each tenant has its own issuer, but all tenants share a single set of keys. The discovery document and the settings name the issuer
-/// <c>https://login.microsoftonline.com/{tenantid}/v2.0</c>. In a token, the issuer has the tenant's id in place of <c>{tenantid}</c>.
+/// In Entra ID, each tenant has its own issuer, but all tenants share a single set of keys. In the discovery document and in the settings, the issuer is
+/// written as <c>https://login.microsoftonline.com/{tenantid}/v2.0</c>. In a token, the issuer has the tenant's id in place of <c>{tenantid}</c>.
 /// </summary>
 internal static partial class TenantIssuer
 {
@@ -14,7 +14,7 @@ internal static partial class TenantIssuer
 
     public static bool IsTemplate(string issuer) => issuer.Contains(Place, StringComparison.Ordinal);
 
-    /// <summary>Returns the issuer's URL for all tenants together. The discovery document is below this URL.</summary>
+    /// <summary>Returns the issuer's URL for all tenants together. The URL of the discovery document begins with this URL.</summary>
     public static string ForAll(string issuer) => issuer.Replace(Place, Everybody, StringComparison.Ordinal);
 
     /// <summary>
@@ -30,7 +30,9 @@ internal static partial class TenantIssuer
             || (IsTemplate(options.Issuer) && claims.Text("tid") is { } tenant && options.Tenants.Contains(tenant, StringComparer.OrdinalIgnoreCase)
                 && said == options.Issuer.Replace(Place, tenant, StringComparison.Ordinal)));
 
-    /// <summary>Returns true if a key is valid for tokens of this issuer. Some keys in the common set belong to only one tenant.</summary>
+    /// <summary>
+    /// Returns true if a key is valid for tokens of this issuer. All tenants share one set of keys, but some of the keys are valid for only one tenant.
+    /// </summary>
     /// <param name="named">The issuer to which the key belongs, or null if the key names none.</param>
     public static bool MaySign(string? named, string? issuer) =>
         named is null || TenantOf(named) is not { } owner || issuer is null || TenantOf(issuer) is not { } tenant

@@ -39,7 +39,8 @@ internal sealed class TokenClaims
     public bool Has(string name) => _root.TryGetProperty(name, out _);
 
     /// <summary>
-    /// Returns a text of at most 2,048 characters. Null if the member is missing or empty, is not a text, is too long, or has control characters.
+    /// Returns the string value of a JSON member. Returns null if the member is missing or is not a usable string. A usable string has 1 to 2,048 characters
+    /// and no control characters.
     /// </summary>
     public string? Text(string name) => _root.TryGetProperty(name, out var value) ? TextOf(value) : null;
 
@@ -56,7 +57,8 @@ internal sealed class TokenClaims
     };
 
     /// <summary>
-    /// Returns the texts of an array. A single text is returned as a list with one element. The result is empty if the member is missing or has another value.
+    /// Returns the strings in a member that is an array. A single string counts as an array with one element. The result is empty if the member is missing or
+    /// contains anything but valid strings.
     /// </summary>
     public IReadOnlyList<string> Texts(string name)
     {
@@ -75,13 +77,15 @@ internal sealed class TokenClaims
     }
 
     /// <summary>
-    /// Returns the words of a text, or the words of all texts in an array. The claim <c>scope</c> is a text, while <c>scp</c> can be a text or an array.
+    /// Returns the space-separated words in a member, which may be a string or an array of strings. For example, the claim <c>scope</c> is a string, while
+    /// <c>scp</c> can have either form.
     /// </summary>
     public IReadOnlyList<string> Words(string name) =>
         [.. Texts(name).SelectMany(text => text.Split(' ', StringSplitOptions.RemoveEmptyEntries)).Take(MostWords)];
 
     /// <summary>
-    /// Reads a time in seconds since 1970 (RFC 7519 2). Returns false if the value is not a time. If the member is missing, the time is null.
+    /// Reads a time in seconds since 1970 (RFC 7519 2). Returns false if the value is not a time. If the member is missing, the method returns true and sets
+    /// <paramref name="time"/> to null.
     /// </summary>
     /// <param name="isLoose">True for an introspection response, in which the time may be a string, and 0 means that the token does not expire.</param>
     public bool TryTime(string name, bool isLoose, out DateTimeOffset? time)

@@ -8,7 +8,9 @@ internal sealed class TokenRules(OAuthOptions options, TimeProvider time)
     /// </summary>
     public bool IsOurs(TokenClaims claims) => TenantIssuer.Is(claims, options);
 
-    /// <param name="mustEnd">True if a token without an expiry time is refused. False if the issuer itself has just said that the token is valid.</param>
+    /// <param name="mustEnd">
+    /// True if the token must have an expiry time. Callers pass false if the issuer itself has just confirmed that the token is valid.
+    /// </param>
     public TokenVerdict Judge(TokenClaims claims, bool mustEnd)
     {
         var now = time.GetUtcNow();

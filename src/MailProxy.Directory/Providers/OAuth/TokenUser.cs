@@ -1,12 +1,12 @@
 namespace MailProxy.Directory.Providers.OAuth;
 
-/// <summary>Finds the user of a token. The settings name the claim that contains the user.</summary>
+/// <summary>Finds the user of a token. The setting UserClaim says which claim contains the user's name.</summary>
 internal sealed class TokenUser(OAuthOptions options)
 {
-    // The maximum length of a user's name in octets, as for names that clients send.
+    // The maximum length of a user's name in octets. Names that clients send have the same limit.
     private const int NameLimit = 255;
 
-    // The maximum length of a store's id in characters, as for a label in DNS.
+    // The maximum length of a store's id in characters. A DNS label has the same limit.
     private const int HomeLimit = 63;
 
     private readonly DomainSet _domains = new(options.Domains.Append(options.Domain).Where(domain => domain.Length > 0));
@@ -46,7 +46,10 @@ internal sealed class TokenUser(OAuthOptions options)
         return home is { Length: <= HomeLimit } && home.All(character => char.IsAsciiLetterOrDigit(character) || character is '-' or '.' or '_');
     }
 
-    /// <summary>Reads the user's access rules from the token. A rule that is not a list becomes an empty list, so that the user cannot log in.</summary>
+    /// <summary>
+    /// Reads the user's access rules from the token. Each rule lists the allowed networks or protocols. A malformed rule becomes an empty list, which allows
+    /// nothing, so the user cannot log in.
+    /// </summary>
     public static IReadOnlyDictionary<string, string> RulesOf(TokenClaims claims) =>
         new[] { AccessRules.Nets, AccessRules.Protocols }.Where(claims.Has).ToFrozenDictionary(rule => rule, rule => string.Join(',', claims.Words(rule)));
 

@@ -27,8 +27,8 @@ internal static class MySqlFault
             _ => $"{query.Name} failed",
         };
 
-        // SQLSTATE classes 21, 22 and 45 mean that one user's data caused the error. The server's message is left out whenever it could quote a user's password
-        // or the password in the connection string.
+        // SQLSTATE classes 21, 22 and 45 mean that one user's data caused the error. The server's message is left out whenever it could quote a password:
+        // either a user's password, or the one in the connection string.
         var isOfQuestion = state[..2] is "21" or "22" or "45";
         var text = isOfQuestion || query.JudgesPassword || refused.ErrorCode is MySqlErrorCode.AccessDenied ? "" : $": {refused.Message}";
         return new SqlFault($"{database}: {advice} (error {refused.Number}{text})", isOfQuestion) { HasAnswered = isOfQuestion };

@@ -39,7 +39,7 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
         _stopping.Dispose();
     }
 
-    // Converts a value to a common type, because MySQL has many numeric types, and can also store text in binary columns.
+    // Converts MySQL's many integer types to decimal. Also converts binary values to strings if they are valid UTF-8, because a binary column may hold text.
     private static object? Plain(object? value) => value switch
     {
         sbyte or byte or short or ushort or uint or ulong => Convert.ToDecimal(value, CultureInfo.InvariantCulture),

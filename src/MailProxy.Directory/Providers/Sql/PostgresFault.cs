@@ -11,7 +11,7 @@ internal static class PostgresFault
         ? Refused(refused, query, database, isConnected: exception is not PostgresRefusalException)
         : new SqlFault($"{database}: {Describe(exception)}");
 
-    /// <summary>Returns true if the server is at fault, and not the query. If the server is at fault, another server may answer.</summary>
+    /// <summary>Returns true if the server caused the error, and false if the query did. After a server's error, it is worth asking another server.</summary>
     public static bool IsOfServer(Exception exception) =>
         exception is PostgresRefusalException || Causes(exception).OfType<PostgresException>().FirstOrDefault() is not { } refused
         || refused.SqlState is PostgresErrorCodes.AdminShutdown or PostgresErrorCodes.CrashShutdown or PostgresErrorCodes.CannotConnectNow

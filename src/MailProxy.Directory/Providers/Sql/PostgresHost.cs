@@ -4,7 +4,7 @@ using NpgsqlTypes;
 namespace MailProxy.Directory.Providers.Sql;
 
 /// <summary>
-/// Sends queries to one PostgreSQL server. Queries run in the background, so that no caller waits for a server that does not react to a cancellation. A
+/// Sends queries to one PostgreSQL server. Queries run in the background, so a caller can stop waiting even if the server ignores the cancellation. A
 /// connection is used for the next query only after the server has finished the previous query.
 /// </summary>
 internal sealed class PostgresHost : IAsyncDisposable
@@ -144,7 +144,7 @@ internal sealed class PostgresHost : IAsyncDisposable
 
         if (_prepares)
         {
-            // The query is prepared here, once for each connection. If Npgsql prepared queries by itself, it would close the connection whenever the server
+            // The query is prepared explicitly, once for each connection. With its automatic preparation, Npgsql would close the connection whenever the server
             // refuses a query, for example after a REVOKE.
             await command.PrepareAsync(cancellationToken);
         }

@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Providers.Sql;
 
 /// <summary>
-/// Watches the health of one PostgreSQL server. After a failure, logins use the other servers. This server is used again when it has answered a test query, or
-/// if all servers have failed.
+/// Watches the health of one PostgreSQL server. After a failure, logins use the other servers. This server is used again when it has answered a test query. If
+/// all servers have failed, logins try this server without waiting for the test.
 /// </summary>
 internal sealed class PostgresMonitor(PostgresHost host, SqlQuery probe, TimeSpan patience, ILogger logger, TimeProvider time) : IAsyncDisposable
 {

@@ -60,7 +60,8 @@ internal sealed partial record PostgresSettings(
 
         var isBalanced = settings.LoadBalanceHosts;
 
-        // These two options are removed, because MailProxy itself chooses the server. Npgsql does not accept the two options for a single server.
+        // These two options are removed, because MailProxy itself chooses the server. Npgsql is given only one server at a time, and would then refuse these
+        // options.
         settings.Remove("Target Session Attributes");
         settings.Remove("Load Balance Hosts");
         return (new PostgresSettings(hosts, settings, target, isBalanced), null);
@@ -86,7 +87,8 @@ internal sealed partial record PostgresSettings(
         RegexOptions.IgnoreCase)]
     private static partial Regex Libpq();
 
-    // Finds out which option is wrong. Npgsql's own message may contain a value, so it is not used. The result names only options that exist.
+    // Finds out which option is wrong. Npgsql's own message may contain a value, so it is not used. An unknown option is not named either, because it may be
+    // part of a password.
     private static string Culprit(string text)
     {
         foreach (var piece in text.Split(';'))

@@ -7,7 +7,7 @@ namespace MailProxy.Directory.Providers.Sql;
 internal sealed class SqlAddresses(
     SqlQueries queries, Func<SqlQuery, SqlArguments, CancellationToken, Task<SqlAnswer>> ask, string delimiters, MissingMembers left)
 {
-    // A random name that no address has. IsForAllAsync uses this name to test how the AddressQuery answers for unknown addresses.
+    // A random local part that no real mail address has. IsForAllAsync uses it to find out what the AddressQuery returns for unknown addresses.
     private readonly string _nobody = $"mailproxy-{Guid.NewGuid():N}";
 
     /// <summary>Returns the users and foreign addresses that get the mail for an address.</summary>
@@ -28,8 +28,8 @@ internal sealed class SqlAddresses(
             await ExpandAsync(name, by, members, found, depth: 1, cancellationToken);
             if (by.Local.Length > 0)
             {
-                // Missing members are logged, except for a catch-all alias. The target of a catch-all alias can be a whole domain, in which most addresses do
-                // not exist.
+                // Members of an alias that do not exist are logged, unless the alias is a catch-all. A catch-all can forward to a whole domain, where it is
+                // normal that most addresses do not exist.
                 left.Tell(by.ToString(), found.Left);
             }
 
@@ -54,7 +54,9 @@ internal sealed class SqlAddresses(
         return new LookupResult(LookupOutcome.Found, [.. found.Users.Values], what + how + missing) { Elsewhere = [.. found.Elsewhere] };
     }
 
-    /// <summary>Looks up an address in three forms, one after the other. Returns the first form that is found, with its members.</summary>
+    /// <summary>
+    /// Looks up user+detail@domain, then user@domain, then @domain. Returns the first of these forms that is found, and the recipients for that form.
+    /// </summary>
     private async Task<(AddressName By, IReadOnlyList<SqlMember> Members, string How)> FindAsync(AddressName name, CancellationToken cancellationToken)
     {
         // The exact address is looked up first, because most addresses exist and one query is then enough.
@@ -82,8 +84,8 @@ internal sealed class SqlAddresses(
             : (name.CatchAll, all, ", by the catch-all address of the domain");
     }
 
-    // Returns true if the result is a catch-all: the AddressQuery returns it for every address of the domain. A catch-all must not be used for
-    // user+detail@domain until user@domain has been looked up, because that user may exist.
+    // Returns true if the recipients in "found" come from a catch-all: the AddressQuery returns the same recipients for a made-up address in the domain. Mail
+    // for user+detail@domain must not go to a catch-all if user@domain exists, so the caller then looks up user@domain first.
     private async Task<bool> IsForAllAsync(AddressName name, IReadOnlyList<SqlMember> found, CancellationToken cancellationToken) =>
         (await ExactlyAsync(name with { Local = _nobody }, cancellationToken)).Select(member => member.Name).ToHashSet() is { Count: > 0 } everybodys
             && everybodys.SetEquals(found.Select(member => member.Name));

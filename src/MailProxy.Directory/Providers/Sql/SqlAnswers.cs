@@ -88,7 +88,7 @@ internal static class SqlAnswers
         var isLocked = false;
         if (row.Password() is { } stored && !string.IsNullOrWhiteSpace(stored))
         {
-            // Many databases for other mail servers have crypt(3) hashes without a scheme.
+            // Databases that were set up for other mail servers often store crypt(3) hashes without a prefix such as {CRYPT}.
             _ = PasswordParser.TryParse(stored.StartsWith('$') ? $"{{CRYPT}}{stored}" : stored, out hash, out problem);
             if (hash is null && PasswordLock.IsLocked(stored, mayBeClear: false, out hash))
             {

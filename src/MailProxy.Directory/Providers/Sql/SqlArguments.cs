@@ -1,9 +1,9 @@
 namespace MailProxy.Directory.Providers.Sql;
 
 /// <summary>The values for a query's parameters. The type must not be a record, because a record's ToString would show the password.</summary>
-/// <param name="user">The whole name or address in canonical form: <c>local@domain</c> in lower case.</param>
-/// <param name="protocol">The protocol of the login, such as <c>imap</c>, or null if an address is looked up.</param>
-/// <param name="client">The client's IP address, or null if an address is looked up.</param>
+/// <param name="user">The whole login name or mail address in canonical form: <c>local@domain</c> in lower case.</param>
+/// <param name="protocol">The protocol of the login, such as <c>imap</c>. Null if the query looks up a mail recipient.</param>
+/// <param name="client">The IP address of the client that logs in. Null if the query looks up a mail recipient.</param>
 /// <param name="password">The password in clear, or null if the query does not check the password.</param>
 internal sealed class SqlArguments(string user, string local, string domain, string? protocol = null, string? client = null, string? password = null)
 {

@@ -17,7 +17,8 @@ internal sealed record SqlCandidate(
     public const string Everybody = "*";
 
     /// <summary>
-    /// True if an administrator changed the password to lock the account. A user who enters the right password is told that the account is disabled.
+    /// True if an administrator has locked the account by putting a mark such as "!" before the stored password. A user who enters the right password is told
+    /// that the account is disabled.
     /// </summary>
     public bool IsLocked { get; init; }
 

@@ -18,10 +18,10 @@ public sealed class SqlDirectoryOptions
     /// <summary>Domain that is added to user names without a domain. Empty: every user name must have a domain.</summary>
     public string DefaultDomain { get; set; } = "";
 
-    /// <summary>Maximum number of connections to each server, or number of threads for SQLite.</summary>
+    /// <summary>PostgreSQL and MySQL: maximum number of connections to each server. SQLite: number of threads.</summary>
     /// <remarks>
-    /// A query takes less than a millisecond, so eight connections serve thousands of logins per second. The default of 100 connections in PostgreSQL is enough
-    /// for a dozen proxies.
+    /// A query takes less than a millisecond, so eight connections serve thousands of logins per second. By default, a PostgreSQL server allows 100
+    /// connections, which is enough for a dozen proxies.
     /// </remarks>
     [Range(1, 1000)]
     public int Connections { get; set; } = 8;
@@ -39,13 +39,16 @@ public sealed class SqlDirectoryOptions
     /// <summary>PostgreSQL and MySQL: use prepared statements. Behind a pooler for PostgreSQL, such as pgbouncer, prepared statements are never used.</summary>
     public bool Prepare { get; set; } = true;
 
-    /// <summary>Whose tables the database has. This chooses the built-in queries. All values but mailproxy are for MySQL and MariaDB only.</summary>
+    /// <summary>
+    /// Product whose table layout the database has. The proxy chooses its built-in queries by this value. The value mailproxy works with every database; the
+    /// other values work only with MySQL and MariaDB.
+    /// </summary>
     [AllowedValues(SqlSchema.Own, "postfixadmin", "mailcow", "iredmail", "ispconfig")]
     public string Schema { get; set; } = SqlSchema.Own;
 
     /// <summary>
-    /// Query that finds the user who logs in, by @user. It may also use @local, @domain, @protocol, @client and @password. If empty, the proxy uses its
-    /// built-in query for Schema.
+    /// Query that finds the user who logs in. The login name is in @user. The query may also use @local, @domain, @protocol, @client and @password. If empty,
+    /// the proxy uses its built-in query for Schema.
     /// </summary>
     public string UserQuery { get; set; } = "";
 

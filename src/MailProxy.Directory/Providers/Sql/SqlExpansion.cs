@@ -7,7 +7,7 @@ internal sealed class SqlExpansion
 
     public HashSet<string> Elsewhere { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The members that do not exist, although their domains are local.</summary>
+    /// <summary>The alias members that are in a local domain, but do not exist.</summary>
     public HashSet<string> Left { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The names that were already looked up. Each name is looked up only once, because aliases can form cycles.</summary>

@@ -1,7 +1,7 @@
 namespace MailProxy.Directory.Providers.Sql;
 
 /// <summary>An SQL query from the settings. User input is never inserted into the query text. It is always passed as parameters.</summary>
-/// <param name="name">The setting that contains the query, such as <c>UserQuery</c>, for messages.</param>
+/// <param name="name">The name of the setting that contains the query, such as <c>UserQuery</c>. Error messages use this name.</param>
 /// <param name="text">The text of the query, whose parameters have names such as <c>@user</c>.</param>
 /// <param name="parameters">
 /// The names of the parameters, without the at sign and without duplicates. The names are written as in the query, because they are case-sensitive in SQLite.

@@ -1,7 +1,8 @@
 namespace MailProxy.Directory.Providers.Sql;
 
 /// <summary>
-/// Finds the parameters of a query and checks them, without asking a database. The database libraries list the parameters of a query only when the query runs.
+/// Finds the parameters of a query and checks them, without asking a database. The database libraries cannot do this, because they list the parameters only
+/// when the query runs.
 /// </summary>
 internal static partial class SqlQueryParser
 {
@@ -54,7 +55,7 @@ internal static partial class SqlQueryParser
 /// <summary>The purposes of the operator's queries.</summary>
 internal enum SqlQueryKind
 {
-    /// <summary>The query finds the user who logs in with a name.</summary>
+    /// <summary>The query finds a user by the login name.</summary>
     User,
 
     /// <summary>The query finds the users who get the mail for an address.</summary>

@@ -14,8 +14,8 @@ internal static class SqlSchema
           FROM {0}users AS u JOIN {0}passwords AS p ON p.user_name = u.name WHERE u.name = @user
         """;
 
-    // Follows aliases that lead to other aliases, up to 16 in a row, as in the users' file. UNION removes duplicates, so that a cycle of aliases does no harm.
-    // Besides users and aliases, the result can contain foreign addresses, users who do not exist, and whole domains.
+    // Follows aliases that lead to other aliases, up to 16 in a row. Aliases in the users file have the same limit. UNION removes duplicates, so that a cycle
+    // of aliases does no harm. Besides users and aliases, the result can contain foreign addresses, users who do not exist, and whole domains.
     private const string AddressQuery = """
         WITH RECURSIVE found (name, depth) AS (
           SELECT {1}, 0

@@ -158,7 +158,7 @@ public sealed class SqlUserDirectory : IDirectoryProvider
     private static AuthenticationResult Unavailable(SqlFault fault) => Unavailable(fault.Text) with { HasAnswered = fault.HasAnswered };
 
     // Finds a user without checking a password. This is for users whose token another provider has already verified, and for operators who ask about a user.
-    // Only operators need to know whether the password has expired.
+    // Only operators are told if the password has expired, because a login with a token does not use the password.
     private async ValueTask<AuthenticationResult> AnswerVouchedAsync(AuthenticationRequest request, CancellationToken cancellationToken)
     {
         if (AddressName.Parse(request.AuthenticationId, _defaultDomain) is not { } name)
@@ -235,7 +235,8 @@ public sealed class SqlUserDirectory : IDirectoryProvider
 
         if (candidates.FirstOrDefault(candidate => candidate is { IsForProtocol: true, Problem: not null }) is { } unreadable)
         {
-            // The user may have entered the stored password that cannot be parsed. So the result is a temporary fault, and not "wrong password".
+            // No password has matched, but one stored password cannot be parsed. The user may have entered exactly that password. So the result is a temporary
+            // fault, and not "wrong password".
             return Unavailable($"the stored password of {unreadable.User.Name} {unreadable.Problem}") with { HasAnswered = true };
         }
 
@@ -300,8 +301,8 @@ public sealed class SqlUserDirectory : IDirectoryProvider
             return new AuthenticationResult(AuthenticationOutcome.Authenticated, owner.User, how);
         }
 
-        // The answer is the same whether or not the requested user exists, so that nobody can find out who has an account. The database is asked about the
-        // requested user only if the login on that user's behalf is allowed.
+        // The client wants to act as another user. The refusal is the same whether or not that user exists, so that nobody can find out who has an account. The
+        // other user is looked up only if the client has the right to act as that user.
         var refused = new AuthenticationResult(AuthenticationOutcome.NotAuthorized, Detail: $"{owner.User.Name} may not act as the requested user");
         if (wanted is null || !owner.MayBe(wanted.ToString()))
         {
@@ -338,7 +339,10 @@ public sealed class SqlUserDirectory : IDirectoryProvider
         return answer;
     }
 
-    /// <summary>Runs all three queries for a user who does not exist, to find errors in the connection, the permissions, the tables and the columns.</summary>
+    /// <summary>
+    /// Runs the UserQuery, the AddressQuery and the DomainQuery with a made-up name. This reveals errors in the connection, the permissions, the tables and the
+    /// columns.
+    /// </summary>
     private async Task<SqlFault?> ProbeAsync(CancellationToken cancellationToken)
     {
         foreach (var (query, kind) in new[] { (_queries.User, SqlQueryKind.User), (_queries.Address, SqlQueryKind.Address),

@@ -1,7 +1,8 @@
 namespace MailProxy.Directory.Providers.Static;
 
 /// <summary>
-/// The settings in the section <c>Directory:Static</c>. Every user exists and has the same password in this directory, which is for tests and benchmarks.
+/// The settings in the section <c>Directory:Static</c>. This directory is for tests and benchmarks. It accepts every user name, and all users have the same
+/// password.
 /// </summary>
 public sealed class StaticDirectoryOptions
 {
