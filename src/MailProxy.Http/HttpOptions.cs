@@ -14,13 +14,14 @@ public sealed class HttpOptions
     public string? Listen { get; set; }
 
     /// <summary>
-    /// Use HTTPS for users' traffic, with the certificate from the section Tls. Without HTTPS, passwords are accepted only from this machine, and from clients
-    /// that used HTTPS to a balancer in TrustedPeers.
+    /// Use HTTPS for users' traffic, with the certificate from the section Tls. If this is off, passwords are accepted in only two cases: the client is on this
+    /// machine, or it connected by HTTPS to a balancer in TrustedPeers.
     /// </summary>
     public bool Tls { get; set; }
 
     /// <summary>
-    /// Networks (192.0.2.0/24) or addresses of balancers in front of users' traffic. Only their X-Forwarded-For and X-Forwarded-Proto headers are trusted.
+    /// Networks (192.0.2.0/24) or addresses of the balancers that forward users' HTTP traffic. The headers X-Forwarded-For and X-Forwarded-Proto are trusted
+    /// only if they come from these balancers.
     /// </summary>
     public List<string> TrustedPeers { get; set; } = [];
 
@@ -49,20 +50,23 @@ public sealed class HttpOptions
     public bool ProxyHeader { get; set; }
 
     /// <summary>
-    /// Paths that the proxy forwards to users' stores, each with everything below it. /: all paths. If empty, the proxy forwards only /v1/, the API of the
+    /// Path prefixes whose requests the proxy forwards to users' stores. The prefix / matches all paths. If empty, the proxy forwards only /v1/, the API of the
     /// reference store.
     /// </summary>
-    /// <remarks>The default value is not in this list, because .NET would add the configured paths to it instead of replacing it.</remarks>
+    /// <remarks>This list starts empty, and not with the default /v1/. Otherwise .NET would keep /v1/ and append the configured paths.</remarks>
     public List<string> Paths { get; set; } = [];
 
     /// <summary>Host names whose requests the proxy forwards to users' stores, e.g. dav.example.org. Empty: all names.</summary>
     public List<string> Hosts { get; set; } = [];
 
-    /// <summary>A second header with the user's name for the stores, e.g. X-Remote-User. Stores always get the header X-MailProxy-User. Empty: none.</summary>
+    /// <summary>
+    /// Additional header in which stores get the user's name, e.g. X-Remote-User. Stores always get the name in X-MailProxy-User. Empty: no additional header.
+    /// </summary>
     public string UserHeader { get; set; } = "";
 
     /// <summary>
-    /// Web applications of other origins that may use the stores (CORS), e.g. https://app.example.org. *: all applications, but without cookies.
+    /// Origins of other web applications that may use the stores (CORS), e.g. https://app.example.org. The value * allows all origins, but only for requests
+    /// without cookies.
     /// </summary>
     public List<string> Origins { get; set; } = [];
 
@@ -74,7 +78,7 @@ public sealed class HttpOptions
     /// <summary>Settings that mail programs get when a user adds an account.</summary>
     public AutoconfigOptions Autoconfig { get; set; } = new();
 
-    /// <summary>Sign-in page for web applications that have none.</summary>
+    /// <summary>Sign-in page for web applications that have no login of their own.</summary>
     public SignInOptions SignIn { get; set; } = new();
 
     /// <summary>Text that browsers show when they ask for the password, and the heading of the sign-in page.</summary>

@@ -30,11 +30,15 @@ public sealed class HttpTier : IAsyncDisposable
     /// <param name="checks">The conditions that <c>/readyz</c> checks.</param>
     /// <param name="tlsFor">Returns the options for a TLS handshake. The argument is the server name that the client sent, or null if it sent none.
     /// Needed only if <see cref="HttpOptions.Tls"/> is on.</param>
-    /// <param name="health">Tells which addresses of stores are down, so that requests avoid them; null to try all addresses. The mail protocols use the same
-    /// monitor.</param>
+    /// <param name="health">
+    /// The monitor that knows which store addresses are down, so that requests can avoid them. The mail protocols use the same monitor. Null to try all
+    /// addresses.
+    /// </param>
     /// <param name="signOuts">Tells all proxies who has signed out on the sign-in page; null if there is no Redis.</param>
     /// <param name="transport">Handles the connections of users' traffic; null for .NET's sockets.</param>
-    /// <param name="mail">The services of the proxy's mail listeners, for the settings that mail programs get; null if there are none.</param>
+    /// <param name="mail">
+    /// The protocols and ports of the proxy's mail listeners, which autoconfig tells to mail programs; null if there are no mail listeners.
+    /// </param>
     public HttpTier(
         HttpOptions options,
         IUserDirectory directory,
@@ -161,8 +165,8 @@ public sealed class HttpTier : IAsyncDisposable
 
 /// <summary>TLS and tokens for HTTP connections to stores.</summary>
 /// <param name="Tls">
-/// Returns the current CAs and client certificate for a store's host name. The certificate proves to stores that a request comes from a proxy, so that they
-/// trust the header <c>X-MailProxy-User</c>.
+/// Takes a store's host name, and returns the CAs and the client certificate to use now. The certificate proves that a request comes from a proxy, so the store
+/// can trust the header <c>X-MailProxy-User</c>.
 /// </param>
 /// <param name="Tokens">Signs tokens for stores that need a token instead of a certificate; null if no store needs one.</param>
 public sealed record StoreHttpClientSettings(Func<string, TlsClientSettings> Tls, StoreTokenSource? Tokens = null)

@@ -7,7 +7,7 @@ namespace MailProxy.Http;
 public delegate StoreTokenAnswer StoreTokenSource(StoreNode store, string user);
 
 /// <param name="IsNeeded">True if the store needs a token. Other stores recognise proxies by their certificate.</param>
-/// <param name="Token">The token, which the caller disposes; null if none is needed, or if this proxy cannot sign tokens.</param>
+/// <param name="Token">The token, which the caller must dispose. Null if the store needs no token, or if this proxy cannot sign tokens.</param>
 public sealed record StoreTokenAnswer(bool IsNeeded, Secret? Token)
 {
     public static StoreTokenAnswer NotNeeded { get; } = new(false, null);

@@ -73,7 +73,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
         }
     }
 
-    // Returns false if the step failed and the move can be undone.
+    // Runs the actions of one step. Returns false if the step failed early enough for the move to be undone.
     private async Task<bool> TryStepAsync(IReadOnlyList<MoveAction> actions, CancellationToken holdLimit, CancellationToken cancellationToken)
     {
         if (handle.Move.Step >= MoveStep.Fencing)
@@ -210,8 +210,8 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
         }
     }
 
-    // New mail arrives while a large mailbox is copied, so the mailbox is copied again. Each copy is faster than the one before, so only a little mail is left
-    // to copy while the user's logins wait.
+    // New mail arrives while a large mailbox is copied, so the mailbox is copied again. Each round is faster than the one before. So only a little mail remains
+    // for the final round, during which the user's logins must wait.
     private async Task CopyAheadAsync(CancellationToken cancellationToken)
     {
         for (var round = 1; round <= times.Rounds; round++)
@@ -259,7 +259,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
         }
         finally
         {
-            // Both tasks must end before this method returns, because copying must have stopped when the old store serves the user again.
+            // Both tasks must end before this method returns, because the old store may serve the user again afterwards. No copy may still be running then.
             await done.CancelAsync();
             await Task.WhenAll(copying, renewing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

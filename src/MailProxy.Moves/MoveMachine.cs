@@ -1,10 +1,10 @@
 namespace MailProxy.Moves;
 
 /// <summary>
-/// The steps of a move in their order, as pure functions. Three rules hold even if a command dies at any point. Rule 1: the old store refuses the user
-/// permanently (the user is "fenced") before the new store serves the user. Two stores therefore never serve the same user. Rule 2: the user's route changes
-/// only when the new store serves the user. Rule 3: a move can be undone only while the new store does not serve the user. To undo a move, the copy at the new
-/// store is deleted first, so that the new store can never serve the copy.
+/// The steps of a move in their order, as pure functions. Three rules hold even if a command dies at any point. Rule 1: before the new store serves the user,
+/// the old store must refuse the user permanently (the user is "fenced"). Two stores therefore never serve the same user. Rule 2: the user's route changes only
+/// when the new store serves the user. Rule 3: a move can be undone only while the new store does not serve the user. To undo a move, the copy at the new store
+/// is deleted first, so that the new store can never serve the copy.
 /// </summary>
 internal static class MoveMachine
 {
@@ -26,9 +26,9 @@ internal static class MoveMachine
         step == MoveStep.Fencing ? [.. Actions(MoveStep.Freezing), .. Actions(MoveStep.Fencing)] : Actions(step);
 
     /// <summary>
-    /// The actions that undo a move, in their order. First, the copy is deleted, because without a copy the new store can never serve the user. Second, the old
-    /// store ends its hold (a temporary refusal of the user). Without the hold, the old store does not accept a delayed request from a crashed command to set
-    /// the fence (a permanent refusal of the user). Third, the old store removes the fence, if an earlier request has set it.
+    /// The actions that undo a move, in this order. (1) The new store deletes its copy of the mail, so that it can never serve the user. (2) The old store ends
+    /// its hold (a temporary refusal of the user). (3) The old store removes the fence (a permanent refusal of the user), if one was set. The hold must end
+    /// before the fence is removed: during a hold, a delayed request from a crashed command could set the fence again.
     /// </summary>
     public static IReadOnlyList<MoveAction> UndoActions(MoveStep step) => step switch
     {
@@ -46,10 +46,10 @@ internal static class MoveMachine
     public static bool MayUndo(MoveStep step) => step != MoveStep.Finishing;
 
     /// <summary>
-    /// True if undoing a move may continue after this action has failed. Before <see cref="MoveStep.Activating"/>, it does no harm if the copy cannot be
-    /// deleted, because the copy only takes disk space. Before <see cref="MoveStep.Fencing"/>, it does no harm if the old store's hold (a temporary refusal of
-    /// the user) cannot be ended, because the hold expires. From <see cref="MoveStep.Fencing"/> on, the hold must be ended. During a hold, a delayed request
-    /// from a crashed command could still make the old store refuse the user permanently, and nobody would undo that.
+    /// True if undoing a move may continue although this action has failed. Two actions may fail. (1) Deleting the copy of the mail may fail before the step
+    /// <see cref="MoveStep.Activating"/>, because the copy only takes disk space. (2) Ending the old store's hold (a temporary refusal of the user) may fail
+    /// before the step <see cref="MoveStep.Fencing"/>, because the hold expires by itself. From <see cref="MoveStep.Fencing"/> on, the hold must really be
+    /// ended. Otherwise a delayed request from a crashed command could make the old store refuse the user permanently, and nobody would undo that.
     /// </summary>
     public static bool MayFailInUndo(MoveAction action, MoveStep step) => action switch
     {

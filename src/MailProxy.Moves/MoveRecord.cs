@@ -13,7 +13,7 @@ internal sealed record MoveRecord(string Id, string User, string From, string To
     public int Epoch { get; init; } = 1;
 
     /// <summary>
-    /// The operator's command that copies the mail (<c>--via</c>), or null if the stores copy the mail. The record has the command only for people to read.
+    /// The operator's command that copies the mail (<c>--via</c>), or null if the stores copy the mail. The command is recorded only as information for people.
     /// MailProxy never runs a command that it finds in a record.
     /// </summary>
     public string? Via { get; init; }
@@ -24,8 +24,8 @@ internal sealed record MoveRecord(string Id, string User, string From, string To
     public bool Pinned { get; init; }
 
     /// <summary>
-    /// True if a bulk move had written the user's pin (per-user route) before this move began. Undoing the move restores the pin of the bulk move, which can
-    /// then try again.
+    /// True if the user already had a pin (per-user route) from a bulk move when this move began. Undoing this move restores that pin, so that the bulk move
+    /// can try again.
     /// </summary>
     public bool Planned { get; init; }
 

@@ -135,7 +135,7 @@ internal static class AdminEndpoints
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested)
         {
-            // The requested time has passed, or the operator has disconnected.
+            // The trace ends normally: its requested duration is over, or the operator has disconnected.
         }
     }
 

@@ -17,8 +17,10 @@ public sealed class AdminServer : IAsyncDisposable
 
     /// <summary>Prepares the listener, which <see cref="StartAsync"/> opens.</summary>
     /// <param name="endPoint">The address to listen on. With port 0 the system chooses a free port.</param>
-    /// <param name="token">Called for each request. Returns the token that clients must send, or null if they need none because the TLS handshake has checked
-    /// their certificates.</param>
+    /// <param name="token">
+    /// Called for each request. Returns the token that clients must send. Returns null if clients need no token, because the TLS handshake has checked their
+    /// certificates.
+    /// </param>
     /// <param name="tls">Returns the TLS options for each handshake; null to listen without TLS.</param>
     /// <param name="extension">Runs operators' commands below <c>/api/v1</c>; null if this node runs no commands.</param>
     public AdminServer(
@@ -53,13 +55,13 @@ public sealed class AdminServer : IAsyncDisposable
             loggers);
     }
 
-    /// <summary>The listener's address and port. If the system chooses the port, it is known only after the start.</summary>
+    /// <summary>The listener's address and port. If the system chooses the port, the port is known only after the listener has started.</summary>
     public IPEndPoint EndPoint => _host.BoundEndPoint;
 
     /// <exception cref="HttpListenException">The address cannot be used.</exception>
     public Task StartAsync(CancellationToken cancellationToken) => _host.StartAsync(cancellationToken);
 
-    /// <summary>Stops accepting requests. Waits until the running requests have ended, or until the token is cancelled.</summary>
+    /// <summary>Stops accepting requests. Waits until the running requests have ended, or until <paramref name="cancellationToken"/> is cancelled.</summary>
     public Task StopAsync(CancellationToken cancellationToken) => _host.StopAsync(cancellationToken);
 
     public ValueTask DisposeAsync() => _host.DisposeAsync();

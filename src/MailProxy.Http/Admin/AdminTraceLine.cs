@@ -1,7 +1,7 @@
 namespace MailProxy.Http.Admin;
 
 /// <summary>
-/// A line of the answer to <c>GET /v1/trace</c>: one protocol line or event of a login that an operator is tracing. The line contains no password.
+/// One entry in the answer to <c>GET /v1/trace</c>, with which an operator traces logins. An entry is a protocol line or an event. It contains no password.
 /// </summary>
 /// <param name="Milliseconds">The time since the client connected.</param>
 /// <param name="Session">The session's id, as in the log.</param>

@@ -4,7 +4,9 @@ namespace MailProxy.Http.Admin;
 
 /// <summary>The answer to <c>GET /v1/user</c>: what a node knows about a user's logins. The answer contains no password.</summary>
 /// <param name="Name">The user's name in the directory, or the name that the operator typed if the directory has no such user.</param>
-/// <param name="HeldBack">Addresses from which the user's logins are delayed or refused after wrong passwords, the latest first.</param>
+/// <param name="HeldBack">
+/// The client IP addresses from which the user's logins are delayed or refused because of wrong passwords. The latest entry comes first.
+/// </param>
 /// <param name="Route">The user's store, in the format of <c>mailproxy route --json</c>; null if there is no such user.</param>
 /// <param name="Store">The addresses of the user's store, and whether this node can connect to them.</param>
 /// <param name="Refused">The user's last refused logins, the latest first.</param>
@@ -23,15 +25,15 @@ public sealed record AdminLogin(DateTimeOffset Since, string Protocol, string? C
 
 /// <summary>An account, as the directory describes it.</summary>
 /// <param name="State">
-/// <c>active</c>, <c>restricted</c> (allowed from some addresses or by some protocols only), <c>disabled</c>, <c>expired</c>, <c>alias</c> (nobody can log in
-/// with it), <c>unknown</c>, <c>not_ours</c> (this cluster does not serve the domain), <c>unavailable</c> (the directory does not answer) or <c>untold</c> (the
-/// directory tells nothing without the user's password or token).
+/// <c>active</c>, <c>disabled</c>, <c>expired</c>, <c>unknown</c>, or one of the following values. <c>restricted</c>: logins are allowed only from some IP
+/// addresses or by some protocols. <c>alias</c>: nobody can log in with this name. <c>not_ours</c>: this cluster does not serve the domain. <c>unavailable</c>:
+/// the directory does not answer. <c>untold</c>: the directory tells nothing without the user's password or token.
 /// </param>
 /// <param name="Detail">The reason for the state, or empty.</param>
 /// <param name="Users">The users who get an alias's mail; empty for other accounts.</param>
 public sealed record AdminAccount(string State, string Detail, IReadOnlyList<string> Users);
 
-/// <summary>An address from which a user's logins are delayed or refused, because of wrong passwords.</summary>
+/// <summary>A client IP address from which a user's logins are delayed or refused, because of wrong passwords.</summary>
 /// <param name="User">The user name as the client wrote it.</param>
 /// <param name="Client">The client's address, or the network of an IPv6 client.</param>
 /// <param name="Since">The time at which a login was first delayed or refused.</param>
@@ -48,14 +50,16 @@ public sealed record AdminStoreAddress(string Address, string? Problem, DateTime
 /// <summary>A refused login, or several similar ones that are counted together.</summary>
 /// <param name="Protocol">The listener's name, such as <c>imaps</c>.</param>
 /// <param name="Client">The client's address and port.</param>
-/// <param name="Name">The user name as the client wrote it; empty if the connection failed before the client sent one. Connections without a name are listed if
-/// they came from one of the user's addresses.</param>
+/// <param name="Name">
+/// The user name as the client wrote it; empty if the connection failed before the client sent one. Such a connection is listed for this user if it came from
+/// one of the user's IP addresses.
+/// </param>
 /// <param name="Reason">The failure's <c>error.type</c> in logs and metrics, such as <c>bad_credentials</c>.</param>
 /// <param name="Program">The name of the user's mail program; null if the program did not send its name.</param>
 public sealed record AdminRefused(
     DateTimeOffset First, DateTimeOffset Last, int Count, string Protocol, string? Client, string Name, string Reason, string Detail, string? Program,
     string Session)
 {
-    /// <summary>The time at which the user logged in after this refusal, with the same program or from the same address; null if the user has not.</summary>
+    /// <summary>The time of a later successful login with the same program or from the same IP address; null if there was no such login.</summary>
     public DateTimeOffset? LoggedIn { get; init; }
 }

@@ -5,8 +5,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace MailProxy.Http.Admin;
 
 /// <summary>
-/// Signs people in to the web console. A browser cannot send the token with each request, so it gets a cookie that is signed with the token. Proxies therefore
-/// need not store the cookie, and changing the token signs everybody out.
+/// Signs people in to the web console. A browser cannot send the admin token with each request, so it gets a cookie instead. The cookie is signed with the
+/// token, so proxies can verify the cookie without storing it. Changing the token signs everybody out.
 /// </summary>
 /// <param name="token">Returns the token for read-write access; null if clients authenticate with TLS certificates instead.</param>
 /// <param name="readToken">Returns the read-only token; null if there is none.</param>
@@ -14,7 +14,8 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
 {
     public const string Page = "/console/sign-in";
 
-    // The form is posted to a separate path. At the path of the sign-in page, the page's own endpoint would match the POST request too.
+    // The form is posted to a path of its own. If it were posted to the path of the sign-in page, two endpoints would match the request: the form's and the
+    // page's.
     private const string Form = Page + "/form";
     private const string Root = "/console";
     private const string CookieName = "mailproxy-console";

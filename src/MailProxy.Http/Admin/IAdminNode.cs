@@ -15,8 +15,8 @@ public interface IAdminNode
     AdminKicked KickSession(string id);
 
     /// <summary>
-    /// Forgets the wrong passwords of a user, or those from a client address, so that logins are accepted again. If a user and an address are given, forgets
-    /// only the wrong passwords of this user from this address.
+    /// Forgets wrong passwords, so that logins are accepted again. The caller selects them by user, by client IP address, or by both. With both, only the wrong
+    /// passwords that this user sent from this address are forgotten.
     /// </summary>
     Task<AdminUnblocked> UnblockAsync(string? user, IPAddress? client);
 
@@ -26,15 +26,17 @@ public interface IAdminNode
     /// <summary>Returns everything that can explain why a user can't log in.</summary>
     /// <param name="name">The user's name as typed for a login.</param>
     /// <param name="protocol">The protocol in lower case. Null means the protocol of the user's last refused login, or IMAP if no login was refused.</param>
-    /// <param name="client">The user's address; null if it is not known. If an address is given, the answer also lists connections from there that failed
-    /// before a login.</param>
+    /// <param name="client">
+    /// The IP address of the user's client; null if it is not known. If it is given, the answer also lists the connections from this address that failed before
+    /// a login.
+    /// </param>
     Task<AdminUser> UserAsync(string name, string? protocol, IPAddress? client, CancellationToken cancellationToken);
 
     AdminCluster Cluster();
 
     AdminLogins Logins();
 
-    /// <summary>Returns the lines of the watched logins, until the token is cancelled.</summary>
+    /// <summary>Traces the logins that match the filter. Returns the lines of the trace until the caller cancels it.</summary>
     /// <param name="whenWatching">Called as soon as tracing is active. Every matching login that begins after this call is traced.</param>
     IAsyncEnumerable<AdminTraceLine> TraceAsync(AdminTraceFilter filter, Func<Task> whenWatching, CancellationToken cancellationToken);
 

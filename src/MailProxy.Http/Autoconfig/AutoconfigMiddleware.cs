@@ -97,7 +97,7 @@ internal sealed class AutoconfigMiddleware(RequestDelegate next, SettingsDocumen
         text is { Length: > 0 and <= LongestAddress } && text.IndexOf('@', StringComparison.Ordinal) > 0 && !text.EndsWith('@')
         && text.All(c => XmlConvert.IsXmlChar(c) && !char.IsWhiteSpace(c) && !char.IsControl(c)) ? text : null;
 
-    // Returns the domain of the user's address. Without an address, returns the host name of the request, but without "autoconfig." at the beginning.
+    // Returns the domain of the user's mail address. If the request has no mail address, returns the request's host name without a leading "autoconfig.".
     private static string DomainOf(HttpContext context, string? address)
     {
         const string Prefix = "autoconfig.";

@@ -56,8 +56,8 @@ internal sealed class SettingsDocuments(string host, string name, IReadOnlyList<
                     new XElement(Response + "ErrorCode", code),
                     new XElement(Response + "Message", message)))));
 
-    /// <summary>A configuration profile for Apple's devices, with IMAP, or POP3 if there is no IMAP.</summary>
-    /// <param name="address">The user's address. If it is null, the device asks for it.</param>
+    /// <summary>A configuration profile for Apple's devices. The profile uses IMAP. If IMAP is not offered, it uses POP3.</summary>
+    /// <param name="address">The user's mail address, or null to let the device ask the user.</param>
     /// <param name="domain">The domain that the profile is for.</param>
     public XDocument Apple(string? address, string domain)
     {

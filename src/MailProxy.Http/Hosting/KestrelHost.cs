@@ -9,7 +9,8 @@ using Microsoft.Extensions.Hosting;
 namespace MailProxy.Http.Hosting;
 
 /// <summary>
-/// Runs Kestrel on one address. Each listener has its own host. Therefore listeners can stop one after another, and an error names the listener's address.
+/// Runs Kestrel on one address. Each listener has its own ASP.NET host. Therefore listeners can stop one after another, and an error names the listener's
+/// address.
 /// </summary>
 internal sealed class KestrelHost : IAsyncDisposable
 {
@@ -45,7 +46,7 @@ internal sealed class KestrelHost : IAsyncDisposable
         builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
         builder.Services.AddRoutingCore();
 
-        // Requests wait without blocking a thread, so they can continue inline after each read and write, without a thread switch.
+        // After each read or write, a request continues on the same thread, which saves a thread switch. This is safe because requests never block a thread.
         builder.Services.Configure<SocketTransportOptions>(static sockets => sockets.UnsafePreferInlineScheduling = true);
         builder.WebHost.UseKestrel(kestrel =>
         {

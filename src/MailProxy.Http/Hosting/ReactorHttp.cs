@@ -10,7 +10,9 @@ namespace MailProxy.Http.Hosting;
 /// </summary>
 internal static class ReactorHttp
 {
-    /// <summary>Adapts each connection to what Kestrel expects, and starts serving it on the thread to which the transport has bound it.</summary>
+    /// <summary>
+    /// Adapts each connection to what Kestrel expects, and starts serving the connection on its home thread: the thread that the transport has chosen for it.
+    /// </summary>
     public static void UseHomeThread(this ListenOptions listen) => listen.Use(next => async connection =>
     {
         var ended = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed);

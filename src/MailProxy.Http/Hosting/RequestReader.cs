@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 namespace MailProxy.Http.Hosting;
 
 /// <summary>
-/// Adapts a connection's input to Kestrel. When the client half-closes the connection, Kestrel must end the running request or WebSocket. The transport alone
-/// does not signal this as a closed connection, because the mail protocols still send their answer after a half-close.
+/// Adapts a connection's input to Kestrel. When the client half-closes the connection, Kestrel must end the running request or WebSocket. The transport does
+/// not report a half-close as a closed connection, because the mail protocols still answer after one. So this class reports it to Kestrel.
 /// </summary>
 /// <param name="ended">Cancelled when the client has half-closed the connection.</param>
 internal sealed class RequestReader(PipeReader input, CancellationTokenSource ended) : PipeReader
@@ -39,8 +39,8 @@ internal sealed class RequestReader(PipeReader input, CancellationTokenSource en
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ReadResult> WaitAsync(ValueTask<ReadResult> reading) => Seen(await reading);
 
-    // YARP reuses its cancellation tokens for later requests. The transport stays registered with the token of its last read, and would not register with a
-    // reused token again. So each read gets a new, linked token.
+    // YARP reuses its cancellation tokens for later requests. The transport registers a callback only if a read has another token than the previous read. So
+    // the transport would miss the cancellation of a reused token. Each read therefore gets a new, linked token.
     private async ValueTask<ReadResult> ReadCancellableAsync(CancellationToken cancellationToken)
     {
         using var own = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

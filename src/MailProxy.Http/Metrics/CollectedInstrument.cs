@@ -21,7 +21,7 @@ internal sealed class CollectedInstrument
     // The series in the order of their creation, so that /metrics always lists them in the same order.
     private readonly List<CollectedSeries> _series = [];
 
-    // The series by the hash code of their tag values. Look-ups must be fast: every login updates metrics, and a cluster with many stores has thousands of
+    // Finds a series by the hash code of its tag values. Look-ups must be fast: every login updates metrics, and a cluster with many stores has thousands of
     // series.
     private readonly ConcurrentDictionary<int, CollectedSeries[]> _byHash = new();
 
@@ -47,8 +47,8 @@ internal sealed class CollectedInstrument
     public string Help { get; }
 
     /// <summary>
-    /// True if the values are kept after their meter is disposed, for example when a reload of the settings replaces the user directory. A counter must never
-    /// decrease, because Prometheus would interpret that as a restart.
+    /// True if the values outlive their meter. A meter is disposed, for example, when a reload of the settings replaces the user directory. If a counter lost
+    /// its value then, Prometheus would interpret the drop as a restart.
     /// </summary>
     public bool IsKept => !IsObservable && Kind != MetricKind.Gauge;
 

@@ -4,8 +4,8 @@ namespace MailProxy.Http.Metrics;
 /// <param name="bounds">The upper bounds of a histogram's buckets, or null if the metric is not a histogram.</param>
 internal sealed class CollectedSeries(KeyValuePair<string, object?>[] tags, double[]? bounds)
 {
-    // The value is split into parts, and each thread picks a part by its thread id. With one shared number, the CPU cores would contend for it a dozen times in
-    // each login.
+    // The value is split into parts, and each thread picks a part by its thread id. A single shared number would be slow, because the CPU cores would contend
+    // for it a dozen times in each login.
     private readonly Part?[] _parts = new Part?[8];
 
     public IReadOnlyList<KeyValuePair<string, object?>> Tags => tags;
@@ -49,7 +49,8 @@ internal sealed class CollectedSeries(KeyValuePair<string, object?>[] tags, doub
         return new CollectedValue(sum, bounds ?? [], buckets);
     }
 
-    // There is no lock, because it would slow down each login. So the sum in a scrape may lack a value that is already counted in a bucket.
+    // This class uses no lock, because a lock would slow down each login. So a scrape may see a measurement in a bucket before the measurement is added to the
+    // sum.
     private sealed class Part(double[]? bounds)
     {
         private readonly long[] _buckets = new long[bounds?.Length + 1 ?? 0];

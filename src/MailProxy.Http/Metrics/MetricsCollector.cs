@@ -20,7 +20,7 @@ internal sealed class MetricsCollector : IDisposable
         _listener.InstrumentPublished = Add;
         _listener.MeasurementsCompleted = (_, state) => Remove((CollectedInstrument?)state);
 
-        // The state is null if a gauge is read while its meter is created or disposed.
+        // The argument "state" is null if a gauge is read at the moment when its meter is being created or disposed.
         _listener.SetMeasurementEventCallback<long>(static (_, value, tags, state) => ((CollectedInstrument?)state)?.Record(value, tags));
         _listener.SetMeasurementEventCallback<int>(static (_, value, tags, state) => ((CollectedInstrument?)state)?.Record(value, tags));
         _listener.SetMeasurementEventCallback<double>(static (_, value, tags, state) => ((CollectedInstrument?)state)?.Record(value, tags));

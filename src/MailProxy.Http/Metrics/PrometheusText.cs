@@ -14,7 +14,7 @@ internal static partial class PrometheusText
     {
         var text = new StringBuilder();
 
-        // Several nodes in one process have the same metrics. A name may appear only once, so their values are added up.
+        // Several nodes in one process have the same metrics. The text format allows each metric name only once, so the nodes' values are added up.
         foreach (var group in instruments.GroupBy(NameOf, StringComparer.Ordinal).OrderBy(group => group.Key, StringComparer.Ordinal))
         {
             var first = group.First();

@@ -9,7 +9,7 @@ namespace MailProxy.Http.SignIn;
 internal static class CrossSite
 {
     /// <summary>Returns true if a page of another website made the browser send this request, and the request could change something.</summary>
-    /// <param name="isAllowed">Says whether the operator allows requests from a web application at another address.</param>
+    /// <param name="isAllowed">Takes the origin of another website, and returns true if the operator allows requests from that origin.</param>
     public static bool IsForged(HttpRequest request, Func<string, bool> isAllowed)
     {
         // Links from other websites are allowed, because they change nothing. A WebSocket also begins with GET, but can send commands.

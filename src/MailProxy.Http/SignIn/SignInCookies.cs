@@ -5,13 +5,14 @@ using System.Security.Cryptography;
 namespace MailProxy.Http.SignIn;
 
 /// <summary>
-/// Makes and reads the cookies of users who signed in on the page. A cookie has the user's name and the time when it expires, encrypted with a key that all
-/// proxies have.
+/// Makes and reads the cookies of users who signed in on the page. A cookie contains the user's name and an expiry time. The cookie is encrypted with a key
+/// that all proxies have.
 /// </summary>
 internal sealed class SignInCookies(byte[] key)
 {
     /// <summary>
-    /// The cookie's name. Because of the prefix, browsers send and accept the cookie only by HTTPS, and only for this host name (RFC 6265bis 4.1.3).
+    /// The cookie's name. Because of the prefix <c>__Host-</c>, browsers send and accept the cookie only by HTTPS, and only for this host name (RFC 6265bis
+    /// 4.1.3).
     /// </summary>
     public const string Name = "__Host-mailproxy";
 

@@ -4,14 +4,16 @@ using Microsoft.AspNetCore.Http.Features;
 namespace MailProxy.Http.SignIn;
 
 /// <summary>Serves the pages on which users sign in and out. Wrong passwords delay and block logins as in all other protocols.</summary>
-/// <param name="home">The path of the web application, for users who open the sign-in page directly.</param>
+/// <param name="home">The path of the web application. Users who opened the sign-in page directly are sent there after they sign in.</param>
 internal sealed class SignInMiddleware(
     RequestDelegate next, SignInOptions options, string home, SignInPage page, SignInSessions sessions, UserAuthentication authentication, TimeProvider time)
 {
     public const string SignInPath = "/.mailproxy/sign-in";
     public const string SignOutPath = "/.mailproxy/sign-out";
 
-    /// <summary>In the URL of the sign-in page, this query means: the user sent a form of the web application, but was not signed in any more.</summary>
+    /// <summary>
+    /// A query parameter in the URL of the sign-in page. It means that the user submitted a form in the web application after the sign-in had ended.
+    /// </summary>
     public const string LateForm = "late-form";
 
     // The maximum length in octets. The form has only a name, a password and the address of a page.
@@ -87,7 +89,7 @@ internal sealed class SignInMiddleware(
         }
         catch (InvalidDataException)
         {
-            // The form has too many fields, so it is not ours.
+            // The form has too many fields, so it does not come from the sign-in page.
             return FormCollection.Empty;
         }
     }

@@ -3,7 +3,7 @@ using MailProxy.Configuration;
 
 namespace MailProxy.Http.SignIn;
 
-/// <summary>The section <c>Http:SignIn</c>: a sign-in page for web applications that have none.</summary>
+/// <summary>The section <c>Http:SignIn</c>: a sign-in page for web applications that have no login of their own.</summary>
 public sealed class SignInOptions
 {
     /// <summary>

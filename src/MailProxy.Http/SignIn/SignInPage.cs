@@ -7,8 +7,8 @@ namespace MailProxy.Http.SignIn;
 /// <param name="home">The path of the web application.</param>
 internal sealed class SignInPage(string title, string home)
 {
-    // Other websites must not show this page in a frame, where they could trick users into clicking on it. With this referrer policy, browsers send the header
-    // Origin, which proves that a form comes from this page.
+    // These headers forbid other websites to show this page in a frame, where they could trick users into clicking on it. The Referrer-Policy "same-origin"
+    // lets browsers send the Origin header with a form. That header proves that the form comes from this page.
     private static readonly (string Name, string Value)[] Headers =
     [
         ("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'"),
@@ -21,8 +21,8 @@ internal sealed class SignInPage(string title, string home)
     private readonly string _title = HtmlEncoder.Default.Encode(title);
 
     /// <summary>
-    /// Asks for the user's name and password. The form has no <c>action</c> attribute, so that the browser sends it to the page's own address. Only then does
-    /// the browser keep the part after <c>#</c> in the address that the user wanted to open.
+    /// Asks for the user's name and password. The form has no <c>action</c> attribute, so the browser posts it to the page's own URL. The URL that the user
+    /// wanted to open may have a fragment (the part after <c>#</c>). With an <c>action</c> attribute, the browser would lose this fragment.
     /// </summary>
     /// <param name="target">The path and query that the user wanted to open.</param>
     /// <param name="user">The user name from the previous attempt, or an empty string.</param>

@@ -9,14 +9,15 @@ namespace MailProxy.Http.SignIn;
 /// cookie.</param>
 internal sealed class SignInSessions(SignInCookies cookies, CrossOrigin origins, RedisSignOuts? signOuts, TimeProvider time)
 {
-    // The path that the user wanted to open becomes a part of the sign-in page's address. Kestrel accepts at most 8 kB for the first line of a request.
+    // The maximum length of the path that the user wanted to open. This path becomes part of the sign-in page's URL, and Kestrel accepts at most 8 kB for the
+    // first line of a request.
     private const int LongestTarget = 4_000;
 
     /// <summary>Signs a user in at this browser.</summary>
     /// <param name="user">The user's name in the directory.</param>
     public void Begin(HttpContext context, string user, DateTimeOffset end)
     {
-        // The web application's cookies are deleted if they may belong to another user, who used this browser before.
+        // Unless the same user was signed in at this browser before, the web application's cookies are deleted. They may belong to another user.
         if (cookies.Read(context.Request.Cookies[SignInCookies.Name])?.User != user)
         {
             DeleteCookies(context);
@@ -33,7 +34,8 @@ internal sealed class SignInSessions(SignInCookies cookies, CrossOrigin origins,
             await signOuts.AddAsync(session.Id, session.End - time.GetUtcNow());
         }
 
-        // The browser has sent only the cookies for this path. This header also deletes those that the application has set for other paths.
+        // DeleteCookies can delete only the cookies that the browser has sent, which are those for this path. Clear-Site-Data also deletes the cookies that the
+        // application has set for other paths.
         context.Response.Headers["Clear-Site-Data"] = "\"cookies\"";
         DeleteCookies(context);
     }
@@ -47,8 +49,8 @@ internal sealed class SignInSessions(SignInCookies cookies, CrossOrigin origins,
     public bool IsForged(HttpRequest request) => CrossSite.IsForged(request, origins.Allows);
 
     /// <summary>
-    /// Redirects a browser to the sign-in page. Requests from a page's scripts get 401 instead, but no Basic challenge, which would open the browser's password
-    /// dialog. Returns false if the client is not a browser. The caller must then send the usual authentication challenge.
+    /// Redirects a browser to the sign-in page. Requests from a page's scripts get 401 instead. This 401 has no Basic challenge, because a challenge would open
+    /// the browser's password dialog. Returns false if the client is not a browser. The caller must then send the usual authentication challenge.
     /// </summary>
     public static bool TrySendToPage(HttpContext context)
     {

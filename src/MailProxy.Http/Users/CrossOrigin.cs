@@ -21,8 +21,8 @@ internal sealed class CrossOrigin(IReadOnlyCollection<string> origins)
     public bool Allows(string origin) => _origins.Contains(origin);
 
     /// <summary>
-    /// Answers a CORS preflight request (OPTIONS), and returns true. Returns false for all other requests, but adds the CORS headers to their responses if the
-    /// origin is allowed.
+    /// Handles CORS for a request. If the request's origin is allowed, its response will get the CORS headers. If such a request is a preflight (OPTIONS), this
+    /// method answers it and returns true. In all other cases it returns false.
     /// </summary>
     public bool Answer(HttpContext context)
     {

@@ -13,7 +13,7 @@ internal sealed class HomeStoreMiddleware(
     // If the user's store changes more often than this during one request, something is wrong with the routing data.
     private const int MoveLimit = 3;
 
-    // While a user moves to another store, requests are refused for some seconds, because the move copies the last changes.
+    // The Retry-After time for a user who is being moved to another store. Requests are refused for only some seconds, while the move copies the last changes.
     private static readonly TimeSpan RetryAfterHold = TimeSpan.FromSeconds(2);
 
     // Most stores restart within 10 seconds.
@@ -110,7 +110,7 @@ internal sealed class HomeStoreMiddleware(
             return;
         }
 
-        // After waiting for the directory or for a move of the user, this method may be running on another thread than the connection's.
+        // Return to the connection's own thread. This method may have left that thread while it waited for the directory, or for a move of the user.
         var home = (IHomeThreadFeature?)context.Features[typeof(IHomeThreadFeature)];
         await (home?.ReturnAsync() ?? ValueTask.CompletedTask);
         var transformer = new StoreTransformer(options, user.Name, login, target);
@@ -137,7 +137,7 @@ internal sealed class HomeStoreMiddleware(
             time.GetElapsedTime(started).TotalMilliseconds, PathOf(target), context.Connection.RemoteIpAddress, problem);
     }
 
-    // Returns the problem for the log line, or an empty text.
+    // Handles a failure to forward the request. Returns a note to append to the request's log line, or an empty text if there is nothing to add.
     private async ValueTask<string> AnswerFailureAsync(HttpContext context, DirectoryUser user, RouteDecision decision, ForwarderError? error, string? refusal)
     {
         if (refusal is not null)

@@ -3,7 +3,7 @@ namespace MailProxy.Http.Users;
 /// <summary>Decides by path and host name which requests the proxy passes on to users' stores.</summary>
 internal sealed class ServedRequests(HttpOptions options)
 {
-    // Programs begin with these paths when they know only the domain of the user's address (RFC 6764 5, RFC 8620 2.2, MS-ASHTTP).
+    // A client requests one of these paths first if it knows only the domain of the user's mail address (RFC 6764 5, RFC 8620 2.2, MS-ASHTTP).
     private static readonly string[] WellKnown =
         ["/.well-known/caldav", "/.well-known/carddav", "/.well-known/jmap", "/Microsoft-Server-ActiveSync"];
 

@@ -33,7 +33,7 @@ internal sealed class StoreConnections : IDisposable
     // switch.
     private readonly ConcurrentDictionary<SynchronizationContext, HttpMessageInvoker> _byThread = new();
 
-    /// <param name="transport">Opens the connections without TLS; null to use .NET's sockets for them.</param>
+    /// <param name="transport">The transport for connections to stores that use no TLS; null to use .NET's sockets for these connections.</param>
     public StoreConnections(StoreHttpClientSettings settings, IMailTransport? transport)
     {
         _transport = transport;

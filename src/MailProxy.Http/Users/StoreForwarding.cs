@@ -13,7 +13,9 @@ internal sealed class StoreForwarding(
     private readonly ForwarderRequestConfig _request = new() { ActivityTimeout = options.IdleTimeout, Version = HttpVersion.Version11 };
     private readonly ConcurrentDictionary<(string Address, int Port), StoreWebServer> _servers = new();
 
-    /// <summary>Returns null if no address of the store can be used. The client then has no response yet, so the caller must send one.</summary>
+    /// <summary>
+    /// Forwards the request. Returns null if no address of the store can be used. The client then has no response yet, so the caller must send one.
+    /// </summary>
     public async Task<ForwarderError?> ForwardAsync(HttpContext context, StoreNode store, string user, StoreTransformer transformer, IHomeThreadFeature? home)
     {
         var candidates = CandidateOrder.Of(store, StoreService.Http, user);

@@ -5,8 +5,9 @@ using Yarp.ReverseProxy.Forwarder;
 namespace MailProxy.Http.Users;
 
 /// <summary>
-/// Passes a request on as the client wrote it, except for the headers that say who the user and the client are. The proxy removes these headers and adds its
-/// own. A store trusts them only if the proxy has a verified client certificate, or sends a token that it has signed for this user.
+/// Passes a request on as the client wrote it, with one exception: the headers that identify the user and the client. The proxy removes these headers and adds
+/// its own. A store trusts the added headers only if the proxy proves its identity. The proof is a verified client certificate, or a token that the proxy has
+/// signed for this user.
 /// </summary>
 /// <param name="user">The user's name in the directory.</param>
 /// <param name="target">The request's path and query, not decoded.</param>
@@ -21,7 +22,7 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
     private static readonly string[] Names = ["forwarded", "remote-user", "x-remote-user", "x-real-ip"];
     private static readonly string[] Prefixes = ["x-mailproxy-", "x-forwarded-", "x-original-"];
 
-    /// <summary>The store's WWW-Authenticate if it answered 401 to the proxy's own credentials; otherwise null.</summary>
+    /// <summary>If the store refused the proxy's own credentials with 401, this is the store's WWW-Authenticate header. Otherwise null.</summary>
     public string? Refusal { get; private set; }
 
     /// <summary>The server that gets the request.</summary>
@@ -102,7 +103,7 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
         return isPassedOn;
     }
 
-    // Many applications do not know that the client uses TLS, and redirect it to http. Changes such a redirect to https.
+    // Changes a redirect from http:// to https://. Many web applications redirect to http://, because they do not know that the client uses TLS.
     private static void StayEncrypted(HttpContext context)
     {
         if (!context.Request.IsHttps || context.Response.Headers.Location is not [{ } target])
@@ -118,7 +119,7 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
         }
     }
 
-    // Removes the cookie of the sign-in page. With this cookie, the store could act as the user at the proxies.
+    // Removes the cookie of the sign-in page. If the store got this cookie, it could send requests to the proxies in the user's name.
     private static void RemoveOwnCookie(HttpRequestHeaders headers, string cookies)
     {
         headers.Remove(HeaderNames.Cookie);

@@ -59,7 +59,8 @@ internal static class UserTrafficHost
             services => services.AddSingleton<ILoggerFactory>(new LoggersForRequests(loggers)).AddHttpForwarder(),
             application =>
             {
-                // If the list of trusted peers were empty, ASP.NET would trust every peer.
+                // Forwarded headers are used only if balancers are configured. Given an empty list of balancers, ASP.NET would trust these headers from every
+                // peer.
                 if (!balancers.IsEmpty)
                 {
                     application.UseForwardedHeaders(ForwardedBy(balancers));
@@ -103,8 +104,8 @@ internal static class UserTrafficHost
         return new SignInSessions(new SignInCookies(key ?? throw new IOException(problem)), origins, signOuts, time);
     }
 
-    // Each balancer adds an address at the end of X-Forwarded-For. The client is the last address that is not a trusted balancer. The addresses before the
-    // client's address prove nothing, because the client may have written them.
+    // Each balancer adds an address at the end of X-Forwarded-For. The client is the last address that is not a trusted balancer. Entries further left prove
+    // nothing, because the client may have written them.
     private static ForwardedHeadersOptions ForwardedBy(PeerNetworks trusted)
     {
         var options = new ForwardedHeadersOptions { ForwardedHeaders = ForwardedHeaders.XForwardedFor | ForwardedHeaders.XForwardedProto, ForwardLimit = null };

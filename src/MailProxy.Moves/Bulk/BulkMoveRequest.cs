@@ -8,7 +8,10 @@ internal sealed record BulkMoveRequest
     /// <summary>The stores to which the users are moved. An empty list means every store that is online.</summary>
     public IReadOnlyList<string> To { get; init; } = [];
 
-    /// <summary>The weight of each store. A store that is missing here gets its weight from the slot table, or else the weight 1.</summary>
+    /// <summary>
+    /// The weight of each store. A store that is not listed here keeps its weight from the slot table. If the table has no weight for the store either, the
+    /// weight is 1.
+    /// </summary>
     public IReadOnlyDictionary<string, int> Weights { get; init; } = new Dictionary<string, int>();
 
     /// <summary>The number of users to move at the same time.</summary>

@@ -1,8 +1,8 @@
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>
-/// Prevents stores from taking new users until this object is disposed. Before a slot (group of users) is moved, its users are listed. If a new user came to
-/// the old store after that, nobody would move this user.
+/// Prevents stores from taking new users until this object is disposed. A command lists the users of a slot (group of users) before it moves the slot. A user
+/// who came to the old store after that would be missing from the list, and would not be moved.
 /// </summary>
 internal sealed class ClosedStores : IAsyncDisposable
 {
@@ -69,7 +69,8 @@ internal sealed class ClosedStores : IAsyncDisposable
 
     private async Task CloseAllAsync(CancellationToken stop)
     {
-        // The clock is read before the first request, because a store's lease begins when the request arrives.
+        // A store's lease begins when the request arrives there. The clock is read before the first request is sent, so that this command never overestimates
+        // how long the leases last.
         var sent = _context.Time.GetTimestamp();
         foreach (var store in _stores)
         {

@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 
 namespace MailProxy.Moves.Bulk;
 
-/// <summary>Moves many users at the same time, within the limits that the operator and each new store set.</summary>
-/// <param name="maxPulls">Asks a store how many users it copies at the same time.</param>
+/// <summary>Moves many users at the same time, within two limits: the operator's limit, and the limit of each store that receives users.</summary>
+/// <param name="maxPulls">Asks a store for the maximum number of users whose mail it can fetch at the same time.</param>
 internal sealed class RelocationQueue(
     MoveContext context, BulkMoveRequest request, BulkMoveReport report, Func<string, CancellationToken, Task<int>> maxPulls) : IDisposable
 {

@@ -34,7 +34,7 @@ internal sealed class ResidentList(MoveContext context, string? file)
         return [.. file is null ? residents : residents.Where(resident => resident.Decision.StoreId == store)];
     }
 
-    /// <summary>Asks a store how many users it copies at the same time.</summary>
+    /// <summary>Asks a store for the maximum number of users whose mail it can fetch at the same time.</summary>
     public async Task<int> MaxPullsAsync(string store, CancellationToken stop) => (await PageAsync(store, "", 1, withSizes: false, stop)).MaxPulls;
 
     private static (string? Home, string? Problem) Judge(string user, LookupResult found) => found switch

@@ -1,8 +1,8 @@
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>
-/// Splits the slots (groups of users) that move to another store into batches. The number of users in a batch is limited, because each of them needs a pin (a
-/// route for a single user) in Consul.
+/// Forms batches from the slots (groups of users) that are to be moved. The number of users in a batch is limited, because each user needs a pin (a route for a
+/// single user) in Consul.
 /// </summary>
 internal static class SlotBatches
 {

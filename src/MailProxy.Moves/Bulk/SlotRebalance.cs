@@ -82,7 +82,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
         return await EndAsync(run.NotMoved(left), handle, finish, either.Token);
     }
 
-    // Writes the stores' new weights if no slot had to move. If slots moved, the slot table has the new weights already.
+    // Writes the stores' new weights to the slot table. This is needed only if no slot had to move, because moving a slot also writes the weights.
     private async Task KeepWeightsAsync(IReadOnlyDictionary<string, int>? weights, CancellationToken finish, CancellationToken stop)
     {
         var (table, index) = await context.Routes.Slots.ReadAsync(stop);
@@ -93,7 +93,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
         }
     }
 
-    // Lists the users who are still at the old store of their slot, because an earlier command was interrupted.
+    // Lists the users whom an interrupted command left behind: it had planned or begun to move them with their slot, but did not finish.
     private async Task<IReadOnlyList<Relocation>> InterruptedAsync(BulkMove run, CancellationToken stop)
     {
         var begun = await run.InterruptedAsync(move => move.Planned, stop);

@@ -3,14 +3,13 @@ namespace MailProxy.Moves.Bulk;
 /// <summary>What the operator asked for: a share of the slots (groups of users) for each store, or one range of slots for one store.</summary>
 /// <param name="Weights">The weights that the operator gave to the stores.</param>
 /// <param name="Add">The stores that have no slots yet, but are to get some.</param>
-/// <param name="Range">A range of slots and the store that is to have the range, or null if the slots are shared by weight.</param>
+/// <param name="Range">A range of slots and the store that gets these slots. Null if the slots are divided among the stores by weight.</param>
 internal sealed record SlotRequest(IReadOnlyDictionary<string, int> Weights, IReadOnlyList<string> Add, (int From, int To, string Store)? Range)
 {
     private const int DefaultCount = 4_096;
 
     /// <summary>
-    /// The command line that resumes this request, without the option <c>--resume</c>, which the caller appends. The command needs no weights, because it finds
-    /// them in the plan in Consul.
+    /// The command line for this request. The caller appends <c>--resume</c> to it. The command needs no weights, because it finds them in the plan in Consul.
     /// </summary>
     public string Command => Range is { } range ? $"mailproxy slots assign {range.From}-{range.To} {range.Store}" : "mailproxy slots rebalance";
 
@@ -58,7 +57,7 @@ internal sealed record SlotRequest(IReadOnlyDictionary<string, int> Weights, IRe
         return table;
     }
 
-    // A weight that the operator gave overrides all others. A draining store for which the operator gave no weight has weight 0, so it loses all its slots.
+    // A weight that the operator gave overrides all others. Without such a weight, a draining store has the weight 0, so it loses all its slots.
     private int WeightOf(MoveContext context, string store, SlotTable table, IReadOnlyDictionary<string, int>? planned) =>
         Weights.TryGetValue(store, out var asked) ? asked
         : context.NodeOf(store) is { State: StoreState.Draining } ? 0

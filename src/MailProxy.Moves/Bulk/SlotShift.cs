@@ -21,7 +21,8 @@ internal sealed class SlotShift(MoveContext context, ResidentList residents)
         var table = RequireUnchanged(current, moves);
         var targets = moves.ToDictionary(move => move.Slot, move => move.To);
 
-        // Most pins (per-user routes) are written before the stores are closed to new users, so that new users wait only for a moment.
+        // The users who are already known get their pins (per-user routes) first, before the stores are closed to new users. This keeps the time short in which
+        // the stores are closed and new users must wait.
         var users = known.Select(resident => resident.MoveWithSlot(targets, table.Count)).OfType<Relocation>()
             .ToDictionary(user => user.User, StringComparer.Ordinal);
         var pins = await PinAsync(users.Values, stop);
@@ -47,8 +48,8 @@ internal sealed class SlotShift(MoveContext context, ResidentList residents)
             ? table
             : throw new MoveException("Somebody else has changed the slot table since this was planned. Repeat the command to plan with the new table.");
 
-    // Writes the missing pins (per-user routes). Returns the Consul index of the newest pin. Call this even if the list of users is empty, because the newest
-    // pin may come from an interrupted command.
+    // Writes the missing pins (per-user routes). Returns the Consul index of the newest pin. Call this even if the list of users is empty. An interrupted
+    // command may have written pins, and the caller needs their index too.
     private Task<ulong> PinAsync(IReadOnlyCollection<Relocation> users, CancellationToken stop) =>
         context.Routes.Pins.PlanAsync([.. users.Select(user => new PlannedUser(user.User, user.From, user.To))], stop);
 }

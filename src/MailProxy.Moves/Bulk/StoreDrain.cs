@@ -85,8 +85,8 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
         };
     }
 
-    // Chooses a new store for each user who is at this store because of a pin (per-user route), the directory or the route of the user's domain. If an earlier
-    // command has chosen a store for the user's slot, the user's pin names that store, and the choice stays.
+    // Chooses a new store for each user who is at this store because of a pin (per-user route), the directory or the route of the user's domain. An earlier
+    // command may already have chosen a new store for the user's slot, and recorded it in the user's pin. The user then goes to that store.
     private static List<Relocation> Spread(
         IReadOnlyList<Resident> residents, IReadOnlyDictionary<string, PinEntry> pins, IReadOnlyDictionary<string, int> weights)
     {

@@ -12,7 +12,7 @@ internal interface IMoveHandle : IAsyncDisposable
     /// <summary>Writes the move's record and the user's pin (per-user route) to Consul in one transaction.</summary>
     Task WriteAsync(MoveRecord next, CancellationToken cancellationToken);
 
-    /// <summary>Lists the running proxies that have not confirmed yet that the user is on hold.</summary>
+    /// <summary>Lists the running proxies whose confirmation is still missing. Each proxy must confirm that it has put the user on hold.</summary>
     Task<IReadOnlyList<string>> UnconfirmedAsync(CancellationToken cancellationToken);
 
     /// <summary>

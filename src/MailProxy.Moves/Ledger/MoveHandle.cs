@@ -1,6 +1,6 @@
 namespace MailProxy.Moves.Ledger;
 
-/// <summary>Changes the record of a move that this command has locked with its Consul session.</summary>
+/// <summary>Changes a move's record in Consul. This command has locked the record with its Consul session.</summary>
 internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulLease lease) : IMoveHandle
 {
     private readonly ServingProxies _proxies = new(consul);
@@ -20,8 +20,8 @@ internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulL
     {
         var serving = await _proxies.ListAsync(cancellationToken);
 
-        // The proxies are listed before their confirmations are read. A proxy that starts later need not confirm, because it learns that the user is on hold
-        // before it serves anybody.
+        // The proxies are listed before their confirmations are read. A proxy that starts later need not confirm. Before such a proxy serves anybody, it reads
+        // from Consul that the user is on hold.
         var folder = _keys.Acks(Move.Id);
         var acks = await consul.RunAsync(() => consul.Client.Kv.KeysAsync(folder, default, cancellationToken), cancellationToken);
         return ServingProxies.NotReady(serving, node => acks.Value.Contains(folder + node));

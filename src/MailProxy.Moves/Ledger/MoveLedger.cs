@@ -1,10 +1,10 @@
 namespace MailProxy.Moves.Ledger;
 
 /// <summary>
-/// Keeps the records of moves in Consul. From the beginning of a move, the user's pin (the user's own route) names the move, so a second command sees that the
-/// user is being moved already. The record and the pin change in one transaction, which also checks that the command still has its lock.
+/// Keeps the records of moves in Consul. During a move, the user's pin (per-user route) contains the move's id. A second command can therefore see that the
+/// user is already being moved. The record and the pin change in one transaction, which also checks that the command still has its lock.
 /// </summary>
-/// <param name="patience">The longest time to wait for a move that another command has locked.</param>
+/// <param name="patience">The longest time to wait until another command releases its lock on a move.</param>
 internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDisposable
 {
     private readonly ConsulKeys _keys = consul.Keys;
@@ -159,8 +159,8 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
             }
             catch (ConsulException e) when (e.Fault is not (ConsulFault.Denied or ConsulFault.Permanent))
             {
-                // Consul may have granted the lock, and only its reply was lost. Returning null is safe: it ends the Consul session, which releases the lock.
-                // The caller then reads the record again.
+                // Perhaps Consul granted the lock, but its reply was lost. Returning null is still safe: the Consul session is then ended, which releases the
+                // lock. The caller then reads the record again.
                 return null;
             }
             catch (ConsulException e)

@@ -1,8 +1,8 @@
 namespace MailProxy.Moves.Ledger;
 
 /// <summary>
-/// The plan of a bulk move, stored in the Consul key <c>mailproxy/plans/ID</c>. The plan does not list the users, because every user who is still at the old
-/// store has to be moved. The command that has locked the key carries out the plan.
+/// The plan of a bulk move, stored in the Consul key <c>mailproxy/plans/ID</c>. The plan needs no list of users: whoever is still at the old store has yet to
+/// be moved. The command that has locked the key carries out the plan.
 /// </summary>
 /// <param name="Id">The last part of the plan's key: <c>drain-STORE</c> or <c>rebalance</c>.</param>
 /// <param name="Operator">The person who ran the latest command for this plan, as <c>name@machine</c>.</param>
@@ -20,7 +20,7 @@ internal sealed record PlanRecord(string Id, DateTimeOffset Started, string Oper
     /// <summary>The weights of the stores. The command <c>slots assign</c> leaves this empty, because it moves slots to only one store.</summary>
     public IReadOnlyDictionary<string, int> Weights { get; init; } = new Dictionary<string, int>();
 
-    /// <summary>The number of users who had to be moved when the latest command began.</summary>
+    /// <summary>The number of users who were still to be moved when the latest command for this plan began.</summary>
     public int Users { get; init; }
 
     /// <summary>The plan id for the command <c>stores drain STORE</c>.</summary>

@@ -10,7 +10,7 @@ internal sealed class ServingProxies(RetryingConsul consul)
     /// <summary>Returns each proxy's report, by the name of the proxy's node. The report is null if the proxy's key is missing or not valid.</summary>
     public async Task<IReadOnlyDictionary<string, ProxyDocument?>> ListAsync(CancellationToken cancellationToken)
     {
-        // Keys without a session are ignored, because they do not belong to running proxies.
+        // Keys that no Consul session holds are ignored, because they do not belong to running proxies.
         var nodes = await consul.ListAsync(consul.Keys.Proxies, cancellationToken);
         var serving = nodes.Where(pair => pair.Session is not null)
             .ToDictionary(pair => pair.Key[consul.Keys.Proxies.Length..], LiveProxies.Read, StringComparer.Ordinal);
@@ -24,8 +24,8 @@ internal sealed class ServingProxies(RetryingConsul consul)
             serving.TryAdd(instance.Service.Id, null);
         }
 
-        // Even a proxy that is frozen or cut off from Consul can still have sessions at stores with several servers. So a proxy counts as serving until its key
-        // in mailproxy/members/ is deleted, for example by 'mailproxy proxies forget'.
+        // A proxy may be frozen or cut off from Consul, and still have users' sessions open at a store that has several servers. So a proxy counts as serving
+        // until its key in mailproxy/members/ is deleted, for example by 'mailproxy proxies forget'.
         var members = await consul.RunAsync(() => consul.Client.Kv.KeysAsync(consul.Keys.Members, default, cancellationToken), cancellationToken);
         foreach (var member in members.Value)
         {
@@ -36,8 +36,8 @@ internal sealed class ServingProxies(RetryingConsul consul)
     }
 
     /// <summary>
-    /// Returns the sorted names of the proxies that are not ready. If Consul lists no proxy at all, the result is not empty, but has a message that says so.
-    /// The reason is that proxies may be running, and the Consul token may only lack the right to read their keys.
+    /// Returns the sorted names of the proxies that are not ready. If Consul lists no proxy at all, the result has one entry: a message that says so. An empty
+    /// result would mean that all proxies are ready. But proxies may be running unseen, if the Consul token lacks the right to read their keys.
     /// </summary>
     public static IReadOnlyList<string> NotReady(IReadOnlyDictionary<string, ProxyDocument?> serving, Func<string, bool> isReady) => serving.Count == 0
         ? ["(no live proxy is listed: does none run, or may this token not read them?)"]
