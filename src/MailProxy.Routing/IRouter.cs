@@ -18,8 +18,8 @@ public interface IRouter
     IReadOnlyCollection<StoreNode> Stores { get; }
 
     /// <summary>
-    /// Raised after a change of the routes or stores. The event names the affected users, and their sessions then check whether their route is still the same.
-    /// Handlers must not block.
+    /// Raised after a change of the routes or stores. The event names the affected users. Each session of these users then checks whether its route has
+    /// changed. Handlers must not block.
     /// </summary>
     event Action<RouteChange>? Changed;
 

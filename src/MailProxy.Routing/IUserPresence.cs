@@ -7,7 +7,7 @@ namespace MailProxy.Routing;
 public interface IUserPresence
 {
     /// <summary>
-    /// True if the user is active on this proxy. While the user is on hold for a move, the result can change from true to false, but not back.
+    /// True if the user is active on this proxy. While the user is on hold for a move, no new activity can begin, so a result of false stays false.
     /// </summary>
     bool IsPresent(string user);
 

@@ -8,7 +8,7 @@ namespace MailProxy.Routing;
 /// </param>
 public sealed record RouteChange(IReadOnlyCollection<string>? Users)
 {
-    /// <summary>Any user's store may have changed, because domains or slots have changed or were loaded for the first time.</summary>
+    /// <summary>Any user's store may have changed, because the routes of domains or the slot table have changed or were loaded for the first time.</summary>
     public static readonly RouteChange Anybody = new((IReadOnlyCollection<string>?)null);
 
     /// <summary>No user has moved to another store: only the list of stores or their states have changed.</summary>

@@ -65,8 +65,8 @@ public sealed class RoutingService : IRoutingSource
     }
 
     /// <summary>
-    /// Lists this proxy in Consul. When a move puts a user on hold, the proxy confirms that it has no sessions of this user. Call this before
-    /// <see cref="Start"/>.
+    /// Lists this proxy in Consul. When a move puts a user on hold, a listed proxy confirms the hold once it has no more sessions of this user. Call this
+    /// before <see cref="Start"/>.
     /// </summary>
     public void TakePart(MoveParticipation participation, IUserPresence presence)
     {
@@ -77,7 +77,9 @@ public sealed class RoutingService : IRoutingSource
         _confirmer = new MoveConfirmer(_consul, keys, participation.NodeId, presence, _router, _time, _logger);
     }
 
-    /// <summary>Keeps each user of a store with several servers on one of these servers. Call this before <see cref="Start"/>.</summary>
+    /// <summary>
+    /// Makes sure that each user is on only one server at a time, if the user's store has several servers. Call this before <see cref="Start"/>.
+    /// </summary>
     /// <param name="node">The name of this proxy's node, which is unique in the cluster.</param>
     /// <param name="keep">The settings for the saved routes on disk.</param>
     /// <param name="uncountedUsersOf">Returns the users whose sessions began when the store had only one server. These sessions are not counted.</param>
@@ -124,8 +126,8 @@ public sealed class RoutingService : IRoutingSource
         _stop.Dispose();
     }
 
-    // The proxy must be listed in Consul before it loads routes. Moves of users wait only for listed proxies, so a proxy that is not listed could send a user
-    // to the old store.
+    // The proxy must be listed in Consul before it loads routes. A move of a user waits only for the listed proxies to confirm it. An unlisted proxy could miss
+    // the move and send the user to the old store.
     private async Task WatchAsync()
     {
         if (_membership is not null)

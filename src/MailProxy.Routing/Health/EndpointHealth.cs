@@ -3,7 +3,7 @@ using System.Net;
 namespace MailProxy.Routing.Health;
 
 /// <summary>
-/// The health of one address and port of a store, according to this proxy's own connections. The object stays the same as long as the address is listed.
+/// The health of one address and port of a store, according to this proxy's own connections. The same instance is used as long as the store has this address.
 /// </summary>
 public sealed class EndpointHealth(string address, int port)
 {
@@ -22,7 +22,9 @@ public sealed class EndpointHealth(string address, int port)
 
     public int Port => port;
 
-    /// <summary>The endpoint, if the address is an IP address. All sessions share this object. Null if the address is a name that must be resolved.</summary>
+    /// <summary>
+    /// A list with the one endpoint, if the address is an IP address. All sessions share the list. Null if the address is a name that must be resolved.
+    /// </summary>
     public IReadOnlyList<EndPoint>? Literal { get; } = IPAddress.TryParse(address, out var literal) ? [new IPEndPoint(literal, port)] : null;
 
     /// <summary>True if the address is down. Only probes and a few test logins then connect to it.</summary>
@@ -53,7 +55,7 @@ public sealed class EndpointHealth(string address, int port)
         set => _learnt = value;
     }
 
-    /// <summary>True if the address is not listed any more.</summary>
+    /// <summary>True if the store does not have this address any more.</summary>
     internal bool IsRetired
     {
         get => _isRetired;
@@ -117,9 +119,8 @@ public sealed class EndpointHealth(string address, int port)
     }
 
     /// <summary>
-    /// Records that the store served a session. If the address was down because it did not answer logins, returns true, and the caller must mark the address as
-    /// up. If the address is down because of failed connections, returns false. Only a successful probe can then bring it up, because this session may have
-    /// begun before the failures.
+    /// Records that the store served a session. Returns true if the address is down because it did not answer logins. The caller must then mark the address as
+    /// up. An address that is down because of failed connections stays down until a probe succeeds, because this session may have begun before those failures.
     /// </summary>
     internal bool Succeed()
     {
@@ -149,9 +150,9 @@ public sealed class EndpointHealth(string address, int port)
     }
 
     /// <summary>
-    /// Returns true if a login may try an address that is down because it did not answer logins. The cause may be just a few slow mailboxes, so a limited
-    /// number of other users may try the address. The first answered login brings the address up. If the store has no other address, the users who got no
-    /// answer may always retry.
+    /// Decides whether a login may try an address that is down because it did not answer logins. The cause may be just a few slow mailboxes, so a limited
+    /// number of logins may try. The first login that gets an answer brings the address up. Users whose earlier logins got no answer may always retry if the
+    /// store has no other address.
     /// </summary>
     /// <param name="isOnlyWay">True if the store has no other address for this login.</param>
     internal bool TakeTrial(string user, bool isOnlyWay)

@@ -22,7 +22,9 @@ internal sealed class ReturnRamp
     private int _underWay;
     private bool _isOver;
 
-    /// <param name="isTakeover">True if a server takes over the users of another one. The limit after a takeover ends as soon as no login is waiting.</param>
+    /// <param name="isTakeover">
+    /// True if the limit protects a server that takes over another server's users. The limit after a takeover ends as soon as no login is waiting.
+    /// </param>
     public ReturnRamp(StoreHealth store, StoreHealthOptions options, TimeProvider time, bool isTakeover)
     {
         (_store, _options, _isTakeover, _time, _begun) = (store, options, isTakeover, time, time.GetTimestamp());
@@ -58,8 +60,8 @@ internal sealed class ReturnRamp
         {
             var doublings = Math.Min((int)(_time.GetElapsedTime(_begun) / Doubling), LongestDoubling);
 
-            // A server that takes over users must also serve its own users, and gets new users from all proxies. For the first two seconds, each proxy
-            // therefore sends the server only one login at a time.
+            // A server that takes over users must also serve its own users, and all proxies send it the new users at the same time. For the first two seconds,
+            // each proxy therefore sends the server only one login at a time.
             return _isTakeover ? 1 << Math.Max(0, doublings - 1) : _options.ReturnLogins << doublings;
         }
     }
@@ -135,7 +137,7 @@ internal sealed class ReturnRamp
             }
         }
 
-        // The login gave up at the moment when it was allowed to begin, so the next login gets its turn.
+        // The login was cancelled just as its turn came, so the turn passes to the next login.
         Leave();
     }
 

@@ -1,8 +1,9 @@
 namespace MailProxy.Routing.Health;
 
 /// <summary>
-/// The users whose logins got no answer from an address. Each answered login empties the list. Each user counts once, because one locked mailbox does not mean
-/// that the store is down. When the list has reached its limit, the address counts as down and no more users are added. This class is not thread-safe.
+/// The users whose logins got no answer from an address. Each answered login empties the list. Each user counts only once, so that repeated logins to one
+/// locked mailbox do not mark the address as down. When the list has reached its limit, the address counts as down and no more users are added. This class is
+/// not thread-safe.
 /// </summary>
 internal sealed class SilentUsers
 {

@@ -1,8 +1,8 @@
 namespace MailProxy.Routing.Health;
 
 /// <summary>
-/// The health of a store, according to this proxy's own connections. This object has the health of each address, and says whether users are returning after an
-/// outage.
+/// The health of a store, according to this proxy's own connections. This object keeps the health of each address. It also knows whether logins must be limited
+/// after an outage.
 /// </summary>
 public sealed class StoreHealth
 {
@@ -75,7 +75,7 @@ public sealed class StoreHealth
         {
             if (_isBack)
             {
-                // If a limit is still active, the store went down again while its users were returning.
+                // The limit from the previous outage may still be active, if the store went down again while its users were returning. That limit ends here.
                 _ramp?.End();
                 _ramp = begin(this);
                 _isBack = false;

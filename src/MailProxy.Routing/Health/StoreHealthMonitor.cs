@@ -33,7 +33,7 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
         }
     }
 
-    /// <summary>The longest time that a store may take to answer a login. After this time, the caller must call <see cref="Unanswered"/>.</summary>
+    /// <summary>If a store has not answered a login within this time, the caller must call <see cref="Unanswered"/>.</summary>
     public TimeSpan SilentAfter => options.SilentAfter;
 
     /// <summary>One line for <c>/readyz?verbose</c> that lists the addresses that are down. Null if no address is down.</summary>
@@ -43,7 +43,7 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
                 look => $"{look.Store}: {look.Service} at {look.Address} has been down for {(time.GetUtcNow() - look.Since).TotalSeconds:0} s ({look.Reason})"))
         : null;
 
-    /// <summary>Sets the probe that tests addresses. Without a probe, an address stays down as long as it is listed.</summary>
+    /// <summary>Sets the probe that tests addresses. Without a probe, an address that has gone down stays down until it is removed from the store.</summary>
     public void ProbeWith(IStoreProbe probe) => _probe = probe;
 
     /// <summary>Tests an address for an operator, but does not change its state. Returns what is wrong, or null if the address works.</summary>
@@ -89,7 +89,7 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
     }
 
     /// <summary>
-    /// Probes all addresses of a store in the background. Use this for a store at which this proxy has no session, because the proxy would otherwise not notice
+    /// Probes all addresses of a store in the background. Call this if this proxy has no session at the store. Without a session, the proxy would not notice
     /// that the store has died.
     /// </summary>
     public void Suspect(StoreNode store)
@@ -321,7 +321,7 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
 
         if (isSilent)
         {
-            // The address still sends greetings, so only a login can show whether it works.
+            // The address sends a greeting, but it went down because it did not answer logins. Only a login can show whether it works again.
             down.Endpoint.AllowTrial();
             StoreHealthLog.StillDown(
                 logger, down.Store.Id, NameOf(down.Service), down.Endpoint.ToString(), "it accepts connections; the next login is tried there");
@@ -337,14 +337,14 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
         LogReturn(down, outage);
     }
 
-    // Marks an address as up, and returns the length of its outage. The caller must hold the lock, so that no other thread sees an address that has left _down
-    // but is still marked as down.
+    // Marks an address as up, and returns the length of its outage. The caller must hold the lock. Otherwise, another thread could see an address that is no
+    // longer in _down but still has IsDown set.
     private TimeSpan BringUp(DownEndpoint down)
     {
         var now = time.GetUtcNow();
         _down.Remove(down);
 
-        // The limit for logins must begin before the address counts as up, so that not too many logins begin at once.
+        // The limit for logins must begin before the address counts as up, or too many logins could begin at once.
         down.Store.Health.MarkBack();
         return down.Endpoint.MarkUp(now);
     }

@@ -15,16 +15,19 @@ public sealed class StoreHealthOptions
     [Range(1, 1000)]
     public int SilentUsers { get; set; } = 5;
 
-    /// <summary>A login without an answer counts as unanswered after this time. It still waits for the answer, until Limits:StoreLogin is over.</summary>
+    /// <summary>
+    /// If a store has not answered a login within this time, the login counts for SilentUsers. The proxy keeps waiting for the answer until Limits:StoreLogin
+    /// is over.
+    /// </summary>
     /// <remarks>Most mail programs give up after 30 s, so a store that hangs must be found earlier.</remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "00:10:00")]
     public TimeSpan SilentAfter { get; set; } = TimeSpan.FromSeconds(20);
 
     /// <summary>Unanswered logins that are older than this do not count for SilentUsers.</summary>
     /// <remarks>
-    /// The default is six times SilentAfter, which is long enough to count five users who get no answer one after the other. Even a healthy store gives no
-    /// answer to a few users whose mailboxes are locked. At night, their logins may be the only ones. But they are further apart than this time, so they do not
-    /// mark the address as down.
+    /// The default is six times SilentAfter, which is long enough to count five users who get no answer one after the other. Old logins must expire, because
+    /// even a healthy store does not answer users whose mailboxes are locked. At night, these users may be the only ones who log in. Their logins are further
+    /// apart than SilentWindow, so the address stays up.
     /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "00:10:00")]
     public TimeSpan SilentWindow { get; set; } = TimeSpan.FromMinutes(2);
@@ -52,8 +55,8 @@ public sealed class StoreHealthOptions
 
     /// <summary>Maximum number of simultaneous logins at a store that has just come back. The number doubles every second.</summary>
     /// <remarks>
-    /// After a restart, a store reads each mailbox's index from disk, and one disk can serve ten logins at a time. This setting has a second use: it limits the
-    /// users who may try a store that did not answer logins.
+    /// After a restart, a store reads each mailbox's index from disk, and one disk can serve ten logins at a time. The setting also applies while a store is
+    /// down because it did not answer logins: this many users may still try to log in there.
     /// </remarks>
     [Range(1, 1000)]
     public int ReturnLogins { get; set; } = 10;

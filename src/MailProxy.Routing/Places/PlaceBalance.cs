@@ -46,7 +46,7 @@ internal static class PlaceBalance
         var lost = change.Owners.Index().Where(entry => IsLost(entry.Item)).Select(entry => entry.Index).ToList();
         var over = counts.Select((count, server) => count - quotas.GetValueOrDefault((short)server)).ToArray();
 
-        // A server that still counts as up, but answers no logins, may be frozen. Users can move only after their old server has closed their sessions. A
+        // A server that still counts as up, but answers no logins, may be frozen. A user can move only after the old server has closed the user's sessions. A
         // frozen server closes no sessions, so this method does not try to move its users.
         var givers = change.Owners.Index()
             .Where(entry => entry.Item == PlaceTable.None || (over[entry.Item] > 0 && !scene.Silent.ContainsKey(change.Servers[entry.Item].Name)))
@@ -106,7 +106,8 @@ internal static class PlaceBalance
     private static short? Least(Dictionary<short, int> takers, int[] counts) =>
         takers.OrderBy(taker => (counts[taker.Key] + 1.0) / taker.Value).ThenBy(taker => taker.Key).Select(taker => (short?)taker.Key).FirstOrDefault();
 
-    // Computes each server's share of the places (groups of users), rounded down. The remaining places go first to servers that have more than this share.
+    // Computes each server's share of the places (groups of users), rounded down. Rounding leaves some places over. They go first to servers that already have
+    // more than their share.
     private static Dictionary<short, int> Quotas(Dictionary<short, int> takers, int[] counts, int all)
     {
         var sum = takers.Values.Sum(weight => (long)weight);

@@ -16,8 +16,8 @@ public static class PlaceHash
     private static readonly Known?[] Lately = new Known?[8192];
 
     /// <summary>
-    /// Returns bits 32 to 63 of the SHA-256 of the user's name, modulo <see cref="Count"/>. The name is in UTF-8, and the bits are read as big-endian. The
-    /// first 32 bits choose the user's slot.
+    /// Returns bits 32 to 63 of the SHA-256 of the user's name, modulo <see cref="Count"/>. The name is in UTF-8, and the bits are read as big-endian. Bits 0
+    /// to 31 are not used here, because they already choose the user's store in the slot table.
     /// </summary>
     public static int PlaceOf(string user)
     {

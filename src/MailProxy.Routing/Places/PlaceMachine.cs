@@ -11,7 +11,8 @@ namespace MailProxy.Routing.Places;
 /// <item>A dead server returns, and its fence ends, only when every proxy has confirmed that the server's places are elsewhere.</item>
 /// <item>Every write names the Consul index of the table that was read, so the write fails if somebody else has changed the table.</item>
 /// </list>
-/// The rules depend neither on clocks nor on the proxy that decides, so two proxies can decide at the same time. PlaceModelTests tries every order of faults.
+/// The rules need no clocks, and they hold whichever proxy writes the next table. So two proxies can safely decide at the same time. PlaceModelTests tries
+/// every order of faults.
 /// </summary>
 internal static class PlaceMachine
 {
@@ -30,14 +31,15 @@ internal static class PlaceMachine
     }
 
     /// <summary>
-    /// True if there may be a step to take. This method does not ask for the other proxies' confirmations, so <see cref="Next"/> may still find no step.
+    /// True if there may be a step to take. This method does not check whether the other proxies have confirmed the table. So <see cref="Next"/> may find no
+    /// step even if the result is true.
     /// </summary>
     public static bool IsDue(PlaceScene scene) => scene.Table is null
         ? scene.Listed.Count > 1
         : scene.Table.IsChanging || Next(scene with { Members = new Dictionary<string, long> { [scene.Self] = scene.Table.Epoch } }).Kind != PlaceStepKind.None;
 
-    // Takes the users away from servers to which most proxies cannot log in. If more than half of the servers are out, nothing changes, because the storage or
-    // the network has probably failed.
+    // Takes the users away from servers to which most proxies cannot log in. Does nothing if more than half of the servers would then be out of use. In that
+    // case, the fault is probably in the storage or the network.
     private static PlaceStep? Leave(PlaceScene scene, PlaceTable table)
     {
         var silent = table.Servers.Where(server => !server.IsOut && scene.Silent.ContainsKey(server.Name)).Select(server => server.Name).ToHashSet();
@@ -93,8 +95,8 @@ internal static class PlaceMachine
             }
             else if (server.State is ServerState.Returning or ServerState.Closing && isConfirmed)
             {
-                // A server in the state Closing goes back to Up if it is listed in Consul and not drained. It also goes back if it was given users because no
-                // other server was left.
+                // A server in the state Closing normally becomes Gone. It goes back to Up in two cases. (a) It is now listed in Consul and not drained. (b) It
+                // was given users again, because no other server was left.
                 var isClosed = server.State == ServerState.Closing && IsToClose(scene, server) && !change.Owners.Contains((short)index);
                 change.Servers[index] = isClosed
                     ? server.Becomes(ServerState.Gone, scene.Now, server.Why) with { Taken = change.Epoch }
@@ -120,7 +122,7 @@ internal static class PlaceMachine
         return scene.HasFence && servers.Count > 0 ? new PlaceStep(PlaceStepKind.Command, null, servers) : null;
     }
 
-    // Undoes a change that not every proxy has confirmed in time. The logins that wait for the change must not fail, so they go on at the old server.
+    // Undoes a change if some proxy has not confirmed it in time. The logins that wait for the change can then go on at the old server instead of failing.
     private static PlaceStep? TakeBack(PlaceScene scene, PlaceTable table)
     {
         if (!table.IsChanging || scene.Age < scene.Patience)
@@ -152,7 +154,8 @@ internal static class PlaceMachine
             }
             else if (IsAlive(change.Servers[index]))
             {
-                // If the server was still returning, users who are pinned to it may be on other servers, so its return begins again.
+                // If Taken is not 0, the server failed before it had fully returned. Users who are pinned to it may still be on other servers, so it goes back
+                // to Returning instead of Up.
                 change.Servers[index] = change.Servers[index].Becomes(change.Servers[index].Taken == 0 ? ServerState.Up : ServerState.Returning, scene.Now);
                 isAny = true;
             }
@@ -222,7 +225,8 @@ internal static class PlaceMachine
 
     private static bool IsToClose(PlaceScene scene, PlaceServer server) => server.IsDrained || !scene.Listed.ContainsKey(server.Name);
 
-    // Sets a server to the state Closing if it is drained or missing in Consul, and all its places (groups of users) have moved away.
+    // Sets a server to the state Closing once all its places (groups of users) have moved away. This applies only to servers that are drained or missing in
+    // Consul.
     private static PlaceStep? Close(PlaceScene scene, PlaceTable table)
     {
         var change = new PlaceChange(table, scene.Self);

@@ -10,7 +10,7 @@ internal sealed record PlaceScene(
     string Self, DateTimeOffset Now, PlaceTable? Table, IReadOnlyDictionary<string, ListedServer> Listed, IReadOnlyDictionary<string, long> Members,
     IReadOnlyDictionary<string, string> Silent)
 {
-    /// <summary>The time for which a dead server must answer again before it gets users.</summary>
+    /// <summary>The minimum time that a server stays out of use before it can return and get users again.</summary>
     public static readonly TimeSpan ReturnAfter = TimeSpan.FromSeconds(5);
 
     private static readonly HashSet<(string Server, long Epoch)> Nothing = [];

@@ -8,11 +8,13 @@ public sealed record PlaceServer(string Name, ServerState State, DateTimeOffset 
     /// <summary>True if an operator is draining the server, so that it loses its users and gets no new ones.</summary>
     public bool IsDrained { get; init; }
 
-    /// <summary>The epoch (version of the table) that the fence command gets when it fences this server. 0 if the server is not to be fenced.</summary>
+    /// <summary>
+    /// The epoch (version of the table) to pass to the fence command, which keeps this server from writing. 0 if the server is not to be fenced.
+    /// </summary>
     public long Fence { get; init; }
 
     /// <summary>
-    /// The epoch (version of the table) that the fence command gets when it lifts this server's fence. 0 if the fence is not to be lifted yet.
+    /// The epoch (version of the table) to pass to the fence command when this server is allowed to write again. 0 if the fence is not to be lifted yet.
     /// </summary>
     public long Lift { get; init; }
 
@@ -44,7 +46,8 @@ public enum ServerState
     Returning,
 
     /// <summary>
-    /// The server is drained or missing in Consul, and only pinned users are left. Their new logins wait until their open sessions have ended.
+    /// The server is drained or missing in Consul, and has only the users who are pinned to it. New logins of these users wait until the open sessions on this
+    /// server have ended.
     /// </summary>
     Closing,
 }

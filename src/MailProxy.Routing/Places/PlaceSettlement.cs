@@ -1,8 +1,8 @@
 namespace MailProxy.Routing.Places;
 
 /// <summary>
-/// Decides whether a proxy can confirm a table that assigns users to servers. Before that, every session and delivery of the proxy must be at the server to
-/// which the table assigns the user.
+/// Decides whether a proxy can confirm a table that assigns users to servers. The proxy can confirm only when each of its sessions and deliveries is at the
+/// server that the table names for the user.
 /// </summary>
 internal static class PlaceSettlement
 {
@@ -14,19 +14,21 @@ internal static class PlaceSettlement
         var index = server.Length == 0 ? PlaceTable.None : table.IndexOf(server);
         var state = index == PlaceTable.None ? ServerState.Up : table.Servers[index].State;
 
-        // Sessions on a dead server do not matter, because the server does no more work for them. A leaving server counts as dead only if it does not answer
-        // this proxy and will not be fenced. A server that will be fenced may be frozen, and could still finish its work.
+        // Sessions on a dead server do not matter, because the server does no more work for them. A server in the state Leaving counts as dead if it does not
+        // answer this proxy. The exception is a server that is to be fenced (kept from writing): it may only be frozen, and could still finish its work.
         if ((server.Length > 0 && index == PlaceTable.None) || state == ServerState.Gone
             || (state == ServerState.Leaving && table.Servers[index].Fence == 0 && isSilent))
         {
             return true;
         }
 
-        // Users who are not tied to one server could be on a server that is about to be fenced, so their sessions must end first.
+        // Users who are not tied to one server could be on a server that is about to be fenced (kept from writing). Their sessions must end before this proxy
+        // confirms the table.
         var isAnyAwaited = server.Length == 0 && table.Servers.Any(other => other is { State: ServerState.Leaving, Fence: > 0 });
         for (var place = 0; place < table.Count; place++)
         {
-            // A session at a wrong server must end first. A leaving server is wrong for every user, even if no other server can take its users yet.
+            // A session at a wrong server must end before this proxy confirms the table. A server in the state Leaving is wrong for every user, even if no
+            // other server can take its users yet.
             if (uses(place) > 0 && (state == ServerState.Leaving || isAnyAwaited || table.OwnerOf(place) != index || table.NextOf(place) != index))
             {
                 return false;

@@ -76,7 +76,8 @@ public sealed class PlaceTable
     /// <param name="before">The table before the change, or null if there was none.</param>
     public BitArray ChangesSince(PlaceTable? before)
     {
-        // If a server returns, the users who are pinned to it must go there. Pinned users may belong to any place, so all places are returned.
+        // If a server comes back into use, the users who are pinned to it must go there. Pinned users may belong to any place, so the result then has all
+        // places.
         var isAny = before is null || Servers.Any(
             server => server.State != ServerState.Gone && before.Servers.All(old => old.Name != server.Name || old.State == ServerState.Gone));
         var changes = new BitArray(Count, isAny);

@@ -6,8 +6,8 @@ namespace MailProxy.Routing.Places;
 /// {"epoch":7,"by":"proxy-1","servers":[{"name":"mail-1","state":"up","since":"...","places":"0-1364,2000"},
 ///  {"name":"mail-2","state":"up","since":"...","places":"1365-1999,2001-4095","gets":"0-9"}]}
 /// </code>
-/// The field "places" lists the places that a server has. The field "gets" lists the places that are moving to the server. If a place is at no server, its
-/// users may use any server.
+/// The field "places" lists the places that a server has. The field "gets" lists the places that are moving to the server. If no server lists a place, the
+/// place's users may use any server.
 /// </summary>
 internal static class PlaceTableFormat
 {

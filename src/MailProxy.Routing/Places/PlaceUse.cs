@@ -1,6 +1,6 @@
 namespace MailProxy.Routing.Places;
 
-/// <summary>A login, session or delivery that is counted at a server until it ends. The default value counts nothing.</summary>
+/// <summary>Stands for one login, session or delivery in this proxy's count for a server. The struct's default value is not part of any count.</summary>
 public readonly struct PlaceUse
 {
     // When a connection breaks, the server may still be working on the last commands. If the server still answers, it finishes this work within 10 s.
@@ -12,7 +12,7 @@ public readonly struct PlaceUse
 
     internal PlaceUse(PlaceUses uses, int place, PlaceUses? pin) => (_uses, _place, _pin) = (uses, place, pin);
 
-    /// <summary>True if this value counts something, so that <see cref="End"/> must be called.</summary>
+    /// <summary>True if a login, session or delivery was counted. <see cref="End"/> must then be called.</summary>
     public bool IsCounted => _uses is not null;
 
     /// <summary>The index in <see cref="PlaceUses"/>, or -1 if nothing is counted.</summary>
@@ -28,8 +28,8 @@ public readonly struct PlaceUse
     }
 
     /// <summary>
-    /// Stops counting this login, session or delivery. Call this when the server has had 10 s to finish. If the server does not answer, it may be frozen, so
-    /// the counting goes on for another 10 s.
+    /// Stops counting this login, session or delivery, if the server answers this proxy. A server that does not answer may be frozen, so it is checked again
+    /// every 10 s. Call this only after the server has had 10 s to finish its work.
     /// </summary>
     public void EndUnlessSilent(TimeProvider time)
     {

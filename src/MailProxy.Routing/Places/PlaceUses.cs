@@ -4,8 +4,8 @@ namespace MailProxy.Routing.Places;
 
 /// <summary>
 /// Counts this proxy's logins, sessions and deliveries at one server, for each place (group of users). A session is counted until the server has closed the
-/// connection. After counting a login, the proxy checks again whether this is still the user's server. So if a place has moved to another server and its count
-/// here has reached 0, none of its users can log in here any more.
+/// connection. The proxy first counts a login, and then checks again that this is still the user's server. So a count of 0 is final for a place that has moved
+/// away: any later login fails that check.
 /// </summary>
 public sealed class PlaceUses
 {
@@ -19,10 +19,12 @@ public sealed class PlaceUses
     /// <param name="isSilent">True if this proxy cannot log in to the server.</param>
     internal PlaceUses(Action ended, Func<bool>? isSilent = null) => (_ended, _isSilent) = (ended, isSilent);
 
-    /// <summary>The index for users who are pinned to the server. Pinned users may belong to any place.</summary>
+    /// <summary>The index of an extra counter, for the users who are pinned to this server. They are counted here whatever their place is.</summary>
     internal const int Pinned = PlaceHash.Count;
 
-    /// <summary>The index for users who are pinned to this server but are on another one. Both servers count these users.</summary>
+    /// <summary>
+    /// The index of an extra counter, for the users who are pinned to this server but are on another one. These users are counted for the other server too.
+    /// </summary>
     internal const int Away = PlaceHash.Count + 1;
 
     /// <summary>The number of logins, sessions and deliveries at the server.</summary>
@@ -41,7 +43,7 @@ public sealed class PlaceUses
     }
 
     /// <summary>Counts a login, session or delivery until <see cref="PlaceUse.End"/> is called.</summary>
-    /// <param name="pin">The counters of the server to which the user is pinned. Null if the user is pinned to this server or to none.</param>
+    /// <param name="pin">If the user is pinned to another server: the counters of that server. Otherwise null.</param>
     internal PlaceUse Begin(int place, PlaceUses? pin = null)
     {
         Interlocked.Increment(ref _counts[place]);

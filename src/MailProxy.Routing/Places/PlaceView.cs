@@ -5,7 +5,7 @@ namespace MailProxy.Routing.Places;
 /// <param name="UsesOf">Returns the counters of this proxy's sessions at a server of a store.</param>
 internal sealed record PlaceView(IReadOnlyDictionary<string, PlaceTable> Tables, string? Problem, Func<string, string, PlaceUses> UsesOf)
 {
-    /// <summary>True if the users of stores without a table can use any server, even if there is a <see cref="Problem"/>.</summary>
+    /// <summary>True if <see cref="Problem"/> is ignored for a store that has no table. The users of such a store can then use any of its servers.</summary>
     public bool IsFreeWithoutTable { get; init; }
 
     /// <summary>True if each user of a store must be on only one server at a time.</summary>

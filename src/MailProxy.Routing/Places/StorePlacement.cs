@@ -46,8 +46,8 @@ internal sealed class StorePlacement
                 : Held(_store, PlaceUses.Pinned, reason, $"{detail}; {pinned} is {_table.Servers[index].State.ToString().ToLowerInvariant()}", isMoving: true);
         }
 
-        // The server to which the user is pinned is out of use, so another server serves the user for now. Both servers count the user, because the pinned
-        // server must not come back into use before the user has left the substitute.
+        // The server to which the user is pinned is out of use, so another server serves the user for now. The user is counted for both servers. This keeps the
+        // first server from coming back into use while the user is still on the substitute.
         var pin = pinned is null ? null : _usesOf(pinned);
         var owner = _table?.OwnerOf(place) ?? PlaceTable.None;
         if (_table is not null && _table.NextOf(place) != owner)

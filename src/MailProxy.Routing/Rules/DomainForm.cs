@@ -2,7 +2,7 @@ namespace MailProxy.Routing.Rules;
 
 /// <summary>
 /// Converts internationalized domains between their two forms (RFC 5890, section 2.3.2.1), such as <c>münchen.example</c> and <c>xn--mnchen-3ya.example</c>.
-/// The directory uses one of the forms, and an operator may write the other one into a key.
+/// The directory uses one of the forms, and an operator may write the other form into a Consul key.
 /// </summary>
 internal static class DomainForm
 {
@@ -41,7 +41,7 @@ internal static class DomainForm
 
     /// <summary>Lists each value under both forms of its domain (ASCII and Unicode). If both forms have a value already, each form keeps its own.</summary>
     /// <param name="values">The values, by user or domain.</param>
-    /// <param name="unreadable">The names whose values cannot be read. Such a name does not get the value of the other form.</param>
+    /// <param name="unreadable">The users or domains whose values cannot be read. They stay without a value, even if the domain's other form has one.</param>
     /// <param name="isExact">
     /// Returns true if a value must not be listed under the other form, e.g. the pin of a user who is being moved. Null if all values are listed under both
     /// forms.

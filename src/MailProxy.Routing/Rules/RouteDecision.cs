@@ -39,11 +39,14 @@ public sealed record RouteDecision(RouteOutcome Outcome, string? StoreId, StoreN
     public string? Problem { get; init; }
 
     /// <summary>
-    /// Returns the route to the one server that has the user. This method is for routes that do not come from a rule, such as those from referrals.
+    /// Returns this route, narrowed to the store's server that has the user. Call this for a route that no routing rule has made, such as a route from a
+    /// referral.
     /// </summary>
     public RouteDecision AtServerOf(string user) => Outcome == RouteOutcome.Routed && Store?.Placement is { } placement
         ? placement.Decide(user, null, Reason, Detail) : this;
 
-    /// <summary>The store that referred the session to <see cref="StoreId"/>. This is the store that the rule names. Null if there was no referral.</summary>
+    /// <summary>
+    /// After a referral: the store that the routing rule names, and that sent the session on to <see cref="StoreId"/>. Null if there was no referral.
+    /// </summary>
     public string? ReferredBy { get; init; }
 }

@@ -8,8 +8,8 @@ public static class RouteDrift
     /// the user's route is gone.
     /// </summary>
     /// <param name="then">
-    /// The route that was chosen before. It may be the result of a referral from another store. If the routing rules still name the referring store, that does
-    /// not count as a move.
+    /// The route that was chosen before. If store A referred the user to store B, this route names B. The routing rules may still name A, and that does not
+    /// count as a move.
     /// </param>
     public static bool HasMoved(RouteDecision now, RouteDecision then) =>
         now.Move is not null || now.IsPlaceMoving || (now.StoreId is not null && now.StoreId != then.StoreId && now.StoreId != then.ReferredBy)

@@ -2,7 +2,7 @@ namespace MailProxy.Routing.Rules;
 
 /// <summary>
 /// Finds a user's store by four rules, in this order: pin, directory, domain, slot. The first rule that names a store decides, even if that store is offline.
-/// If a later rule decided, it could send the user to another store, with an empty mailbox.
+/// Falling back to a later rule could send the user to another store, where the user's mailbox is empty.
 /// </summary>
 internal static class RouteRules
 {
@@ -75,7 +75,8 @@ internal static class RouteRules
         : view.UnusableSlots is { } problem ? Unusable(RouteReason.Slot, "slot table", problem)
         : null;
 
-    // A key that exists decides even if it cannot be read. If the next rule decided instead, it could send the user to another store, with an empty mailbox.
+    // If a rule's Consul key exists but cannot be read, the user gets no route. Falling back to the next rule could send the user to another store, where the
+    // user's mailbox is empty.
     private static RouteDecision Unusable(RouteReason reason, string key, string problem) =>
         new(RouteOutcome.NoRoute, null, null, reason, $"{key} cannot be used: {problem}") { Problem = problem };
 
@@ -133,7 +134,7 @@ public enum RouteOutcome
 }
 
 /// <summary>A line in the output of <c>mailproxy route</c>: what one routing rule says about a user.</summary>
-/// <param name="Key">The Consul key or slot with the rule, e.g. <c>mailproxy/users/bob@example.org</c> or <c>slot 1017 of 4096</c>.</param>
+/// <param name="Key">The Consul key or slot that the rule uses for this user, e.g. <c>mailproxy/users/bob@example.org</c> or <c>slot 1017 of 4096</c>.</param>
 /// <param name="Says">The store id with its state, or the word <c>nothing</c>.</param>
 /// <param name="Decides">True if this is the first rule that names a store.</param>
 public sealed record RuleLook(RouteReason Rule, string Key, string Says, bool Decides)

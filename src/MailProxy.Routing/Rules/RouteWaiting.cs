@@ -9,7 +9,10 @@ public static class RouteWaiting
         router.Route(user, directoryHome) is { Outcome: not RouteOutcome.Held } decision
             ? ValueTask.FromResult(decision) : WaitForReleaseAsync(router, user, directoryHome, limit, time, cancellationToken);
 
-    /// <summary>Returns the user's route as soon as the condition is false for it, or when the token <paramref name="until"/> is cancelled.</summary>
+    /// <summary>
+    /// Waits while <paramref name="isToWait"/> is true for the user's route, and then returns the route. Cancelling <paramref name="until"/> ends the wait
+    /// early, and the route is still returned.
+    /// </summary>
     public static async ValueTask<RouteDecision> WaitWhileAsync(
         this IRouter router, string user, string? directoryHome, Func<RouteDecision, bool> isToWait, CancellationToken until,
         CancellationToken cancellationToken)

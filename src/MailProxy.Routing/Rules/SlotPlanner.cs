@@ -52,7 +52,7 @@ public static class SlotPlanner
         return [.. given.Zip(takers, (slot, taker) => new SlotMove(slot, table.StoreOf(slot), taker))];
     }
 
-    // Computes each store's share of the slots, rounded down. The remaining slots go first to stores that have more than this share.
+    // Computes each store's share of the slots, rounded down. Rounding leaves some slots over. They go first to stores that already have more than their share.
     private static Dictionary<string, int> Quotas(SlotTable table, IReadOnlyDictionary<string, int> weights)
     {
         var takers = Takers(weights).ToList();

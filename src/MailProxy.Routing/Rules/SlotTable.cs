@@ -67,7 +67,7 @@ public sealed class SlotTable : IEquatable<SlotTable>
         return new SlotTable(next) { CountWas = CountWas, Epoch = Epoch + 1, Weights = weights ?? Weights };
     }
 
-    /// <summary>Compares only the stores of the slots, not the weights and the epoch.</summary>
+    /// <summary>Two tables are equal if each slot has the same store in both. Weights and epoch are ignored.</summary>
     public bool Equals(SlotTable? other) => other is not null && _stores.AsSpan().SequenceEqual(other._stores);
 
     public override bool Equals(object? obj) => Equals(obj as SlotTable);

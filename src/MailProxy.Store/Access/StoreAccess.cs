@@ -5,9 +5,9 @@ using MailProxy.Transport.Memory;
 namespace MailProxy.Store.Access;
 
 /// <summary>
-/// Decides which clients may log in for users. A client needs one of three things: a trusted certificate (SASL EXTERNAL, RFC 4422 Appendix A), a token that a
-/// proxy has signed (OAUTHBEARER, RFC 7628), or the master account's password (SASL PLAIN with an authorization identity, RFC 4616). The store does not know
-/// the passwords of users.
+/// Decides which clients may log in for users. A client can show a trusted certificate (SASL EXTERNAL, RFC 4422 Appendix A). It can send a token that a proxy
+/// has signed (OAUTHBEARER, RFC 7628). Or it can give the master account's password (SASL PLAIN with an authorization identity, RFC 4616). The store does not
+/// know the passwords of users.
 /// </summary>
 public sealed class StoreAccess
 {
@@ -22,7 +22,7 @@ public sealed class StoreAccess
     private readonly StoreTokenVerifier? _tokens;
 
     /// <summary>Throws if the master account's password file cannot be used.</summary>
-    /// <param name="tokens">Checks the tokens of proxies, or null if the store accepts no tokens. The caller must dispose the verifier.</param>
+    /// <param name="tokens">The verifier for the proxies' tokens, or null if the store accepts no tokens. The caller must dispose the verifier.</param>
     public StoreAccess(AccessOptions options, StoreTokenVerifier? tokens = null)
     {
         _tokens = tokens;

@@ -20,7 +20,7 @@ internal sealed class Signal
             return;
         }
 
-        // The signal is reset before the loop continues, so that every later change gives a new signal.
+        // The signal is reset before the loop continues, so that any later change wakes the loop again.
         Volatile.Write(ref _set, new(TaskCreationOptions.RunContinuationsAsynchronously));
     }
 }

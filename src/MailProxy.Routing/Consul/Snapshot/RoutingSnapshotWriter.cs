@@ -14,8 +14,8 @@ internal sealed class RoutingSnapshotWriter(
     // The time after which unchanged routes are written again, only to update their age.
     private static readonly TimeSpan ConfirmEvery = TimeSpan.FromMinutes(5);
 
-    // The routes are saved only if Consul confirmed all of them at most this long ago. A query that waits for a change may take more than a minute, and
-    // confirms the routes only at its end.
+    // The routes are not saved if Consul's last confirmation of any of them is older than this. The limit is long, because a blocking query confirms the routes
+    // only when it returns, which may take more than a minute.
     private static readonly TimeSpan ConfirmedWithin = TimeSpan.FromSeconds(90);
 
     private readonly RoutingSnapshotFile _file = new(keep.File);
@@ -42,7 +42,10 @@ internal sealed class RoutingSnapshotWriter(
         }
     }
 
-    /// <summary>Reads the saved routes. Call this before the feeds run, because the feeds compare Consul's first answers with the saved routes.</summary>
+    /// <summary>
+    /// Reads the saved routes. Call this before the feeds (the readers of Consul's data) start, because they compare Consul's first answers with the saved
+    /// routes.
+    /// </summary>
     public void Seed()
     {
         if (!_file.TryRead(out var saved, out var problem))
@@ -78,7 +81,8 @@ internal sealed class RoutingSnapshotWriter(
     }
 
     /// <summary>
-    /// Uses the saved routes if Consul does not answer, then saves new routes until it is cancelled. Call <see cref="WriteIfDue"/> afterwards.
+    /// Puts the saved routes into use if Consul does not answer at the start. Then keeps saving new routes until the token is cancelled. Call
+    /// <see cref="WriteIfDue"/> afterwards.
     /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -98,8 +102,8 @@ internal sealed class RoutingSnapshotWriter(
     }
 
     /// <summary>
-    /// Saves the routes if they have changed and Consul has confirmed them lately. Call this once more after the feeds have ended, because a feed publishes new
-    /// routes shortly before it reports them as confirmed.
+    /// Saves the routes if they have changed and Consul has confirmed them lately. Call this once more after the feeds (the readers of Consul's data) have
+    /// ended. A feed first publishes new routes and only then marks them as confirmed, so an earlier call may have skipped them.
     /// </summary>
     public void WriteIfDue()
     {

@@ -4,7 +4,8 @@ namespace MailProxy.Routing.Consul.Snapshot;
 public static class SnapshotStores
 {
     /// <summary>
-    /// Returns the ids of the stores and the time when Consul confirmed them. Returns null if no stores were saved, or if they belong to another cluster.
+    /// Returns the ids of the stores and the time when Consul confirmed them. Returns null if no stores were saved, or if the saved data belongs to another
+    /// cluster.
     /// </summary>
     public static (IReadOnlyCollection<string> Ids, DateTimeOffset At)? Read(RoutingSnapshotOptions keep, ConsulOptions consul)
     {

@@ -2,8 +2,8 @@ namespace MailProxy.Routing.Consul.Watch;
 
 /// <summary>
 /// Watches Consul with repeated blocking queries, which wait until the data has changed since a given index. The first query has no index, so Consul answers it
-/// at once. The next query has no index in three more cases: after a failure, after an early answer without a change, and after Consul's index went back. Each
-/// of these cases can mean that Consul was restarted or restored from a backup. There is always a pause between two queries, so that no answer can cause a busy
+/// at once. A later query also omits the index if the previous query failed, returned early without a change, or returned a lower index than before. Each of
+/// these cases can mean that Consul was restarted or restored from a backup. There is always a pause between two queries, so that no answer can cause a busy
 /// loop.
 /// </summary>
 internal sealed class BlockingWatch<T>(IWatchSource<T> source, WatchOptions options, TimeProvider time, Random random, ILogger logger)
@@ -115,6 +115,6 @@ internal enum WatchVerdict
 {
     Believed,
 
-    /// <summary>The answer is not used. The ACL token may lack a right, or the Consul server may be new and empty. The data is soon read again.</summary>
+    /// <summary>The answer is not used. The ACL token may lack a permission, or the Consul server may be new and empty. The data is soon read again.</summary>
     Doubted,
 }

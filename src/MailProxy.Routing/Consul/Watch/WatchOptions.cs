@@ -7,15 +7,15 @@ internal sealed record WatchOptions
     public TimeSpan Wait { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The shortest time between the starts of two queries. This pause limits the load to five queries a second if keys change all the time, or if an agent
-    /// answers at once. Changes still take effect within a second, which the documentation promises.
+    /// The shortest time between the starts of two queries. The default allows at most five queries a second, even if keys change all the time or an agent
+    /// never waits for a change. Changes still take effect within a second, which the documentation promises.
     /// </summary>
     public TimeSpan MinInterval { get; init; } = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The first pause after a failure. Each further failure doubles the pause.</summary>
     public TimeSpan FirstBackoff { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The longest pause after failures. An agent that answers again is noticed within this time.</summary>
+    /// <summary>The longest pause after failures. When the Consul agent works again, the watch notices that within this time.</summary>
     public TimeSpan MaxBackoff { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>

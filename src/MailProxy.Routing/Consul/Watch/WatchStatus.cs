@@ -46,7 +46,7 @@ internal sealed class WatchStatus(TimeProvider time)
         }
     }
 
-    /// <summary>The last failure, and the time for which requests have failed. Null if the last answer was good.</summary>
+    /// <summary>A text that names the last failure and says how long requests have been failing. Null if the last answer was good.</summary>
     public string? Problem
     {
         get
@@ -58,7 +58,7 @@ internal sealed class WatchStatus(TimeProvider time)
         }
     }
 
-    /// <summary>The time for which Consul has not answered, and the reason. Null if Consul answered the last request, even with an error.</summary>
+    /// <summary>How long Consul has been unreachable, and why. Null if Consul answered the last request, even with an error.</summary>
     public (TimeSpan Since, string Reason)? Silence
     {
         get
@@ -84,8 +84,8 @@ internal sealed class WatchStatus(TimeProvider time)
     }
 
     /// <summary>
-    /// Records a failure. Returns true if the failure must be logged, because it is the first one or differs from the last one. Behind a load balancer, the
-    /// reason for a missing answer may change with each attempt. All missing answers therefore count as the same failure.
+    /// Records a failure. Returns true if the failure must be logged, because it is the first one or differs from the last one. All failures in which Consul
+    /// gave no answer count as the same failure. Behind a load balancer, their reason may change with each attempt.
     /// </summary>
     /// <param name="text">The request, and what went wrong.</param>
     /// <param name="reason">The reason why Consul did not answer, or null if Consul answered.</param>

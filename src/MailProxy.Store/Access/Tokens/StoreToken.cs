@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Access.Tokens;
 
 /// <summary>
-/// Constants of the tokens with which proxies log in at stores. A token is a JWT (RFC 7519), signed with ES256. Each token is valid for one login of one user
-/// at one store.
+/// Constants of the tokens with which proxies log in at stores. A token is a JWT (RFC 7519), signed with ES256. Each token names one user and one store, and is
+/// valid for a single login.
 /// </summary>
 public static class StoreToken
 {

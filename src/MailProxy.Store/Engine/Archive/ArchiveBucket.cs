@@ -39,8 +39,8 @@ internal sealed class ArchiveBucket : IDisposable
     /// <summary>Uploads a message, and returns the name of its object. Idempotent: uploading the same entry again writes the same object.</summary>
     public async Task<string> PutAsync(ArchiveEntry entry, Stream content, CancellationToken stop)
     {
-        // Several stores may share a bucket, and a link (the number of a message's content) is unique only within one store. The digest keeps the object names
-        // distinct.
+        // Several stores may share a bucket, and a link (the number of a message's content) is unique only within one store. The object's name therefore
+        // includes a digest of the content, so that names from different stores do not collide.
         var digest = Convert.ToHexStringLower(await SHA256.HashDataAsync(content, stop), 0, 8);
         var name = string.Create(
             CultureInfo.InvariantCulture,

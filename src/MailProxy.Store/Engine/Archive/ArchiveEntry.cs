@@ -1,7 +1,7 @@
 namespace MailProxy.Store.Engine.Archive;
 
 /// <summary>
-/// A message that one user got. It has up to three rows in the table <c>archive</c>:
+/// An archived message of one user. The entry has up to three rows in the table <c>archive</c>:
 /// <code>
 /// "U" user NUL time link = size, and the name of its object if it is in the bucket
 /// "T" time link user     = (no value), to find the oldest messages
@@ -10,7 +10,8 @@ namespace MailProxy.Store.Engine.Archive;
 /// The time is in milliseconds since 1970. Numbers in keys are big-endian.
 /// </summary>
 /// <param name="Object">
-/// The name of the message's object in the S3 bucket, or an empty string if the store itself holds the content, under the number <paramref name="Link"/>.
+/// The name of the message's object in the S3 bucket. Empty if the store itself holds the content. The content is then found under the number
+/// <paramref name="Link"/>.
 /// </param>
 internal sealed record ArchiveEntry(string User, long Time, ulong Link, long Size = 0, string Object = "")
 {

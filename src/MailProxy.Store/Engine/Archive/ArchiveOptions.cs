@@ -13,16 +13,16 @@ public sealed class ArchiveOptions
     [Range(typeof(TimeSpan), "00:00:00", "36500.00:00:00")]
     public TimeSpan Keep { get; set; }
 
-    /// <summary>s3: address of the service, e.g. https://s3.eu-central-1.amazonaws.com. http is allowed only on loopback.</summary>
+    /// <summary>If Target is s3: address of the service, e.g. https://s3.eu-central-1.amazonaws.com. http is allowed only on loopback.</summary>
     public string Url { get; set; } = "";
 
     /// <summary>s3: region of the bucket.</summary>
     public string Region { get; set; } = "us-east-1";
 
-    /// <summary>s3: name of the bucket, which must exist.</summary>
+    /// <summary>If Target is s3: name of the bucket, which must exist.</summary>
     public string Bucket { get; set; } = "";
 
-    /// <summary>s3: file with the id of the access key on its first line, and the secret key on its second line.</summary>
+    /// <summary>If Target is s3: file with the id of the access key on its first line, and the secret key on its second line.</summary>
     public string CredentialsFile { get; set; } = "";
 
     internal IEnumerable<string> Validate(string path)

@@ -7,11 +7,13 @@ namespace MailProxy.Store.Engine.Blobs;
 /// </summary>
 internal static class Base64Lines
 {
-    /// <summary>The maximum size of one piece of a message in base64. The shortest lines give this size, because they need the most CRLFs.</summary>
+    /// <summary>
+    /// The maximum size of one piece of a message in base64. A piece is largest with the shortest allowed lines, because it then has the most CRLFs.
+    /// </summary>
     public const int MaxEncodedOctets = DecodedOctets / 3 * 4 / MinLine * (MinLine + 2);
 
-    // The decoded size of a full piece. It fills a whole number of lines of 64, 72 or 76 characters, so an attachment is split into the same blobs with any of
-    // these line lengths.
+    // The decoded size of a full piece. In base64, this size fills whole lines, whether a line has 64, 72 or 76 characters. So the same attachment gives the
+    // same blobs with each of these line lengths.
     private const int DecodedOctets = 57 * 54 * 64;
     private const int MinLine = 16;
 

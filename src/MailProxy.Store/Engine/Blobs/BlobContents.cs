@@ -11,8 +11,8 @@ internal sealed class BlobContents(StoreBase store, IBlobStore blobs) : IMessage
 
     private SingleInstance Setting => store.Options.SingleInstance;
 
-    // With PostgreSQL, the drafts compress their messages, because sessions can do that in parallel. The server would compress one message at a time while all
-    // sessions wait.
+    // With PostgreSQL, each session compresses its own incoming message (the draft), so that sessions work in parallel. The PostgreSQL server would compress
+    // one message at a time while all sessions wait.
     public MessageDraft NewDraft() => new BlobDraft(
         store.Folders, store.Analyzer, store.Options.MaxMessageOctets, compresses: store.Engine == EngineKind.Database && Setting == SingleInstance.Delivery);
 

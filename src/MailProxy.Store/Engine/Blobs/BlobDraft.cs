@@ -14,7 +14,7 @@ internal sealed class BlobDraft(StoreFolders folders, IMessageAnalyzer analyzer,
 
     private List<DraftPiece>? _split;
 
-    // The total size of the decoded or compressed pieces that were appended to the draft's file, after the message itself.
+    // The draft's file holds the message, followed by decoded or compressed copies of some pieces. This is the total size of those copies.
     private long _keptOctets;
 
     /// <summary>The pieces of the message, in their order.</summary>

@@ -12,7 +12,7 @@ internal interface IBlobStore
     /// <exception cref="IOException">The blob was not added.</exception>
     HeapPlace Add(ulong blob, ReadOnlySpan<byte> octets);
 
-    /// <summary>Undoes the last calls of <see cref="Add"/>, which added the given blobs.</summary>
+    /// <summary>Removes the given blobs again. They must come from the most recent calls of <see cref="Add"/>.</summary>
     void TakeBack(IReadOnlyList<(ulong Blob, BlobRow Row)> blobs);
 
     /// <summary>Marks a blob's stored data as unused. Called when the current commit group deletes or moves the blob.</summary>

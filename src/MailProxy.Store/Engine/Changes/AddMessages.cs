@@ -34,8 +34,8 @@ internal static class AddMessages
             group.SetStructure(link, draft.StructureRecord);
         }
 
-        // The delivery is recorded for all users, including those who were skipped because they already had the message. The new record has IsAwaited = false,
-        // so only one repeat is skipped, and a later equal message is delivered.
+        // The delivery is recorded for all users, even for those who were skipped because the sender repeated a message that they already had. The new record
+        // says that no further repeat is expected (IsAwaited = false). So if the same message arrives once more, it is delivered.
         foreach (var user in id is null ? [] : all)
         {
             group.Deliveries.Add(user.Name, id!);

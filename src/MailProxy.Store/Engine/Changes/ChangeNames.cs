@@ -84,7 +84,7 @@ internal static class ChangeNames
     }
 
     /// <summary>
-    /// Renames a mailbox and its children. If INBOX is renamed, it stays, and only its mail moves to the new mailbox. Subscriptions do not change (RFC 9051
+    /// Renames a mailbox and its children. Renaming INBOX only moves its mail to the new mailbox, and leaves INBOX empty. Subscriptions do not change (RFC 9051
     /// 6.3.6, 6.3.9).
     /// </summary>
     public static MailboxOutcome Rename(CommitGroup group, UserState user, string from, string to, int most)

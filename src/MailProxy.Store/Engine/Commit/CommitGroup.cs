@@ -205,7 +205,7 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
         }
     }
 
-    /// <summary>Marks links for removal that failed groups have created but never recorded in the database.</summary>
+    /// <summary>Marks leftover links for removal. Earlier groups created these links, but failed before they recorded them in the database.</summary>
     public void AddGarbage(IEnumerable<Garbage> left) => _garbage.AddRange(left);
 
     /// <summary>Adds this group's replicated rows to a batch. Copies of this store get the same batch.</summary>
@@ -242,7 +242,7 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
         store.Sequences.Write(batch);
     }
 
-    /// <summary>Adds the rows that are not replicated to a batch from <see cref="WriteRows"/>, and writes the batch.</summary>
+    /// <summary>Takes a batch that <see cref="WriteRows"/> has filled, adds the local (not replicated) rows, and writes the batch.</summary>
     public void Write(StoreBatch batch)
     {
         _localRows.ForEach(row => batch.Set(row.Table, row.Key, row.Value));
@@ -254,7 +254,7 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
     {
         contents.Publish();
 
-        // Mailboxes are published before names, so that a new name never leads to an outdated mailbox.
+        // Sessions get to see the changed mailboxes first, and the changed mailbox names afterwards. So a new name never leads to an outdated mailbox.
         foreach (var mailbox in _mailboxes)
         {
             mailbox.Publish();
@@ -298,5 +298,5 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
 /// <summary>A link (a reference to message content) that a commit group has created.</summary>
 /// <param name="Draft">The link's content, or null if the link is a copy.</param>
 /// <param name="Source">The link that was copied.</param>
-/// <param name="IsAbandoned">True if the link's change has failed.</param>
+/// <param name="IsAbandoned">True if the change that created the link has failed.</param>
 internal readonly record struct NewLink(ulong Number, MessageDraft? Draft, ulong Source, bool IsAbandoned = false);
