@@ -8,8 +8,8 @@ internal sealed partial class SieveVariables(bool isRequired, SieveMatcher match
     // The maximum length of a variable's value in characters. RFC 5229 6 requires at least 4,000, and says that longer values are truncated.
     private const int MaxValue = 4_096;
 
-    // A run has a limited budget of steps (see SieveMatcher). Each character of an expanded variable costs this many steps, which limits all expanded text of a
-    // run to about 12 MB.
+    // A run has a limited budget of steps (see SieveMatcher). Each character of an expanded variable costs this many steps. So one run can expand about 12 MB
+    // of text at most.
     private const int StepsOfACharacter = 16;
 
     private readonly Dictionary<string, string> _values = new(StringComparer.OrdinalIgnoreCase);

@@ -12,7 +12,7 @@ internal static class VacationReply
     private static readonly string[] ListFields = ["List-Id", "List-Help", "List-Subscribe", "List-Unsubscribe", "List-Post", "List-Owner", "List-Archive"];
     private static readonly string[] RecipientFields = ["To", "Cc", "Bcc", "Resent-To", "Resent-Cc", "Resent-Bcc"];
 
-    /// <summary>Returns the reason why a message must not be answered, or null if it may be (RFC 5230 4.5, 4.6).</summary>
+    /// <summary>Returns the reason why a message must not get a vacation reply. Returns null if a reply is allowed (RFC 5230 4.5, 4.6).</summary>
     public static string? FindObstacle(Vacation vacation, SieveMessage message, string user)
     {
         var own = vacation.Addresses.Select(text => SieveAddress.TryRead(text)?.Address).OfType<string>().Append(user)

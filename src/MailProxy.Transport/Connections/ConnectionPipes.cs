@@ -1,6 +1,6 @@
 namespace MailProxy.Transport.Connections;
 
-/// <summary>The pipes of a connection's <c>Transport</c>, which hold no buffer while they wait for data.</summary>
+/// <summary>The pipes of a connection's <c>Transport</c>. The pipes hold no buffer while they wait for data.</summary>
 internal sealed class ConnectionPipes : IDuplexPipe
 {
     // The size of the buffer for a read, in octets. A typical message fits into this buffer.

@@ -30,8 +30,8 @@ internal sealed class ConnectionStream(ConnectionContext connection, IReceiveFea
         base.Dispose(disposing);
     }
 
-    // Returns to the connection's thread to read. Kestrel continues on the thread pool after it has waited for a slow client. On the thread pool, each read and
-    // write would need two thread switches.
+    // Switches back to the connection's thread, then reads. After Kestrel has waited for a slow client, it calls this stream from the thread pool. From there,
+    // each read and write would need two thread switches.
     private async ValueTask<int> ReadAtHomeAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
         await home.ReturnAsync().ConfigureAwait(false);

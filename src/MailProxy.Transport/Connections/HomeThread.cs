@@ -10,15 +10,16 @@ public static class HomeThread
         HomeOf(connection)?.ReturnAsync() ?? ValueTask.CompletedTask;
 
     /// <summary>
-    /// Continues on the thread pool if the caller is on the connection's thread. Call this method before work that waits for the disk, which would hold up all
-    /// connections of the thread. After this call, reads and writes complete on other threads, until <see cref="ReturnHomeAsync"/> is called.
+    /// Continues on the thread pool if the caller is on the connection's thread. Call this method before waiting for the disk. On the connection's thread, such
+    /// a wait would hold up all other connections of that thread. After this call, reads and writes complete on other threads, until
+    /// <see cref="ReturnHomeAsync"/> is called.
     /// </summary>
     public static ValueTask LeaveHomeAsync(this ConnectionContext connection) =>
         HomeOf(connection) is { IsCurrent: true } ? new ValueTask(ThreadAwaitable.OfThreadPool, 0) : ValueTask.CompletedTask;
 
     /// <summary>
     /// Begins a scope. Async methods that are called within the scope continue directly on the connection's thread after each await. Async methods that are
-    /// called later continue on the thread pool. Dispose the result before the caller's next await, which ends the scope.
+    /// called after the scope has ended continue on the thread pool. To end the scope, dispose the result. Do this before the caller's next await.
     /// </summary>
     public static HomeScope BeginFromHome(this ConnectionContext connection) => new(HomeOf(connection)?.Context);
 

@@ -1,7 +1,7 @@
 namespace MailProxy.Transport.Connections;
 
 /// <summary>
-/// A connection with this feature cancels <c>ConnectionClosed</c> as soon as the peer has finished sending, even though the peer may still be reading (a
+/// A connection with this feature cancels <c>ConnectionClosed</c> as soon as the peer has finished sending. The peer may still be reading at that time (a
 /// half-close).
 /// </summary>
 public interface IHalfCloseFeature

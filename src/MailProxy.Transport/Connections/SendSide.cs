@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Connections;
 
 /// <summary>
-/// The stream to which a connection's Output writes. When the Output is completed, only the sending direction ends, with close_notify and FIN. Kestrel's
-/// sockets would also end the receiving direction, and a peer's last octets would be lost.
+/// The stream to which a connection's Output writes. Completing the Output ends the sending direction, with close_notify and FIN. The receiving direction stays
+/// open, so that the peer's last octets are not lost. Kestrel's sockets would end both directions.
 /// </summary>
 internal sealed class SendSide(MailConnection connection, Stream stream) : Stream
 {
@@ -18,7 +18,7 @@ internal sealed class SendSide(MailConnection connection, Stream stream) : Strea
 
     public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
-    /// <summary>Leaves the sending direction open when the Output is completed, because after STARTTLS a new Output takes over.</summary>
+    /// <summary>After this call, completing the Output no longer ends the sending direction. STARTTLS needs this, because a new Output takes over.</summary>
     public void Detach() => _isDetached = true;
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>

@@ -70,7 +70,7 @@ internal sealed class TlsStream(SslStream ssl) : AsyncStream
         base.Dispose(disposing);
     }
 
-    // Reads with the same token share a linked token source, so that not every read has to create its own.
+    // Reads with the same token share one linked token source. This saves creating a source for each read.
     private CancellationToken YieldingToken(CancellationToken cancellationToken)
     {
         if (!cancellationToken.CanBeCanceled)

@@ -27,7 +27,7 @@ public sealed class GivenSockets
         ? new GivenSockets(Enumerable.Range(FirstDescriptor, NumberIn("LISTEN_FDS")))
         : None;
 
-    /// <summary>Returns the address of the socket that serves a listener, or null if the listener must open its own socket.</summary>
+    /// <summary>Finds the service manager's socket for a listener, and returns its address. Returns null if the listener must open its own socket.</summary>
     public IPEndPoint? For(IPEndPoint listener) => Find(listener)?.EndPoint;
 
     // With "ListenStream=993", systemd opens one dual-stack socket on [::]. That socket is also used for a listener on 0.0.0.0.

@@ -34,8 +34,8 @@ public sealed class LinuxTransport : IMailTransport, IDisposable
         _reactors = Start(count, mayRing);
         if (_reactors.DistinctBy(reactor => reactor.Ring is null).Count() > 1)
         {
-            // The system could not create an io_uring for every reactor. Sockets may move between reactors, so all reactors must use the same kind of queue:
-            // epoll.
+            // The system could not create an io_uring for every reactor. All reactors must use the same kind of queue, because sockets may move between them.
+            // So all of them now use epoll.
             Array.ForEach(_reactors, reactor => reactor.Dispose());
             _reactors = Start(count, mayRing: false);
         }

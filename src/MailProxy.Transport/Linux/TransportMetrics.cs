@@ -9,7 +9,7 @@ internal sealed class TransportMetrics : IDisposable
 
     private readonly Meter _meter = new(MeterName);
 
-    /// <param name="busyTimes">Returns the number and the CPU time of each reactor's thread.</param>
+    /// <param name="busyTimes">Returns, for each reactor, the number that identifies its thread and the CPU time that this thread has used.</param>
     public TransportMetrics(Func<TransportUsage> usage, Func<IEnumerable<(int Number, TimeSpan Time)>> busyTimes)
     {
         _meter.CreateObservableCounter(

@@ -38,8 +38,8 @@ internal static unsafe partial class IoUringCalls
     public const int BufferShift = 16;
 
     /// <summary>
-    /// IORING_SETUP_CQSIZE, _R_DISABLED, _SUBMIT_ALL, _SINGLE_ISSUER and _DEFER_TASKRUN (Linux 6.1): the kernel processes completions on the ring's thread, and
-    /// only while this thread waits for them.
+    /// IORING_SETUP_CQSIZE, _R_DISABLED, _SUBMIT_ALL, _SINGLE_ISSUER and _DEFER_TASKRUN (Linux 6.1): the kernel processes completions on the ring's thread. It
+    /// does so only while this thread waits for completions.
     /// </summary>
     public const uint SetupFlags = (1 << 3) | (1 << 6) | (1 << 7) | (1 << 12) | (1 << 13);
 

@@ -1,6 +1,6 @@
 namespace MailProxy.Transport.Linux.IoUring;
 
-/// <summary>Memory for data that the next system call passes to the kernel. The memory can be used again after this system call.</summary>
+/// <summary>Memory for data that the next system call passes to the kernel. After that call, the memory can be used for other data.</summary>
 internal sealed unsafe class RingOutbox : IDisposable
 {
     private const int Size = 64 * 1024;

@@ -1,6 +1,6 @@
 namespace MailProxy.Transport.Linux.IoUring;
 
-/// <summary>struct io_uring_params (linux/io_uring.h): the options of a ring, and the positions of its parts, which the kernel fills in.</summary>
+/// <summary>struct io_uring_params (linux/io_uring.h): the options of a ring, and the positions of its parts. The kernel fills in the positions.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct RingParameters
 {

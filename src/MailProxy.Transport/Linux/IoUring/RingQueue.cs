@@ -2,8 +2,8 @@ namespace MailProxy.Transport.Linux.IoUring;
 
 /// <summary>
 /// A queue that uses io_uring(7), for a reactor (a thread that serves connections). One system call submits requests and waits for events, and an event brings
-/// the received data with it. A login needs only a third of the system calls that it needs with epoll. Each system call costs a microsecond on kernels with
-/// page table isolation, and slows down memory access afterwards.
+/// the received data with it. A login needs only a third of the system calls that it needs with epoll. This matters on kernels with page table isolation:
+/// there, each system call costs a microsecond and slows down the memory accesses that follow.
 /// </summary>
 internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
 {
@@ -20,8 +20,8 @@ internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
     // The maximum number of attempts in a loop that passes the submissions to the kernel. Normally the kernel takes them all at the first attempt.
     private const int MaxTries = 1000;
 
-    // The maximum size in octets of data that is copied and sent with the next submission. The copy saves a system call, but copying more would take longer
-    // than the call.
+    // Data of up to this many octets is copied, and sent with the next submission. This saves a system call. For larger data, the copy would take longer than
+    // that call.
     private const int MaxSend = 4 * 1024;
 
     private readonly Ring _ring = new();
@@ -58,7 +58,7 @@ internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
         ? "io_uring is forbidden (sysctl kernel.io_uring_disabled, or the seccomp policy of a container)."
         : $"MailProxy needs the io_uring features of Linux 6.1 (errno {errno}).";
 
-    /// <summary>The number of times that the kernel has taken all submissions.</summary>
+    /// <summary>The number of system calls after which no submission was left waiting in the ring.</summary>
     public int SubmitCount { get; private set; }
 
     public override void Begin() => _ring.Enable();
@@ -284,8 +284,8 @@ internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
         }
     }
 
-    // Reports unsent data before all other completions. A socket may send more data as soon as it gets a completion, and the unsent data must be sent before
-    // that.
+    // Gives each socket the data that the kernel could not send. This must happen before any other completion is reported. Such a completion may make the
+    // socket send new data, which must not overtake the unsent data.
     private void ReportUnsent(uint seen)
     {
         for (var count = _ring.CompletionCount; seen < count; seen++)

@@ -15,7 +15,7 @@ internal enum RingWait : byte
     /// <summary>Reported once: there is data to read, or the peer has stopped sending.</summary>
     Readable = 4,
 
-    /// <summary>Room to write, reported each time there is room again.</summary>
+    /// <summary>The socket has room for data to send. Reported each time there is room again.</summary>
     Writable = 8,
 
     /// <summary>The end of the peer's sending direction, reported once.</summary>

@@ -132,6 +132,6 @@ internal static unsafe partial class Libc
     [LibraryImport(Name, EntryPoint = "munmap", SetLastError = true)]
     public static partial int Unmap(void* address, nint length);
 
-    /// <summary>Sets an option of four octets. Returns false if the system refuses the option.</summary>
+    /// <summary>Sets a socket option whose value has four octets. Returns false if the system refuses the option.</summary>
     public static bool TrySetOption(int descriptor, int level, int option, int value) => SetOption(descriptor, level, option, &value, sizeof(int)) == 0;
 }

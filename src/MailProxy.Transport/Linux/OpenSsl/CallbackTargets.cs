@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Linux.OpenSsl;
 
 /// <summary>
-/// Finds the object to which an OpenSSL callback belongs. OpenSSL keeps only the object's number, and not a pointer, because OpenSSL's context may outlive the
-/// object. A stale number is harmless, but a dangling pointer is not.
+/// Finds the object to which an OpenSSL callback belongs. Each object gets a number, and OpenSSL keeps this number instead of a pointer. The reason is that
+/// OpenSSL's context may outlive the object. A stale number is harmless, but a dangling pointer is not.
 /// </summary>
 internal static class CallbackTargets<T>
     where T : class

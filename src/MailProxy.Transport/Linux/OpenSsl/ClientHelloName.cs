@@ -11,7 +11,9 @@ internal static class ClientHelloName
     // The maximum length of a host name in octets (RFC 1035 2.3.4). OpenSSL refuses a handshake with a longer name.
     private const int MaxOctets = 255;
 
-    /// <summary>Returns the first entry, or null if it is not an ASCII host name. For null, the default certificate is used.</summary>
+    /// <summary>
+    /// Returns the first name in the extension. Returns null if that is not an ASCII host name; the server then uses its default certificate.
+    /// </summary>
     public static string? Read(ReadOnlySpan<byte> extension)
     {
         if (extension.Length < 5 || BinaryPrimitives.ReadUInt16BigEndian(extension) != extension.Length - 2 || extension[2] != HostName)

@@ -4,8 +4,8 @@ using static MailProxy.Transport.Linux.OpenSsl.LibSsl;
 namespace MailProxy.Transport.Linux.OpenSsl;
 
 /// <summary>
-/// OpenSSL's context for <see cref="TlsClientSettings"/>, with the tickets that the server has sent. The context lives as long as the settings. Tickets belong
-/// to the settings, so no ticket is used with another server name, authority or client certificate.
+/// OpenSSL's context for <see cref="TlsClientSettings"/>, with the tickets that the server has sent. The context lives as long as the settings. Each settings
+/// object has its own tickets. So a ticket is never used with another server name, CA or client certificate.
 /// </summary>
 internal sealed unsafe class OpenSslClientContext
 {
@@ -97,7 +97,7 @@ internal sealed unsafe class OpenSslClientContext
         // A resumed handshake did not verify the certificate, so the time of the first handshake is kept.
         var verifiedAt = SSL_session_reused(session) == 1 ? SSL_get_ex_data(session, ApplicationData) : now;
         var goodUntil = verifiedAt + (long)VerifyAgainAfter.TotalSeconds;
-        // The server may name a shorter lifetime. A lifetime of 0 means that the server names none (RFC 5077 3.3), or that a TLS 1.2 session has no ticket.
+        // The server may name a shorter lifetime. The value 0 means that the server names no lifetime (RFC 5077 3.3), or that a TLS 1.2 session has no ticket.
         if (SSL_SESSION_get_ticket_lifetime_hint(ticket) is > 0 and var lifetime)
         {
             goodUntil = Math.Min(goodUntil, now + (long)lifetime);

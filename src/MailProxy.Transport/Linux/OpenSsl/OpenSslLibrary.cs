@@ -45,7 +45,7 @@ internal static class OpenSslLibrary
     }
 
     /// <summary>Returns a sentence that says why an OpenSSL cannot be used, or null if it can be used.</summary>
-    /// <param name="has">Returns true if a library of OpenSSL has a function.</param>
+    /// <param name="has">Takes the names of an OpenSSL library and of a function. Returns true if the library has that function.</param>
     /// <param name="version">Returns OpenSSL's version number.</param>
     public static string? ProblemWith(Func<string, string, bool> has, Func<ulong> version)
     {

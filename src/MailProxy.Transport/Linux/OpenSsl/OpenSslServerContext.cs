@@ -4,9 +4,9 @@ using static MailProxy.Transport.Linux.OpenSsl.LibSsl;
 namespace MailProxy.Transport.Linux.OpenSsl;
 
 /// <summary>
-/// OpenSSL's contexts for <see cref="TlsServerSettings"/>, one for the certificates of each host name. The ClientHello (SNI) selects the context. The contexts
-/// may share ticket keys with each other, and with other listeners and nodes. <see cref="TicketPolicy"/> prevents the use of a ticket with another certificate
-/// or policy (CVE-2025-23419).
+/// OpenSSL's contexts for <see cref="TlsServerSettings"/>. Each host name has a context with its certificates. The name in the ClientHello (SNI) selects the
+/// context. The contexts may share ticket keys with each other, and with other listeners and nodes. <see cref="TicketPolicy"/> prevents the use of a ticket
+/// with another certificate or policy (CVE-2025-23419).
 /// </summary>
 internal sealed unsafe class OpenSslServerContext
 {
@@ -20,7 +20,7 @@ internal sealed unsafe class OpenSslServerContext
     private readonly OcspStaples? _staples;
     private readonly TimeProvider _time;
 
-    // The certificates' thumbprints. The key is OpenSSL's pointer to the certificate, which stays valid as long as the certificate's context exists.
+    // Maps OpenSSL's pointer to a certificate to the certificate's thumbprint. The pointer stays valid as long as the certificate's context exists.
     private readonly ConcurrentDictionary<nint, string> _thumbprints = new();
 
     private OpenSslServerContext(TlsServerSettings settings, TimeProvider time)
@@ -45,7 +45,7 @@ internal sealed unsafe class OpenSslServerContext
     /// key.
     /// </summary>
     /// <param name="settings">For the same settings object, the result is always the same object.</param>
-    /// <param name="time">The clock for random ticket keys, which are used if the settings contain no keys.</param>
+    /// <param name="time">The clock that decides when random ticket keys change. Random keys are used if the settings contain no ticket keys.</param>
     public static OpenSslServerContext Of(TlsServerSettings settings, TimeProvider time) =>
         Known.TryGetValue(settings, out var known) ? known : Known.GetValue(settings, key => new OpenSslServerContext(key, time));
 

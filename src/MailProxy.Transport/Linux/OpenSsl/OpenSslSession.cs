@@ -23,8 +23,8 @@ internal sealed unsafe class OpenSslSession : IDisposable
     }
 
     /// <summary>
-    /// The number of sessions in this process that are not freed yet. The number includes sessions that were never disposed, because sessions have no
-    /// finalizer.
+    /// The number of sessions in this process that are not freed yet. A session that is never disposed stays in this count, because it has no finalizer that
+    /// would free it.
     /// </summary>
     public static int Alive => Volatile.Read(ref _alive);
 
@@ -71,8 +71,8 @@ internal sealed unsafe class OpenSslSession : IDisposable
     }
 
     /// <summary>
-    /// Reads decrypted octets. Returns 0 only after the peer's close_notify (RFC 8446 6.1). An end without close_notify is returned as the error of a reset
-    /// connection.
+    /// Reads decrypted octets. Returns 0 only after the peer's close_notify (RFC 8446 6.1). If the connection ends without close_notify, returns the same error
+    /// as for a reset.
     /// </summary>
     public int Read(Span<byte> target)
     {

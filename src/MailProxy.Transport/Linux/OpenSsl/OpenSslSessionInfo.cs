@@ -10,8 +10,8 @@ internal static unsafe class OpenSslSessionInfo
     public static SslProtocols ProtocolOf(nint session) => SSL_version(session) == TLS1_3_VERSION ? SslProtocols.Tls13 : SslProtocols.Tls12;
 
     /// <summary>
-    /// Returns true if the session supports the channel binding tls-exporter. Its value is unique to the session only in TLS 1.3, or with the extended master
-    /// secret (RFC 9266 4.2).
+    /// Returns true if the session supports the channel binding tls-exporter. This requires TLS 1.3 or the extended master secret. Otherwise the binding's
+    /// value is not unique to the session (RFC 9266 4.2).
     /// </summary>
     public static bool HasExporter(nint session) =>
         SSL_version(session) == TLS1_3_VERSION || SSL_ctrl(session, SSL_CTRL_GET_EXTMS_SUPPORT, 0, null) == 1;

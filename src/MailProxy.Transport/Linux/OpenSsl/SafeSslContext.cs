@@ -10,7 +10,7 @@ internal sealed unsafe class SafeSslContext : SafeHandleZeroOrMinusOneIsInvalid
         : base(ownsHandle: true) => SetHandle(context);
 
     /// <summary>
-    /// Creates a context for TLS 1.2 and later. Sessions of this context do not renegotiate, keep buffers only while they contain data, and are not cached.
+    /// Creates a context for TLS 1.2 and later. Renegotiation and the session cache are off. A session releases its buffers whenever they are empty.
     /// </summary>
     public static SafeSslContext Create(nint method)
     {

@@ -6,7 +6,7 @@ namespace MailProxy.Transport.Linux.OpenSsl;
 internal static unsafe class ServerCallbacks
 {
     /// <summary>Registers the callbacks for a context. The callbacks find the <see cref="OpenSslServerContext"/> by its number.</summary>
-    /// <param name="target">The number of the context in <see cref="CallbackTargets{T}"/>.</param>
+    /// <param name="target">The number of the OpenSslServerContext in <see cref="CallbackTargets{T}"/>.</param>
     /// <param name="hasProtocols">True to negotiate the application protocol (ALPN).</param>
     /// <param name="hasTickets">True to encrypt and decrypt session tickets.</param>
     /// <param name="hasStaples">True to send OCSP responses to clients that ask for them.</param>
@@ -36,8 +36,8 @@ internal static unsafe class ServerCallbacks
         }
     }
 
-    // Selects the certificate. The client's ticket must be checked in the context of the requested host name. OpenSSL calls the callback for server_name only
-    // after it has checked the ticket, so the context is selected here.
+    // Selects the certificate. The client's ticket must be checked in the context of the requested host name. So the context is selected here, and not in the
+    // callback for server_name, which OpenSSL calls after the ticket check.
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int OnClientHello(nint session, int* alert, nint target)
     {
@@ -103,8 +103,8 @@ internal static unsafe class ServerCallbacks
         return SSL_TLSEXT_ERR_ALERT_FATAL;
     }
 
-    // Encrypts or decrypts a ticket. All contexts must have the same ticket keys, because OpenSSL uses the ticket callback of the first context, even if the
-    // client's host name has selected another context.
+    // Encrypts or decrypts a ticket. OpenSSL always uses the ticket callback of the context with which the session began, even if the client's host name
+    // selects another context. So all contexts must have the same ticket keys.
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int OnTicketKey(nint session, byte* name, byte* vector, nint cipher, nint mac, int isSealing)
     {

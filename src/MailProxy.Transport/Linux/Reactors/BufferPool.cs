@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Linux.Reactors;
 
 /// <summary>
-/// The buffers of a reactor (a thread that serves connections). A session needs a buffer only for data that it has not consumed yet. Two connections that are
-/// joined (a splice) need a buffer only for data that could not be sent immediately.
+/// The buffers of a reactor (a thread that serves connections). A session needs a buffer only for data that it has not consumed yet. A splice (two joined
+/// connections) needs a buffer only for data that could not be sent immediately.
 /// </summary>
 internal sealed class BufferPool(Reactor owner)
 {

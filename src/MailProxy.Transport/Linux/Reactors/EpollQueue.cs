@@ -6,8 +6,8 @@ namespace MailProxy.Transport.Linux.Reactors;
 /// </summary>
 internal sealed unsafe class EpollQueue(Reactor reactor) : KernelQueue
 {
-    // The maximum number of events that one call of epoll_wait returns. Between two calls, the reactor does the work that other threads have given it. With
-    // more events, this work would wait longer.
+    // The maximum number of events that one call of epoll_wait returns. Between two calls, the reactor does the work that other threads have given it. With a
+    // higher limit, this work would wait longer.
     private const int MaxEvents = 256;
 
     private readonly SafeDescriptor _epoll = SafeDescriptor.Of(Libc.EpollCreate(Libc.CloseOnExec));

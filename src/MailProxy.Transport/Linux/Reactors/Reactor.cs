@@ -11,7 +11,7 @@ internal sealed unsafe class Reactor : IDisposable
     // The maximum number of posted callbacks that run before the sockets are served again.
     private const int MaxPostedPerTurn = 1024;
 
-    // The maximum number of rounds in which an ending reactor closes its connections. One round is not always enough, because callbacks can open new
+    // When the reactor stops, it closes its connections in at most this many rounds. One round is not always enough, because callbacks can open new
     // connections.
     private const int MaxSweeps = 100;
 
@@ -79,7 +79,9 @@ internal sealed unsafe class Reactor : IDisposable
         }
     }
 
-    /// <summary>The number of the current round over the sockets. A connection that has used up its share of one round waits for the next round.</summary>
+    /// <summary>
+    /// The number of the current round over the sockets. A connection may do only a limited amount of work in one round, and then waits for the next round.
+    /// </summary>
     public int Turn { get; private set; }
 
     /// <summary>True if the reactor's thread has ended, the descriptors are closed and the queue is gone.</summary>
@@ -158,7 +160,7 @@ internal sealed unsafe class Reactor : IDisposable
         return done.Task;
     }
 
-    /// <summary>Registers a target and reports each change of its descriptor. Returns the target's number.</summary>
+    /// <summary>Registers a target, which is then notified of each change of its descriptor. Returns the target's number.</summary>
     public ulong Add(EventTarget target)
     {
         var number = Register(target);
@@ -244,7 +246,7 @@ internal sealed unsafe class Reactor : IDisposable
 
     private void Wake()
     {
-        // A post needs a system call only if the thread sleeps and no earlier post has woken it.
+        // The system call that wakes the thread is needed only if the thread sleeps and nobody has woken it yet.
         if (Interlocked.Exchange(ref _isAsleep, 0) == 1)
         {
             try
@@ -295,7 +297,7 @@ internal sealed unsafe class Reactor : IDisposable
             return;
         }
 
-        // The number of callbacks is read first, so that a callback that posts itself again does not run again before the sockets are served.
+        // The callbacks are counted before the loop. A callback that posts itself again therefore has to wait until the sockets have been served.
         for (var left = Math.Min(_posted.Count, MaxPostedPerTurn); left > 0 && _posted.TryDequeue(out var item); left--)
         {
             try

@@ -79,8 +79,8 @@ internal sealed unsafe class Acceptor(
                 return;
             }
 
-            // Errors other than EAGAIN and a shortage of descriptors or memory mean that a connection ended before it was accepted (accept(2)). The loop
-            // continues with the next connection.
+            // The error is neither EAGAIN nor a shortage of descriptors or memory. So a connection ended before it was accepted (accept(2)). The loop continues
+            // with the next connection.
         }
 
         // The kernel reports waiting connections only once (edge-triggered), so this method must run again without a new event.

@@ -3,8 +3,9 @@ using System.Threading.Tasks.Sources;
 namespace MailProxy.Transport.Linux.Sockets;
 
 /// <summary>
-/// Lets a caller await an operation without an allocation for each wait. Each Completion is for one operation at a time. An await on a thread that serves
-/// connections (a reactor) continues directly on that thread. All other awaits continue on the thread pool, so that they cannot block a reactor.
+/// Lets a caller await an operation without an allocation for each wait. Each Completion is for one operation at a time. A reactor is a thread that serves
+/// connections. Code that awaits on a reactor continues directly on that thread. All other awaits continue on the thread pool, so that they cannot block a
+/// reactor.
 /// </summary>
 internal sealed class Completion<T> : IValueTaskSource<T>, IValueTaskSource
 {

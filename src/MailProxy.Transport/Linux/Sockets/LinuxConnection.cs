@@ -130,7 +130,7 @@ internal sealed class LinuxConnection : ConnectionContext, IHomeThreadFeature, I
         CancelClosed();
     }
 
-    /// <summary>The socket calls this if the peer ended its sending direction or broke the connection while no read was waiting.</summary>
+    /// <summary>The socket calls this when the peer ends its sending direction or breaks the connection, but only if no read is waiting.</summary>
     public void OnPeerGone() => CancelClosed();
 
     /// <summary>Closes the connection cleanly after both directions have ended. Call this method on the reactor's thread.</summary>
@@ -290,8 +290,8 @@ internal sealed class LinuxConnection : ConnectionContext, IHomeThreadFeature, I
     {
         Socket.Close(isReset);
 
-        // The reader and the writer are notified directly, because the socket notifies only one waiter per direction. A shutdown may have replaced a pending
-        // write as that waiter, and the write would then never complete.
+        // The socket notifies only one waiter per direction, and a shutdown may have taken the place of a waiting write. That write would never complete. So
+        // the reader and the writer are notified directly.
         if (_parts?.Pipes is { } pipes)
         {
             pipes.Reader.OnReady();

@@ -63,7 +63,7 @@ internal sealed class LinuxListener : IInPlaceListener
         }
         else if (_serve is not null && _waiting.TryTake(out var early))
         {
-            // Serve was called while this connection was being added, and may have missed it.
+            // Another thread called Serve while this connection was being added to the queue. That call may have missed the connection.
             ServeOnReactor((LinuxConnection)early);
         }
     }

@@ -48,7 +48,7 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
     /// <summary>False if there was no data at the last read, and no event has come since.</summary>
     public bool IsReadable { get; protected set; }
 
-    /// <summary>True if a call of <see cref="Receive"/> gets the next octets, even if no event has reported any.</summary>
+    /// <summary>True if <see cref="Receive"/> may be called now, without waiting for an event. False if such a call could return data out of order.</summary>
     public virtual bool MayReceiveNow => true;
 
     public bool IsWritable { get; private set; }
@@ -377,7 +377,7 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
             IsReadable = false;
         }
 
-        // If the end of the data was already reported, and this read did not fill the buffer, no more data can come, and no further system call is needed.
+        // No more data can come if the kernel has already reported the end and this read did not fill the buffer. Recording the end now saves a system call.
         HasReadEnd |= target.Length > 0 && (received == 0 || (received > 0 && received < target.Length && IsEndReported && !SawBreak));
         _isAnswerDue &= received <= 0;
         return received;

@@ -10,7 +10,8 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
     private RingWait _requests;
     private int _error;
 
-    // RingQueue.SubmitCount at the time when this socket last added data to the ring. While SubmitCount has this value, the data has not been submitted.
+    // The value that RingQueue.SubmitCount had when this socket last added data to the ring. As long as SubmitCount is unchanged, that data has not been
+    // submitted.
     private int _lastSubmit = -1;
     private Kept? _kept;
 
@@ -353,8 +354,8 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
         {
             if (_isEndLikely)
             {
-                // The peer may have stopped sending right after these octets. In that case, the proxy can pass on the octets and the end in a single TCP
-                // segment.
+                // The peer may have stopped sending right after these octets. A peek finds that out, so that the proxy can pass on the octets and the FIN in a
+                // single TCP segment.
                 byte next;
                 var seen = Libc.Receive(Descriptor, &next, 1, Libc.Peek);
                 HasReadEnd = seen == 0;

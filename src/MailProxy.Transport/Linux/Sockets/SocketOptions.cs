@@ -3,8 +3,8 @@ namespace MailProxy.Transport.Linux.Sockets;
 /// <summary>Sets the options of TCP sockets. Accepted sockets inherit these options from their listener (tcp(7)), which saves system calls.</summary>
 internal static class SocketOptions
 {
-    // An idle IMAP session may last half an hour and more. NATs and firewalls forget idle connections, usually after 5 minutes or more, so the first probe must
-    // come earlier.
+    // An idle IMAP session may last half an hour and more. NATs and firewalls forget idle connections, usually after 5 minutes or more, so the first keep-alive
+    // probe must come before that.
     private const int KeepIdleSeconds = 120;
 
     private const int KeepIntervalSeconds = 30;

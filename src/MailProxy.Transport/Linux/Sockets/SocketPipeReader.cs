@@ -6,8 +6,8 @@ namespace MailProxy.Transport.Linux.Sockets;
 /// </summary>
 internal sealed class SocketPipeReader(LinuxConnection connection) : PipeReader, IReadinessWaiter
 {
-    // The maximum number of octets in one receive. A typical message fits into one receive. A caller that stops reading at a limit has received at
-    // most this many octets more than the limit.
+    // The maximum number of octets in one receive. A typical message fits into one receive. If a caller stops reading at a size limit of its own, the received
+    // data exceeds that limit by at most this many octets.
     private const int MaxReceive = 16 * 1024;
 
     // The maximum number of receives from one connection in a round over the sockets. The limit gives other connections their turn, even if a peer keeps
@@ -77,8 +77,8 @@ internal sealed class SocketPipeReader(LinuxConnection connection) : PipeReader,
         Interlocked.MemoryBarrier();
         if (cancellationToken.IsCancellationRequested)
         {
-            // The token was cancelled after the check above. Its callback may have run before the read was pending, and then had no effect. So the callback is
-            // posted again.
+            // The token was cancelled after the check above. The token's callback may have run too early, when there was no pending read to cancel. So the
+            // callback is posted again.
             PostTokenCancelled();
         }
 

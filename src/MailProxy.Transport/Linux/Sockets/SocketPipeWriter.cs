@@ -227,7 +227,8 @@ internal sealed class SocketPipeWriter(LinuxConnection connection) : PipeWriter,
         if (_isPending && _token.IsCancellationRequested)
         {
             var token = _token;
-            // After a cancelled write, the caller can change its memory, so nothing more is sent from there. Collected data stays for the next flush.
+            // After a cancelled write, the caller may change the memory that it passed, so the rest of that memory is not sent. Data in this writer's own
+            // buffer stays for the next flush.
             _source = default;
             EndWait();
             _completion!.Fail(new OperationCanceledException(token));

@@ -1,6 +1,6 @@
 namespace MailProxy.Transport.Linux.Splice;
 
-/// <summary>Checks the time limits of all pairs of connections that a reactor (a thread) has joined. One timer is enough for all of them.</summary>
+/// <summary>Checks the time limits of all splices (joined pairs of connections) on one reactor thread. One timer is enough for all of them.</summary>
 internal sealed class JoinSweep(Reactor reactor, TimeProvider time) : IDisposable
 {
     // The time limits are minutes, so a check every second is precise enough.
@@ -90,7 +90,7 @@ internal sealed class JoinSweep(Reactor reactor, TimeProvider time) : IDisposabl
     {
         Volatile.Write(ref _isPosted, false);
         var now = time.GetTimestamp();
-        // The loop runs backwards, because the last pair takes the place of a pair that ends.
+        // The loop runs backwards, because the list changes: when a splice ends, the list's last entry moves into its place.
         for (var i = _joins.Count - 1; i >= 0; i--)
         {
             if (i < _joins.Count)

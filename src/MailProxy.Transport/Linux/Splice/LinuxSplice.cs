@@ -17,8 +17,8 @@ internal sealed class LinuxSplice(LinuxConnection client) : ISpliceFeature
         }
         else
         {
-            // The caller is not on the thread that serves the client's connection, or another thread serves the store's connection. The client's thread must
-            // serve both connections, and the splice must start on it.
+            // The splice must start on the thread that serves the client's connection, and this thread must serve the store's connection too. Here, either the
+            // caller or the store's connection is on another thread.
             _ = StartFromElsewhereAsync(other, join);
         }
 

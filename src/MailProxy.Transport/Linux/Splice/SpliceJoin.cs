@@ -6,8 +6,8 @@ namespace MailProxy.Transport.Linux.Splice;
 /// </summary>
 internal sealed class SpliceJoin : ISplice
 {
-    // The idle time after which TCP keep-alive is turned on for a session's sockets. Most sessions of scripts and phones end earlier, which saves the system
-    // calls for keep-alive.
+    // The idle time after which TCP keep-alive is turned on for a session's sockets. Most sessions of scripts and phones end before that, so they never need
+    // the system calls that turn keep-alive on.
     private static readonly TimeSpan KeepAliveAge = TimeSpan.FromSeconds(5);
 
     private readonly SpliceSettings _settings;
@@ -97,7 +97,8 @@ internal sealed class SpliceJoin : ISplice
     }
 
     /// <summary>
-    /// Stops the splice if it was asked to end and all data up to a boundary between two commands has been sent. Returns true if the splice has stopped.
+    /// Stops the splice if two conditions hold: it was asked to end, and it has sent all data up to a boundary between two commands. Returns true if the splice
+    /// has stopped.
     /// </summary>
     public bool StopIfAtBoundary()
     {

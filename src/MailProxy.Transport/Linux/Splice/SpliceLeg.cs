@@ -1,8 +1,9 @@
 namespace MailProxy.Transport.Linux.Splice;
 
 /// <summary>
-/// One direction between two joined connections (a splice). A SpliceLeg reads only after it has sent all earlier data, so a slow receiver slows down the
-/// sender. Small pieces are copied through the reactor's shared buffer. Large transfers between two sockets without TLS go through a pipe within the kernel.
+/// Moves the data in one direction between two joined connections (a splice). A SpliceLeg reads only after it has sent all earlier data, so a slow receiver
+/// slows down the sender. Small pieces are copied through the reactor's shared buffer. Large transfers between two sockets without TLS go through a pipe within
+/// the kernel.
 /// Only data that cannot be sent immediately is stored.
 /// </summary>
 internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWaiter
@@ -43,7 +44,9 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
     /// <summary>True if everything that was read has been sent on.</summary>
     public bool HasSentAll => _unsent.IsEmpty && _pipe is null or { Filled: 0 };
 
-    /// <summary>Takes the data that the session has written but not flushed, or received but not consumed. This data will be sent first.</summary>
+    /// <summary>
+    /// Takes over the data that the session left behind: output that it did not flush, and input that it did not consume. This data will be sent first.
+    /// </summary>
     public void TakeOver()
     {
         var writer = To.Pipes.Writer;
