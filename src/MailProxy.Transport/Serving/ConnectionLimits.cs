@@ -44,8 +44,8 @@ public sealed class ConnectionLimits(int total, int perNetwork)
     }
 
     /// <summary>
-    /// Moves a connection from one client network (before) to another (after). Returns false and changes nothing if the new network has reached its limit. An
-    /// endpoint that is null or has no IP address counts only in the total.
+    /// Counts a connection for the network of <paramref name="after"/> instead of the network of <paramref name="before"/>. Returns false and changes nothing
+    /// if the new network has reached its limit. An endpoint that is null or has no IP address counts only in the total.
     /// </summary>
     internal bool TryExchange(EndPoint? before, EndPoint? after)
     {
@@ -71,7 +71,7 @@ public sealed class ConnectionLimits(int total, int perNetwork)
             Leave(network);
         }
 
-        // The total is reduced last, so that a total of zero means that no network has a connection.
+        // The total is reduced last. So when the total is zero, the counts of all networks are already zero.
         _all.Leave();
     }
 

@@ -267,7 +267,8 @@ public sealed class ConnectionServer(
     }
 
     /// <summary>
-    /// Returns the endpoint whose network limit a new connection counts against. Null if the peer is a load balancer that has yet to send the client's address.
+    /// Returns the client's endpoint, which decides the network for which a new connection is counted. Returns null if the peer is a load balancer, because it
+    /// sends the client's address later.
     /// </summary>
     internal EndPoint? CountedAs(ConnectionContext connection) => options.PeersSpeakForClients ? null : connection.RemoteEndPoint;
 

@@ -3,8 +3,8 @@ namespace MailProxy.Transport.Serving;
 public sealed record ConnectionServerOptions
 {
     /// <summary>
-    /// The maximum number of connections that are served at the same time. The default suits a process that may open 65,536 files, because each client
-    /// connection also needs a connection to a store.
+    /// The maximum number of connections that are served at the same time. The default suits a process that may open 65,536 files. Each client needs two files:
+    /// its own connection, and a connection to a store.
     /// </summary>
     public int MaxConnections { get; init; } = 30_000;
 
@@ -24,8 +24,8 @@ public sealed record ConnectionServerOptions
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Tells a client in its protocol that there are too many connections. Refused clients get no message if this callback is null, or if the server
-    /// is already telling many other clients. With implicit TLS, refused clients never get a message, because it would cost a handshake.
+    /// Tells a client in its protocol that there are too many connections. Refused clients get no message if this callback is null, or if the server is already
+    /// sending this message to many other clients. With implicit TLS, refused clients never get a message, because it would cost a handshake.
     /// </summary>
     public Func<ConnectionContext, Task>? OnRefused { get; init; }
 

@@ -7,7 +7,8 @@ namespace MailProxy.Transport.Serving;
 internal static unsafe class DescriptorCeiling
 {
     // Accepted connections must leave 64 descriptors free. Pipes and connections to stores must leave 24 descriptors free. The runtime needs descriptors for
-    // assemblies, files and logs. If the process's limit of open files is very low, half of the limit is reserved instead of 64, and a quarter instead of 24.
+    // assemblies, files and logs. If the process's limit of open files is very low, the reserves shrink: 64 becomes half of the limit, and 24 becomes a quarter
+    // of it.
     private const int ForAllButAccepted = 64;
     private const int ForRuntime = 24;
 

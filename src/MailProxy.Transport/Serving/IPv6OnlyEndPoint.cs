@@ -1,7 +1,8 @@
 namespace MailProxy.Transport.Serving;
 
 /// <summary>
-/// The address <c>[::]</c> for IPv6 only. Normally <c>[::]</c> also accepts IPv4, but not if another listener has an IPv4 address with the same port.
+/// The address <c>[::]</c> for IPv6 only. Normally a listener on <c>[::]</c> also accepts IPv4. This class is for the case that another listener already has an
+/// IPv4 address with the same port.
 /// </summary>
 public sealed class IPv6OnlyEndPoint(int port) : IPEndPoint(IPAddress.IPv6Any, port)
 {

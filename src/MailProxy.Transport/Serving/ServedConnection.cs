@@ -15,8 +15,8 @@ public sealed class ServedConnection : IThreadPoolWorkItem
     public ConnectionContext Connection { get; }
 
     /// <summary>
-    /// The endpoint whose network limit this connection counts against. It is stored so that the same counter is decremented when the connection ends, even if
-    /// the connection's address has changed.
+    /// The client's endpoint, which decides the network for which this connection is counted. The connection's address may change later. This stored value
+    /// makes sure that the same network's counter is decremented at the end.
     /// </summary>
     internal EndPoint? Client { get; set; }
 
@@ -33,8 +33,8 @@ public sealed class ServedConnection : IThreadPoolWorkItem
     public bool TrySpeakFor(EndPoint? client) => _server.TryCount(this, client);
 
     /// <summary>
-    /// Keeps the connection open after the method that serves it has returned. Call <see cref="End"/> once when the session ends, even if it ends before that
-    /// method returns.
+    /// Keeps the connection open after the method that serves it has returned. Call <see cref="End"/> once when the session ends. Do so even if the serving
+    /// method has not returned yet.
     /// </summary>
     public void HandOver(IHandedOver rest)
     {

@@ -1,7 +1,8 @@
 namespace MailProxy.Transport.Splice;
 
 /// <summary>
-/// One direction between two joined connections (a splice). A SplicePump reads only after it has written, so a slow receiver slows down the sender.
+/// Moves the data in one direction between two joined connections (a splice). A SplicePump reads more only after it has written the previous data, so a slow
+/// receiver slows down the sender.
 /// </summary>
 internal sealed class SplicePump(
     SpliceSession session, bool isToStore, MailConnection from, MailConnection to, SpliceEnd closed, SpliceEnd fromReset, SpliceEnd toReset)
@@ -32,7 +33,7 @@ internal sealed class SplicePump(
         }
         catch (OperationCanceledException)
         {
-            // The session was stopped and the cause is already recorded, or a connection was aborted on this side.
+            // Either a connection was aborted on this side, or the session was stopped. A stopped session keeps the cause that it has already recorded.
             session.Stop(SpliceEnd.Cancelled);
         }
         catch (Exception)

@@ -1,7 +1,8 @@
 namespace MailProxy.Transport.Tls;
 
 /// <summary>
-/// A certificate authority (CA) in a directory of PEM files. The directory has <c>ca.pem</c>, <c>ca.key</c>, and two such files for each issued certificate.
+/// A certificate authority (CA) in a directory of PEM files. The directory has <c>ca.pem</c> and <c>ca.key</c>, and a certificate file and a key file for each
+/// issued certificate.
 /// Valid certificates in the directory are used again. A new certificate is issued if the old one is missing, expires soon, or does not have the requested
 /// names.
 /// </summary>
@@ -49,7 +50,7 @@ public sealed class CertificateAuthority
     public static CertificateAuthority LoadOrCreate(string directory, TimeProvider time)
     {
         var root = TryLoad(directory, RootName);
-        // The CA must expire after the certificates that it signs today.
+        // The CA must stay valid longer than a certificate that it signs today.
         if (root is not null && root.NotAfter.ToUniversalTime() > (time.GetUtcNow() + LeafLifetime).UtcDateTime)
         {
             return new CertificateAuthority(directory, new CertificateIssuer(root), time);

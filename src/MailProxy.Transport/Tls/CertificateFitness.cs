@@ -1,7 +1,7 @@
 namespace MailProxy.Transport.Tls;
 
 /// <summary>
-/// Tells whether a peer will accept a certificate, as far as the certificate itself shows. Only the peer can check the certificate's name and issuer.
+/// Finds faults in a certificate that would make a peer refuse it. The certificate's name and issuer are not checked, because only the peer can judge them.
 /// </summary>
 public static class CertificateFitness
 {

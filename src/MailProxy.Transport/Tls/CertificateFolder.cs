@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Tls;
 
 /// <summary>
-/// Reads the certificates in a folder. An invalid file does not affect the other files, and the last valid certificate from that file stays in use. Only
-/// changed files are loaded again, because there may be thousands.
+/// Reads the certificates in a folder. If a file becomes invalid, its last valid certificate stays in use, and the other files are not affected. The folder may
+/// have thousands of files, so only changed ones are loaded again.
 /// </summary>
 internal sealed class CertificateFolder
 {

@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Tls;
 
 /// <summary>
-/// Selects certificates by the host name in the ClientHello (SNI). A name can have two certificates, one with an RSA key and one with an ECDSA key. If several
-/// have the same key type, the first is used.
+/// Selects certificates by the host name in the ClientHello (SNI). A name can have two certificates, one with an RSA key and one with an ECDSA key. If a name
+/// has several certificates with the same key type, the first is used.
 /// </summary>
 /// <typeparam name="T">The type that the TLS library uses for the certificates of one name.</typeparam>
 internal sealed class CertificateTable<T>

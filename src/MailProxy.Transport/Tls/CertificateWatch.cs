@@ -2,7 +2,7 @@ namespace MailProxy.Transport.Tls;
 
 /// <summary>
 /// Warns 30, 7 and 1 days before a certificate expires, and when it has expired. There is no warning while more than a quarter of the certificate's lifetime is
-/// left. The watch checks the certificates in use, and not the files, which may be newer.
+/// left. This class checks the certificates that are in use. It ignores their files, which may already hold newer certificates.
 /// </summary>
 public sealed class CertificateWatch : IDisposable
 {

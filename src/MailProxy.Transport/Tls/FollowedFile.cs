@@ -27,7 +27,7 @@ public sealed class FollowedFile<T> : IDisposable
     {
         (_paths, _load, _logger) = (paths, load, logger);
 
-        // The digest is computed first, so that the next check finds a change that happens while the file is read.
+        // The digest is computed before the file is loaded. If the file changes while it is loaded, the next check then notices the change.
         _digest = TlsFileDigest.Of(paths);
         _current = load(null);
         _timer = time.CreateTimer(static self => ((FollowedFile<T>)self!).Check(isForced: false), this, ServerTlsFiles.Interval, ServerTlsFiles.Interval);

@@ -30,8 +30,8 @@ public interface ITlsFeature
     X509Certificate2? VerifiedPeerCertificate { get; }
 
     /// <summary>
-    /// True if <see cref="ChannelBinding"/> supports <see cref="ChannelBindings.Exporter"/>. Without an exporter, channel binding must not be offered (RFC 9266
-    /// 3). SslStream has no exporter.
+    /// True if <see cref="ChannelBinding"/> supports <see cref="ChannelBindings.Exporter"/>. If this is false, no type of channel binding may be offered (RFC
+    /// 9266 3). With SslStream it is always false.
     /// </summary>
     bool CanBind => false;
 

@@ -38,7 +38,7 @@ public sealed class ServerTlsFiles : IDisposable
     public ServerTlsFiles(TlsOptions options, ServerCertificate? provided, ILogger logger, TimeProvider time)
     {
         (_options, _provided, _logger, _time) = (options, provided, logger, time);
-        // The digest is computed first, so that the next check finds a change that happens while the files are read.
+        // The digest is computed before the files are loaded. If a file changes while it is loaded, the next check then notices the change.
         _digest = TlsFileDigest.Of(options.Files);
         var settings = SettingsOf(options.LoadNamed());
         _tickets = options.TicketKeys is null ? TicketKeys.Generate(time) : TicketKeys.Load(options.TicketKeys, time);
@@ -174,7 +174,8 @@ public sealed class ServerTlsFiles : IDisposable
         return _folder.Problems.Count == 0 ? null : string.Join(" ", _folder.Problems.Take(NamesTold));
     }
 
-    // Throws if a reload would replace a certificate that clients accept with one that they would refuse, for the same host names.
+    // Throws if clients would refuse one of the new certificates. Such a certificate is allowed only if each of its host names already has a certificate that
+    // clients refuse.
     private void RequireNoWorse(IReadOnlyList<ServerCertificate> next)
     {
         var now = _time.GetUtcNow();

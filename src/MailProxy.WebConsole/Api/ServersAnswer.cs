@@ -1,7 +1,9 @@
 namespace MailProxy.WebConsole.Api;
 
 /// <summary>One entry in the answer of <c>GET /servers</c>: a store that has several servers for the same mailboxes.</summary>
-/// <param name="Missing">The running proxies that do not keep each user on one server. Because of these proxies, a user may be on several servers.</param>
+/// <param name="Missing">
+/// The running proxies that do not take part in keeping each user on one server. While there are such proxies, a user may be on several servers.
+/// </param>
 /// <param name="Unconfirmed">The proxies that have not confirmed the last change.</param>
 public sealed record ServersAnswer(string Store, IReadOnlyList<ServerAnswer> Servers, IReadOnlyList<string> Missing, IReadOnlyList<string> Unconfirmed);
 

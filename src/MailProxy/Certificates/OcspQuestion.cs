@@ -82,6 +82,6 @@ internal sealed class OcspQuestion
     }
 }
 
-/// <param name="Problem">Why the response cannot be sent to clients, as the rest of a sentence; null if it can.</param>
+/// <param name="Problem">Why the response cannot be sent to clients, as a phrase such as "its answer is not valid OCSP". Null if the response is good.</param>
 /// <param name="End">The time at which a valid response expires.</param>
 internal sealed record OcspVerdict(string? Problem, DateTimeOffset End = default, bool IsRevoked = false);

@@ -1,8 +1,8 @@
 namespace MailProxy.Cluster;
 
 /// <summary>
-/// A fallback for commands when Consul does not answer: asks a running proxy for users' routes. The proxy asked is the one whose configuration file the command
-/// uses.
+/// A fallback for commands when Consul does not answer: asks a running proxy for users' routes. The command reads a proxy's configuration file, and asks that
+/// same proxy.
 /// </summary>
 internal static class KnownRoutes
 {

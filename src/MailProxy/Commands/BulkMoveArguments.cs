@@ -27,7 +27,8 @@ internal sealed class BulkMoveArguments
     private readonly Option<bool> _json = new("--json") { Description = "One JSON object a line instead of text." };
 
     /// <summary>
-    /// Returns the path of the configuration file. Prints the path if the command will change something and the operator did not name the file.
+    /// Returns the path of the configuration file. If the operator did not name the file, also prints the path, except with <c>--dry-run</c> or
+    /// <c>--status</c>.
     /// </summary>
     public string File(ParseResult parsed) => parsed.GetValue(_dryRun) || parsed.GetValue(_status) ? _config.File(parsed) : _config.AnnouncedFile(parsed);
 

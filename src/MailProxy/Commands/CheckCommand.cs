@@ -2,8 +2,8 @@ namespace MailProxy.Commands;
 
 /// <summary>
 /// <c>mailproxy check FILE</c>: checks a configuration and the files that it names, and lists all errors at once. The command opens no ports and contacts no
-/// servers. A node with a valid configuration starts if its ports are free and its system user can read the files. Problems that don't prevent the start are
-/// warnings.
+/// servers. If the check passes, the node will start, as long as its ports are free and its system user can read the files. Problems that don't prevent the
+/// start are warnings.
 /// </summary>
 internal static class CheckCommand
 {

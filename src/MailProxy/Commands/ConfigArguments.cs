@@ -17,7 +17,7 @@ internal sealed class ConfigArguments
         AllowMultipleArgumentsPerToken = false,
     };
 
-    // If the operator names no file, the function "missing" returns the error to print, or null to go on without an error.
+    // The function "missing" is called if the operator names no file. It returns the error to print, or null to go on without an error.
     private ConfigArguments(string description, Func<string?>? missing = null, Argument<FileInfo?>? plain = null) =>
         (_file, _missing, _plain) = (new Option<FileInfo?>("--config", "-c") { Description = description }, missing, plain);
 
@@ -63,7 +63,7 @@ internal sealed class ConfigArguments
 
     /// <summary>
     /// Returns the path of the configuration file, for commands that change something. If the operator did not name the file, its path is printed on standard
-    /// error, so that the operator notices if it belongs to the wrong cluster.
+    /// error. The operator can then notice that the file belongs to the wrong cluster.
     /// </summary>
     public string AnnouncedFile(ParseResult parsed)
     {

@@ -2,7 +2,7 @@ using MailProxy.Import;
 
 namespace MailProxy.Commands;
 
-/// <summary><c>mailproxy import KIND FILE</c>: imports users, their stores, or servers from files of another mail system.</summary>
+/// <summary><c>mailproxy import KIND FILE</c>: reads files of another mail system. It imports users, the store that each user is on, or mail servers.</summary>
 internal static class ImportCommand
 {
     public static Command Create() => new("import", "Import users, their stores, or servers from files of another mail system.")

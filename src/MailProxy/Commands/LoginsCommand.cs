@@ -1,6 +1,6 @@
 namespace MailProxy.Commands;
 
-/// <summary><c>mailproxy logins</c>: counts the logins of the last hour at all proxies, and the reasons of those that failed.</summary>
+/// <summary><c>mailproxy logins</c>: counts the logins of the last hour at all proxies. Failed logins are counted by reason.</summary>
 internal static class LoginsCommand
 {
     private const int Minutes = 60;

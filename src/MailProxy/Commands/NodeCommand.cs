@@ -12,8 +12,8 @@ internal static class NodeCommand
         arguments.AddTo(command);
         Array.ForEach(subcommands, command.Subcommands.Add);
 
-        // "mailproxy dev" starts its stores with this option. Their standard input closes when that process ends, even if it is killed, so they never outlive
-        // it.
+        // "mailproxy dev" starts its stores with this option. A store's standard input closes when "mailproxy dev" ends or is killed, so no store keeps running
+        // after that.
         var endWithInput = new Option<bool>("--end-with-input") { Description = "Stop when standard input ends.", Hidden = true };
         command.Options.Add(endWithInput);
         command.SetAction((parsed, _) =>

@@ -56,7 +56,7 @@ internal static class RemoteCommands
     public static bool? Find(ParseResult parsed) =>
         Allowed.TryGetValue(PathOf(parsed), out var isChange) ? isChange && !Given(parsed).Any(name => name is "--status" or "--dry-run") : null;
 
-    /// <summary>Returns the reason why a node does not run this command for a client, or null if it does.</summary>
+    /// <summary>Returns the reason why this command cannot be run through the admin API. Returns null if the command is allowed.</summary>
     public static string? Refusal(ParseResult parsed) => Find(parsed) is null
         ? $"'{PathOf(parsed)}' runs only on the machine itself, without --api."
         : Given(parsed).FirstOrDefault(name => Local.Contains(name) && !name.StartsWith("--api", StringComparison.Ordinal)) is { } option

@@ -12,7 +12,7 @@ internal sealed class RemoteOptions
     private const string CertificateVariable = "MAILPROXY_API_CERTIFICATE";
     private const string KeyVariable = "MAILPROXY_API_KEY";
 
-    // The timeout is long because a remote command can be slow to start, for example if it reads a large users' file.
+    // The timeout is long because a remote command can be slow to start, for example if it reads a large file of users.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private readonly Option<string?> _url = New<string?>("--api", $"Run the command on the proxy with this admin API, e.g. https://proxy-1.internal:8443. Default: {UrlVariable}.");

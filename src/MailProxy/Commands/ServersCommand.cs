@@ -97,8 +97,8 @@ internal static class ServersCommand
         return string.Join('\n', [$"{listing.Store}: {Promise(listing)}", table.ToString(), .. Unreachable(listing, answers)]);
     }
 
-    // Describes the servers to which proxies cannot connect. Such a server can still be listed as up: if too many servers are down, or if only some proxies
-    // cannot reach it.
+    // Describes the servers to which proxies cannot connect. Such a server may still be listed as up. That happens if only some proxies cannot reach it, or if
+    // too many servers are down at once.
     private static IEnumerable<string> Unreachable(ServerListing listing, IReadOnlyList<NodeAnswer<AdminNode>> answers) =>
         from answer in answers
         from down in answer.Value?.Down ?? []

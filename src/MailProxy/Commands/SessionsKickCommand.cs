@@ -1,9 +1,9 @@
 namespace MailProxy.Commands;
 
 /// <summary>
-/// <c>mailproxy sessions kick USER</c> or <c>--id ID</c>: ends sessions at all proxies. A proxy first lets a running command end. Then the proxy sends the
-/// protocol's last line, such as <c>* BYE</c>. If the session has not ended after Limits:Goodbye, the proxy just closes the connection. Users can log in again
-/// at once. The exit code is 1 if a proxy did not answer, or if no session has the id.
+/// <c>mailproxy sessions kick USER</c> or <c>--id ID</c>: ends sessions at all proxies. If a session is in the middle of a mail command, its proxy first lets
+/// that command finish. Then the proxy sends the protocol's last line, such as <c>* BYE</c>. If the session has not ended after Limits:Goodbye, the proxy just
+/// closes the connection. Users can log in again at once. The exit code is 1 if a proxy did not answer, or if no session has the id.
 /// </summary>
 internal static class SessionsKickCommand
 {

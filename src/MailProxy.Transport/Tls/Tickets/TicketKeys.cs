@@ -2,7 +2,7 @@ namespace MailProxy.Transport.Tls.Tickets;
 
 /// <summary>
 /// The keys of session tickets. The first key encrypts new tickets, and all keys can decrypt tickets. The keys come from a file that several nodes share, or
-/// are random and change automatically. This class is thread-safe: callers get copies, so that a key can be cleared while another thread uses it.
+/// are random and change automatically. This class is thread-safe. Callers get a copy of a key, so the original can be cleared while they still use the copy.
 /// </summary>
 public sealed class TicketKeys : IDisposable
 {
@@ -45,7 +45,8 @@ public sealed class TicketKeys : IDisposable
     }
 
     /// <summary>
-    /// Stops using the keys of the file, and uses random keys instead. The file's first key still decrypts tickets until the first change of the random key.
+    /// Stops using the keys of the file, and uses random keys instead. The file's first key is kept for decrypting older tickets, until the random key is
+    /// replaced for the first time.
     /// </summary>
     internal void Randomize()
     {
@@ -98,7 +99,7 @@ public sealed class TicketKeys : IDisposable
         }
     }
 
-    // Random keys change only when they are used. A timer would also change keys that nobody uses.
+    // The age of a random key is checked each time the keys are used. There is no timer, because it would also replace keys that nobody uses.
     private void RotateIfDue()
     {
         if (!_isRandom || _keys.Length == 0)

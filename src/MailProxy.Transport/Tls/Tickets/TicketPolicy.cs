@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Tls.Tickets;
 
 /// <summary>
-/// Identifies the certificate and the policy for which a ticket is valid. Without this identifier, a listener could accept a ticket of another listener with
-/// the same ticket keys but a weaker policy (CVE-2025-23419).
+/// Identifies the certificate and the policy for which a ticket is valid. Listeners may share ticket keys. Without this identifier, a listener could then
+/// accept a ticket that was issued under another listener's weaker policy (CVE-2025-23419).
 /// </summary>
 internal static class TicketPolicy
 {

@@ -73,7 +73,7 @@ internal sealed class AcmeClient(AcmeOptions options, ECDsa account) : IDisposab
 
     private static string Encode(JsonNode? json) => json is null ? "" : Base64Url.EncodeToString(Encoding.UTF8.GetBytes(json.ToJsonString()));
 
-    // The properties are in the order that the thumbprint needs.
+    // The key's thumbprint is a hash of this JSON, so the order of the properties must not change.
     private JsonObject PublicKey()
     {
         var point = account.ExportParameters(includePrivateParameters: false).Q;

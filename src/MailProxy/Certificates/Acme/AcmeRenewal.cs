@@ -118,7 +118,8 @@ internal sealed class AcmeRenewal : IAsyncDisposable
         Take(state);
         if (UntilDue > TimeSpan.Zero)
         {
-            // If Consul has lost the state or missed the last order, this proxy uploads its own copy, because the other proxies need the certificate.
+            // Consul may have lost the state, or may not have received the last certificate. This proxy then uploads its own copy, because the other proxies
+            // need the certificate.
             if (_config.Routing.Mode == RoutingMode.Consul && (index == 0 || state.Pem != _pem))
             {
                 await _storage.WriteAsync(_storage.ReadCopy(), index, _stop.Token);
@@ -127,7 +128,7 @@ internal sealed class AcmeRenewal : IAsyncDisposable
             return null;
         }
 
-        // If the state names this proxy as the orderer, the proxy's previous run ended in the middle of an order. It may then order again at once.
+        // If the state says that this proxy is ordering, then its previous run ended in the middle of an order. The proxy may then order again at once.
         var mayOrder = state.NotBefore <= _time.GetUtcNow() || state.Orderer == _config.Node.Name || (isAsked && state.Orderer is null);
         state = mayOrder ? await OrderAsync(state, index) : state;
         Take(state);
@@ -172,7 +173,8 @@ internal sealed class AcmeRenewal : IAsyncDisposable
             // The certificate is saved locally before it is written to Consul. That write may fail, and ordering again would count against the CA's rate limit.
             Take(done);
 
-            // The next order is postponed, because with a wrong clock on this machine, the new certificate could seem due for renewal at once.
+            // The next order must wait for a third of the certificate's lifetime. If this machine's clock is wrong, the new certificate could otherwise seem
+            // due for renewal at once.
             done = done with { NotBefore = _time.GetUtcNow() + Third };
         }
         catch (Exception exception) when (!_stop.IsCancellationRequested)
