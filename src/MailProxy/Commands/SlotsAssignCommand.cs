@@ -1,6 +1,6 @@
 namespace MailProxy.Commands;
 
-/// <summary><c>mailproxy slots assign FROM-TO STORE</c>: moves a range of slots (groups of users) to a store, with their users.</summary>
+/// <summary><c>mailproxy slots assign FROM-TO STORE</c>: gives a range of slots (groups of users) to a store, and moves their users to that store.</summary>
 internal static class SlotsAssignCommand
 {
     public static Command Create()

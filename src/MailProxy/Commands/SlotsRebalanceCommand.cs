@@ -1,7 +1,8 @@
 namespace MailProxy.Commands;
 
 /// <summary>
-/// <c>mailproxy slots rebalance</c>: gives each store its share of the slots (groups of users), and moves the users with them. See docs/moving-users.md.
+/// <c>mailproxy slots rebalance</c>: gives each store its share of the slots (groups of users), and moves each user whose slot changes its store. See
+/// docs/moving-users.md.
 /// </summary>
 internal static class SlotsRebalanceCommand
 {

@@ -51,7 +51,7 @@ internal static class StoreBackupCommand
             });
     }
 
-    // The file gets its name only when it is complete and durable, so a failed backup does not replace a good one.
+    // The backup gets its final file name only when it is complete and safely on disk. So a failed backup does not replace a good one.
     private static async Task WriteFileAsync(IAsyncEnumerable<MailItem> items, string path, TransferCounts counts, CancellationToken stop)
     {
         if (System.IO.Directory.Exists(path) || Path.GetFullPath(path).StartsWith("/dev/", StringComparison.Ordinal))

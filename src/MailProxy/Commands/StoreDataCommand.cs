@@ -13,7 +13,9 @@ internal static class StoreDataCommand
 
     private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(2);
 
-    /// <param name="run">Does the work, and returns a sentence about the result. It returns null if it has used standard output itself.</param>
+    /// <param name="run">
+    /// Does the work, and returns a sentence about the result. The function returns null if it has written its own result to standard output.
+    /// </param>
     public static Command With(Command command, Func<ParseResult, StoreConfig, TransferCounts, ILogger, CancellationToken, Task<string?>> run)
     {
         var arguments = ConfigArguments.OfNode();
@@ -58,7 +60,9 @@ internal static class StoreDataCommand
         CultureInfo.InvariantCulture, $"\nMailboxes that could not keep their UIDs: {counts.Renumbered:N0}. Mail programs fetch their messages again."));
 
     /// <summary>Connects to the running store. If the store is not running, opens its data folder in this process.</summary>
-    /// <param name="addsMail">False if the command only reads. In that case, a data folder without mail is an error.</param>
+    /// <param name="addsMail">
+    /// True if the command adds mail, false if it only reads. For a command that only reads, a data folder without mail is an error.
+    /// </param>
     public static async Task<IMailDesk> OpenDeskAsync(StoreConfig config, bool addsMail, ILogger logger, CancellationToken stop)
     {
         var store = config.Store;

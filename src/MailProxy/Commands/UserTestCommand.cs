@@ -6,7 +6,7 @@ namespace MailProxy.Commands;
 /// </summary>
 internal static class UserTestCommand
 {
-    // Every kind of directory gives up earlier than this command, so the operator sees the directory's own error message.
+    // This limit is longer than the timeout of every kind of directory, so the operator sees the directory's own error message.
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     public static Command Create()

@@ -16,7 +16,7 @@ internal sealed class UserTestReport(string user, TextWriter? output)
         Tell($"  {text}");
     }
 
-    /// <summary>Prints which users get mail for this name.</summary>
+    /// <summary>Treats the tested name as a mail address, and prints which users get its mail.</summary>
     public void LookedUp(LookupResult result)
     {
         _address = result;

@@ -1,8 +1,8 @@
 namespace MailProxy.Commands;
 
 /// <summary>
-/// <c>mailproxy user unblock USER</c> and <c>--client ADDRESS</c>: make all proxies forget the wrong passwords of a user, or those from an address. With a user
-/// and an address, the proxies forget only the wrong passwords of this user from this address. The exit code is 1 if a proxy did not answer.
+/// <c>mailproxy user unblock USER</c> and <c>--client ADDRESS</c>: make all proxies forget the wrong passwords of a user, or those from an IP address. If both
+/// are given, the proxies forget only the wrong passwords that were sent for this user from this address. The exit code is 1 if a proxy did not answer.
 /// </summary>
 internal static class UserUnblockCommand
 {

@@ -1,6 +1,9 @@
 namespace MailProxy.Commands;
 
-/// <summary>The options of commands that change the users' file. The operator names the file, or a configuration that names it.</summary>
+/// <summary>
+/// The options of commands that change the users' file. The operator gives either the path of the users' file, or a proxy's configuration that contains this
+/// path.
+/// </summary>
 internal sealed class UsersFileArguments
 {
     private readonly ConfigArguments _config = ConfigArguments.OfOperator();

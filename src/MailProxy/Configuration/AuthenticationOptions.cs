@@ -17,8 +17,8 @@ public sealed class AuthenticationOptions
     public ClearTextPolicy ClearText { get; set; } = ClearTextPolicy.Never;
 
     /// <summary>
-    /// SASL mechanisms that the proxy offers to clients, in order of preference. If empty, the proxy offers PLAIN and LOGIN if the directory can check
-    /// passwords, and OAUTHBEARER and XOAUTH2 if it can check tokens.
+    /// SASL mechanisms that the proxy offers to clients, in order of preference. Empty: the directory decides. A directory that checks passwords gives PLAIN
+    /// and LOGIN. One that checks tokens gives OAUTHBEARER and XOAUTH2.
     /// </summary>
     [KnownMechanisms]
     public List<string> Mechanisms { get; set; } = [];
@@ -93,8 +93,8 @@ public sealed class AuthenticationOptions
         }
     }
 
-    // In Dovecot's setting imap_capability, a + adds names to the usual capabilities. ImapCapabilities cannot do this, so names that begin with a + are
-    // refused.
+    // In Dovecot's setting imap_capability, a leading + adds names to the default capabilities. The setting ImapCapabilities has no such feature, so names that
+    // begin with a + are refused.
     private static bool IsCapability(string name) => name[0] != '+' && Protocols.Imap.ImapCapabilities.Parse(name).Has(name);
 
     private IEnumerable<string> Names => Mechanisms.Select(name => name.ToUpperInvariant());

@@ -10,7 +10,8 @@ internal static class ConfigPaths
     private static readonly string[] Suffixes = ["File", "Path", "Certificate", "Key", "Keys", "Authorities", "Data", "Folder"];
 
     /// <summary>
-    /// Makes file names absolute in a section and in the sections below it. A setting whose name ends in a word such as <c>File</c> contains a file name.
+    /// Makes file names absolute in a section and in the sections below it. Settings with file names are recognized by the end of their name, for example
+    /// <c>File</c> in <c>TokenFile</c>.
     /// </summary>
     public static void Resolve(object options, string folder)
     {

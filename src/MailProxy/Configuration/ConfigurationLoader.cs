@@ -24,7 +24,8 @@ internal static class ConfigurationLoader
         var (config, origins) = Bind<T>(file, overrides, errors, warnings);
         var unreadable = errors.Select(SettingOrigins.PathOf).ToList();
 
-        // If a value cannot be read, its setting keeps the default. Errors about such a default are left out, because the value was already reported.
+        // If a value cannot be read, its setting keeps the default. Validation errors about that default are left out, because the unreadable value is already
+        // reported as an error.
         errors.AddRange(config.Validate().Where(error => !unreadable.Exists(path => SettingNames.IsAtOrBelow(SettingOrigins.PathOf(error), path))));
         if (errors.Count > 0)
         {

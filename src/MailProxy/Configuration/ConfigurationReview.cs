@@ -1,8 +1,8 @@
 namespace MailProxy.Configuration;
 
 /// <summary>
-/// Finds problems for <c>mailproxy check</c> that don't prevent a node's start. An expired certificate is such a problem: mail programs refuse it, but the
-/// proxy can still start and get mail from other servers.
+/// Finds the warnings of <c>mailproxy check</c>: problems that don't prevent a node's start. An expired certificate is such a problem: mail programs refuse it,
+/// but the proxy can still start and get mail from other servers.
 /// </summary>
 internal static class ConfigurationReview
 {

@@ -3,8 +3,8 @@ namespace MailProxy.Configuration;
 public sealed class DrainOptions
 {
     /// <summary>
-    /// At the start of a drain, the node reports that it is not ready, but still accepts connections for this time, so that load balancers can notice. Without
-    /// Http:Admin and Http:AgentCheck, the node does not wait.
+    /// At the start of a drain, the node reports that it is not ready. It still accepts connections for this time, so that load balancers can notice the
+    /// report. If neither Http:Admin nor Http:AgentCheck is set, the node does not wait.
     /// </summary>
     /// <remarks>Balancers and Consul usually check a node every 2 s, and take it out after two failed checks (HAProxy: inter 2s fall 2).</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00")]

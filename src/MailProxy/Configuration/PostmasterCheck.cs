@@ -3,7 +3,8 @@ using MailProxy.Directory.Providers.File;
 namespace MailProxy.Configuration;
 
 /// <summary>
-/// Checks that mail for <c>&lt;Postmaster></c> is accepted, as RFC 5321 4.5.1 demands. The check works only with a users' file, because it asks no server.
+/// Checks that mail for <c>&lt;Postmaster></c> is accepted, as RFC 5321 4.5.1 demands. The check contacts no server, so it works only if the users are in a
+/// file.
 /// </summary>
 internal static class PostmasterCheck
 {

@@ -117,7 +117,7 @@ internal sealed class DevFiles
                 name,
                 password = Pbkdf2Writer.Write("secret"u8, DevRounds),
 
-                // Alice and Bob are on store-1. Carol is on store-2 if it exists, so that both stores have users.
+                // Alice and Bob are on store-1. Carol is on store-2 if the cluster has a second store, so that both stores have users.
                 home = DevConfigs.StoreName(Math.Min(stores, index < 2 ? 1 : 2)),
             }),
             aliases = new Dictionary<string, string[]> { ["team@example.org"] = FirstUsers },

@@ -8,8 +8,8 @@ internal sealed class DevStoreProcess : IAsyncDisposable
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(50);
 
-    // The delay before reporting that the store has ended. After Ctrl-C, the store may exit before this process starts its own shutdown, and that needs no
-    // report.
+    // The delay before reporting that the store has ended. After Ctrl-C, the store may exit just before this process starts its own shutdown. The delay keeps
+    // such a normal exit from being reported.
     private static readonly TimeSpan TellAfter = TimeSpan.FromSeconds(1);
 
     private readonly Process _process;

@@ -3,8 +3,8 @@ using MailProxy.Routing.Rules;
 namespace MailProxy.Diagnostics;
 
 /// <summary>
-/// Uses the answers of all proxies to tell why a user cannot log in. Looks first for a cause that stops every login, then for a cause that stops logins from
-/// some addresses, and finally for a refused login.
+/// Uses the answers of all proxies to tell why a user cannot log in. First looks for a cause that stops all of the user's logins. Then looks for a cause that
+/// stops logins from some IP addresses. Finally looks for a login that was refused.
 /// </summary>
 /// <param name="Cause">The cause, for scripts.</param>
 /// <param name="Sentence">The cause, and what the operator can do, as text.</param>
@@ -84,7 +84,7 @@ internal sealed record Diagnosis(WhyCause Cause, string Sentence)
         });
     }
 
-    // The error of the proxy's own connection comes first, because it says more than Consul's "check critical: TTL expired".
+    // The error from the proxy's own attempt to connect comes first, because it says more than Consul's "check critical: TTL expired".
     private static Diagnosis OfOfflineStore(AdminUser node, RouteReport route) => new(
         WhyCause.StoreOffline,
         node.Store.FirstOrDefault(address => address.Problem is not null) is { } bad

@@ -54,7 +54,7 @@ internal static class RefusalDiagnosis
 
         if (last.Reason == "throttled")
         {
-            // A login can be refused just because of earlier wrong passwords. In this case, the last wrong password is reported as the cause.
+            // The last login was throttled because of earlier wrong passwords. So the last login with a wrong password is reported as the cause.
             last = refused.Where(login => IsWrongPassword(login) && login.LoggedIn is null && now - login.Last < Recent).MaxBy(login => login.Last) ?? last;
         }
 

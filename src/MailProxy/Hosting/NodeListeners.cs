@@ -57,8 +57,8 @@ internal sealed class NodeListeners(IMailTransport transport, ProxyNode proxy, I
     });
 
     /// <summary>
-    /// Closes the listeners that are not in the new list, while their sessions go on, and opens the new listeners. While the node drains, no listener is
-    /// opened. Returns an error for each listener that cannot be opened.
+    /// Closes the listeners that are not in the new list, and opens those that are new. The sessions of closed listeners go on. While the node drains, no
+    /// listener is opened. Returns an error for each listener that cannot be opened.
     /// </summary>
     public async Task<IReadOnlyList<string>> ReplaceAsync(IReadOnlyList<ListenerOptions> next, bool isDraining, CancellationToken cancellationToken)
     {
@@ -162,7 +162,7 @@ internal sealed class NodeListeners(IMailTransport transport, ProxyNode proxy, I
 
         TellOwn();
 
-        // Listeners without sessions are removed here. The listener that was closed just now is kept until the next time, because it may have accepted a
+        // Closed listeners without sessions are removed here. The listener that was closed just now stays until the next call, because it may have accepted a
         // connection that is not counted yet.
         await ForgetAsync([.. _closed.Where(closed => closed != server && closed.Count == 0)], TimeSpan.Zero);
     }

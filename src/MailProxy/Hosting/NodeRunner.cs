@@ -8,7 +8,7 @@ namespace MailProxy.Hosting;
 /// </summary>
 internal static class NodeRunner
 {
-    /// <param name="end">Stops the node when it completes, like a signal; null if only signals do.</param>
+    /// <param name="end">When this task completes, the node stops, as after a signal. Null if only signals stop the node.</param>
     public static async Task<int> RunAsync<TConfig>(Func<TConfig> load, Func<TConfig, CancellationToken, Task<INode>> start, Task? end = null)
     {
         using var stop = new CancellationTokenSource();
@@ -57,7 +57,7 @@ internal static class NodeRunner
             ReloadIfDue();
         }
 
-        // If the signal comes while the node is starting, the node may have read its files already. It therefore reads them again after the start.
+        // If SIGHUP comes while the node is starting, the node may have read its files already. It therefore reads them again after the start.
         void ReloadIfDue()
         {
             if (Volatile.Read(ref running) is { } node && Interlocked.Exchange(ref isReloadDue, false))

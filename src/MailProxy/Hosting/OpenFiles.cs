@@ -36,7 +36,7 @@ internal static class OpenFiles
         }
     }
 
-    /// <summary>Logs a warning if the store can open only few connections.</summary>
+    /// <summary>Logs a warning if the limit of open files leaves too few for the store's connections.</summary>
     public static void CheckStore(ILogger logger)
     {
         var connections = Math.Max(1, DescriptorShortage.Connections - ForDatabase);

@@ -229,7 +229,8 @@ internal sealed class ProxyHost : INode
 
         if (_isBound)
         {
-            // Before the HTTP listener for users closes, load balancers need time to notice that the node stops. If the node is draining, they already know.
+            // Before the HTTP listener for users closes, load balancers need time to notice that the node stops. If a drain is already running, they have
+            // noticed, and no wait is needed.
             var grace = _drain.State == DrainState.Serving ? Grace : TimeSpan.Zero;
             await Task.WhenAll(
                 _drain.Begin(new DrainPlan(Grace, _reload.Running.Drain.Deadline, Patience, _reload.Running.Drain.LeastRate, "this node stops")),
@@ -319,7 +320,7 @@ internal sealed class ProxyHost : INode
             string.Join(", ", Bound.Select(entry => $"{entry.Listener.Name} {entry.Bound}").Concat(HttpAddresses())), _transport.Name);
     }
 
-    // Call this only after the admin API has started, because this publishes the API's address in Consul.
+    // This method publishes the admin API's address in Consul, so call it only after the API has started.
     private void TakePart()
     {
         if (_routing is RoutingService consul)

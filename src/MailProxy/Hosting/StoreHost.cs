@@ -113,7 +113,7 @@ internal sealed class StoreHost : INode
         await Task.WhenAll(_servers.Select(server => server.StopAsync(StopGrace)));
         if (_https.Count > 0)
         {
-            // The copying of users' mail is stopped first, because requests at the HTTP servers wait for it.
+            // The copying of users' mail is stopped before the HTTP servers, because some HTTP requests wait until the copying has ended.
             await (_moves?.StopAsync() ?? Task.CompletedTask);
             await Task.WhenAll(_https.Select(server => server.StopAsync()));
         }
@@ -191,8 +191,8 @@ internal sealed class StoreHost : INode
     {
         var startTls = listener.Tls == ListenerTlsMode.StartTls ? _tls?.Tls : null;
 
-        // The Linux transport has only a few threads, which must never wait for the disk. Only LMTP and POP3 sessions switch to the thread pool before disk
-        // I/O, so only they may use that transport.
+        // The Linux transport has only a few threads, which must never wait for the disk. LMTP and POP3 sessions switch to the thread pool before disk I/O, so
+        // they may use that transport. Sessions of other protocols do not switch.
         var transport = listener.Protocol is StoreProtocol.Lmtp or StoreProtocol.Pop3
             ? _sharedTransport ??= TransportFactory.Create(_config.Transport, _time, _logger)
             : new PortableTransport(_time);

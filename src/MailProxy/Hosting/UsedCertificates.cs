@@ -2,7 +2,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace MailProxy.Hosting;
 
-/// <summary>Lists the certificates that a node has loaded, so that it can warn before they expire. The certificates in the files can be newer.</summary>
+/// <summary>
+/// Lists the certificates that a node has loaded, so that it can warn before they expire. The files on disk may already hold newer certificates, which are not
+/// listed.
+/// </summary>
 internal static class UsedCertificates
 {
     public static IReadOnlyList<UsedCertificate> Of(ServerTlsFiles? tls, StoreTlsIdentity identity, AdminAccess? access) =>

@@ -6,7 +6,7 @@ internal static class NearestName
     // One typing mistake is allowed for every four letters. A name with more mistakes is probably a different word.
     private const int LettersPerMistake = 4;
 
-    // Two names also match if one is the beginning of the other. The beginning needs three letters, because two would match too many names.
+    // Two names also match if one is the beginning of the other. The shorter name needs at least three letters, because two would match too many names.
     private const int ShortestBeginning = 3;
 
     /// <summary>Returns null if no known name is similar.</summary>

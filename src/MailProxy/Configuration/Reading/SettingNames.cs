@@ -17,13 +17,13 @@ internal static class SettingNames
 
     public static bool IsValue(Type type) => type.IsPrimitive || type.IsEnum || type == typeof(string) || type == typeof(TimeSpan);
 
-    /// <summary>Returns true if a path names a section, or something below this section.</summary>
+    /// <summary>Returns true if the path is the given section, or lies below it.</summary>
     public static bool IsAtOrBelow(string path, string section) =>
         path.Equals(section, StringComparison.OrdinalIgnoreCase) || path.StartsWith(section + ":", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
-    /// Returns the second sentence of an error about an unknown setting. This sentence names the setting that was probably meant, or all settings of the
-    /// section.
+    /// Returns the second sentence of an error about an unknown setting. This sentence names the setting that was probably meant. If there is no such setting,
+    /// it lists all settings of the section.
     /// </summary>
     public static string Suggest(string written, Type section, Type root)
     {

@@ -8,7 +8,8 @@ internal sealed class SettingOrigins(ConfigFile file, IReadOnlyDictionary<string
         .Where(name => name.StartsWith(ConfigurationLoader.EnvironmentPrefix, StringComparison.OrdinalIgnoreCase))];
 
     /// <summary>
-    /// Adds to each error or warning the place of its setting: a line, the environment or the command line. Sorts the errors and warnings by line.
+    /// Extends each error or warning to say where its setting was written: in a line of the file, in the environment or on the command line. Sorts the errors
+    /// and warnings by line.
     /// </summary>
     public IReadOnlyList<string> Place(IEnumerable<string> sentences) =>
         [.. sentences.Select(sentence => (Sentence: sentence, Line: LineOf(PathOf(sentence)))).OrderBy(entry => entry.Line)

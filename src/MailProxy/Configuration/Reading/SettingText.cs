@@ -8,7 +8,7 @@ internal static class SettingText
     // Blanks at the beginning or end may belong to a password. Such blanks are kept if the setting's name ends with Password, Token, Auth or Secret.
     private static readonly string[] Secrets = ["Password", "Token", "Auth", "Secret"];
 
-    // Words from other products' configurations, each with the advice that the error message gives.
+    // Values that operators know from other products, but that are not valid here. Each comes with advice for the error message.
     private static readonly Dictionary<string, string> OtherNames = new(StringComparer.OrdinalIgnoreCase)
     {
         ["imaps"] = "write \"Protocol\": \"imap\", \"Tls\": \"implicit\"",

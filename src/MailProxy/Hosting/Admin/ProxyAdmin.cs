@@ -28,7 +28,8 @@ internal sealed class ProxyAdmin(
 
     public AdminNode Report()
     {
-        // An operator has asked for the status, so stores without sessions are tested. Other stores need no test: their sessions would reveal a failure.
+        // To give the operator a current status, the proxy tests the stores at which it has no sessions. The other stores need no test: their sessions would
+        // reveal a failure.
         var byStore = proxy.Sessions.ByStore();
         foreach (var store in router.Stores.Where(store => store.State == StoreState.Online && !byStore.ContainsKey(store.Id)).Take(MostTested))
         {

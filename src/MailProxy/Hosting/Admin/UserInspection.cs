@@ -9,7 +9,7 @@ internal sealed class UserInspection(string node, ProxyNode proxy, IDirectoryPro
 {
     private const int MostRefused = 50;
 
-    // The word for an account's state if the directory says nothing about the account without the user's password or token.
+    // The state that is reported if the account cannot be inspected. Some directories tell about an account only when they get the user's password or token.
     private const string Untold = "untold";
 
     // Clients may write a user's name in several ways. The number of look-ups is limited, because each is a request to the directory.
@@ -27,8 +27,8 @@ internal sealed class UserInspection(string node, ProxyNode proxy, IDirectoryPro
         var (account, user) = await AskDirectoryAsync(name, protocol ?? "imap", cancellationToken);
         if (user is null && proxy.LoginOf(name) is var master && master != name)
         {
-            // No user has this name, but it may consist of a user's name and a master user's name. The password is then the master user's, so the master user
-            // is inspected.
+            // No user has this name, but it may be a master user's login, such as alice@example.org*admin. Such a login uses the master user's password, so the
+            // master user (admin) is inspected.
             name = master;
             (account, user) = await AskDirectoryAsync(name, protocol ?? "imap", cancellationToken);
         }
@@ -37,7 +37,8 @@ internal sealed class UserInspection(string node, ProxyNode proxy, IDirectoryPro
         var isMeant = await SpellingsAsync([name, canonical], user, cancellationToken);
         bool IsTheirs(RefusedLogin login) => login.Name.Length > 0 && (login.User == canonical || isMeant(login.Name) || isMeant(proxy.LoginOf(login.Name)));
 
-        // If TLS fails, the client never sends a name. The user's failed connections are therefore found by the addresses from which the user has connected.
+        // If TLS fails, the client never sends a name. Such failures are therefore matched to the user by IP address: they count if the user has connected from
+        // there.
         var sessions = proxy.Sessions.Page(canonical, null, MostRefused);
         HashSet<ClientNetwork?> places =
         [
@@ -106,8 +107,8 @@ internal sealed class UserInspection(string node, ProxyNode proxy, IDirectoryPro
         }
     }
 
-    // Users may log in without their domain, or with another domain. If a refused name differs from the user's name only in the domain, the directory is asked
-    // whether this name belongs to the user.
+    // Users may log in without their domain, or with another domain. So the name in a refused login may differ from the user's name just in the domain. The
+    // directory is asked whether such a name belongs to the user.
     private async Task<Func<string, bool>> SpellingsAsync(List<string> names, DirectoryUser? user, CancellationToken cancellationToken)
     {
         if (user is not null)

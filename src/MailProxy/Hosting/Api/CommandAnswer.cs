@@ -5,7 +5,7 @@ namespace MailProxy.Hosting.Api;
 
 /// <summary>The answer to a request without streaming: the command's JSON output, or its error.</summary>
 /// <param name="Json">The output; null if the command failed.</param>
-/// <param name="Problem">Null if the command did not fail.</param>
+/// <param name="Problem">The error; null if the command succeeded.</param>
 internal sealed record CommandAnswer(string? Json, AdminProblem? Problem)
 {
     public static AdminProblem ProblemOf(int status, string detail, int? exitCode = null) =>

@@ -32,7 +32,7 @@ internal sealed class CommandRun(IReadOnlyList<string> configuration, Func<Proxy
     {
         var events = Channel.CreateUnbounded<(string, string)>();
 
-        // When the node stops, "user move" may run to its end, because it takes only seconds. Other commands are told at once to start no new work.
+        // When the node stops, a running "user move" is allowed to finish, because it takes only seconds. Other commands are told at once to start no new work.
         var nodeStops = RemoteCommands.PathOf(parsed) == "user move" ? _stop.Token : _finish.Token;
         var running = Task.Run(() => RunAndAuditAsync(command, parsed, client, events.Writer, hangUp, nodeStops), CancellationToken.None);
         _running[running] = true;

@@ -19,7 +19,8 @@ internal sealed class CloseRate(int leastRate)
         _due += Math.Max(left * (step / time), leastRate * step.TotalSeconds);
         var count = Math.Min(left, (int)_due);
 
-        // At most one unused session carries over to the next step. Otherwise a period without sessions would be followed by a burst.
+        // _due is the number of sessions that may be ended. If a step ends fewer, at most 1 carries over to the next step. Otherwise _due would grow while
+        // there are no sessions, and many would then be ended at once.
         _due = Math.Min(_due - count, 1);
         return count;
     }

@@ -5,8 +5,8 @@ namespace MailProxy.Hosting.Draining;
 
 /// <summary>
 /// Takes a node out of service, and puts it back into service. In a drain, the node first says that it is not ready, and then accepts no more sessions. The
-/// open sessions are ended evenly over time, and those that are left at the deadline are cut. A new drain replaces a running one, and goes on from the same
-/// state.
+/// open sessions are ended evenly over time, and those that are left at the deadline are cut. A new drain replaces a running one, and continues at the stage
+/// that the old drain had reached.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The token source holds no timer, and may still be cancelled after the node has stopped.")]
 internal sealed class NodeDrain(LiveSessions sessions, NodeListeners listeners, TimeProvider time, ILogger logger)
@@ -40,7 +40,7 @@ internal sealed class NodeDrain(LiveSessions sessions, NodeListeners listeners, 
         }
     }
 
-    /// <summary>Begins a drain. The task completes when no session is left, or when the drain was ended or replaced by another.</summary>
+    /// <summary>Begins a drain. The task completes when no session is left, or when the drain is cancelled or replaced by another.</summary>
     public Task Begin(DrainPlan plan)
     {
         lock (_gate)
@@ -60,7 +60,7 @@ internal sealed class NodeDrain(LiveSessions sessions, NodeListeners listeners, 
         }
     }
 
-    /// <summary>Ends a drain: the listeners open again. If a session was not yet told to end, it goes on.</summary>
+    /// <summary>Cancels a drain: the listeners open again. Sessions that were not yet told to end stay open.</summary>
     public async Task EndAsync(CancellationToken cancellationToken)
     {
         Task running;

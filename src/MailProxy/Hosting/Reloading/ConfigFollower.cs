@@ -3,8 +3,8 @@ using System.Security.Cryptography;
 namespace MailProxy.Hosting.Reloading;
 
 /// <summary>
-/// Reports when a configuration file has changed and is complete. Kubernetes changes a file by replacing a symbolic link two levels above it. A file system
-/// watch would miss such a change, so the content is compared.
+/// Reports a change of a configuration file, once the file has been written completely. Kubernetes changes a file by replacing a symbolic link two levels above
+/// it. A file system watch would miss such a change, so this class reads the file regularly and compares its content.
 /// </summary>
 internal sealed class ConfigFollower : IDisposable
 {

@@ -77,7 +77,8 @@ internal abstract class NodeReload<TConfig>(string name, TConfig first, ConfigSo
         string[] late = [.. changes[true]];
         Keep(next);
 
-        // Until the restart, some settings keep their old values, which may conflict with new ones. For example, a new login method may need a new certificate.
+        // Settings that need a restart keep their old values. These may conflict with the new values of other settings, so the mix is validated again. For
+        // example, a new login method may need a new certificate.
         string[] errors =
             [.. next.Validate().Select(error => $"{error} (Because {string.Join(", ", late)} can only change with a restart: restart the node.)")];
         if (errors.Length > 0)
@@ -118,7 +119,8 @@ internal abstract class NodeReload<TConfig>(string name, TConfig first, ConfigSo
     protected abstract void Keep(TConfig next);
 
     /// <summary>
-    /// Applies changed settings. Steps that can throw must come first: if one throws, nothing has changed yet. Returns the problems of the other steps.
+    /// Applies changed settings. An implementation must first do all steps that can throw, so that an exception leaves everything unchanged. The later steps
+    /// must not throw; the method returns their problems.
     /// </summary>
     protected abstract Task<IReadOnlyList<string>> ApplyAsync(TConfig next, string[] changed);
 

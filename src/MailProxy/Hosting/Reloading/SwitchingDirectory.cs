@@ -5,7 +5,7 @@ namespace MailProxy.Hosting.Reloading;
 /// </summary>
 internal sealed class SwitchingDirectory(IDirectoryProvider first, TimeProvider time) : DelegatingDirectory(first)
 {
-    // The old directory is disposed after a minute, when all requests to it have ended.
+    // The old directory is disposed after a minute. By then, all requests to it have ended.
     private static readonly TimeSpan DisposeDelay = TimeSpan.FromMinutes(1);
 
     private readonly CancellationTokenSource _stop = new();

@@ -3,7 +3,9 @@ namespace MailProxy.Hosting.Systemd;
 /// <summary>Files that systemd has copied for this service (LoadCredential= in systemd.exec(5)). The original files need to be readable only by root.</summary>
 internal static class Credentials
 {
-    /// <summary>Returns the path of the systemd credential with this name, or null if there is none. The name is the value of a file setting.</summary>
+    /// <summary>
+    /// Returns the path of the systemd credential with this name, or null if there is none. The name comes from a setting that names a file, such as TokenFile.
+    /// </summary>
     public static string? Find(string name) =>
         Environment.GetEnvironmentVariable("CREDENTIALS_DIRECTORY") is { Length: > 0 } folder && name == Path.GetFileName(name)
         && Path.Combine(folder, name) is var path && File.Exists(path) ? path : null;

@@ -35,7 +35,7 @@ internal sealed class ServiceReport : IAsyncDisposable
         _end.Dispose();
     }
 
-    // Control characters are replaced, because a line feed would begin another message, and the status may contain names read from files.
+    // The status may contain names that were read from files. Control characters are replaced, because a line feed would begin another message.
     private static string StatusOf(INode node) => "STATUS=" + string.Concat(node.Status.Take(LongestStatus).Select(letter => char.IsControl(letter) ? ' ' : letter));
 
     private async Task ReportAsync(INode node, TimeProvider time)

@@ -8,7 +8,9 @@ namespace MailProxy.Logging.Access;
 /// </summary>
 internal sealed class AccessLog : IDisposable
 {
-    /// <summary>The maximum number of session records in the queue. They take about 10 MB. The writer thread may hold the same number again.</summary>
+    /// <summary>
+    /// The maximum number of session records in the queue. A full queue takes about 10 MB. The writer thread may hold as many records in addition.
+    /// </summary>
     internal const int MostWaiting = 20_000;
 
     // Lines are collected for this time and written as a batch, because opening the file costs more than writing a line.

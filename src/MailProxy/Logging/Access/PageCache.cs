@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 namespace MailProxy.Logging.Access;
 
 /// <summary>
-/// Keeps a growing file out of Linux's page cache, so that the same few pages are used again. In a virtual machine, allocating a new page can cost more CPU
-/// time than producing all the log lines in it.
+/// Keeps a growing file out of Linux's page cache, so that Linux reuses the same few memory pages for it. In a virtual machine, allocating a new page can cost
+/// more CPU time than producing all the log lines in it.
 /// </summary>
 internal static class PageCache
 {

@@ -4,7 +4,7 @@ using MailProxy.Proxy.Sessions;
 namespace MailProxy.Logging.Access;
 
 /// <summary>Writes a session as a JSON object. docs/telemetry.md lists its properties.</summary>
-/// <param name="hash">Replaces users' names; null to write them as they are.</param>
+/// <param name="hash">Turns users' names into hashes; null to write the names as they are.</param>
 internal sealed class SessionJson(string node, UserNameHash? hash)
 {
     // The maximum length of an address in characters. The longest case is an IPv6 address with the name of its network interface.
@@ -68,7 +68,7 @@ internal sealed class SessionJson(string node, UserNameHash? hash)
         output.WriteIfAny(",\"error\":"u8, session.Failure);
         if (hash is null)
         {
-            // The detail is written only if names are not hashed, because it often contains the user name that the client sent.
+            // The detail often contains the user name that the client sent. So the detail is left out if names are hashed.
             output.WriteIfAny(",\"errorDetail\":"u8, session.FailureDetail);
         }
 
