@@ -24,7 +24,7 @@ public sealed partial class FuzzTests
             .Select(parser => $"{parser.Type}.{parser.Method}: give it a target in tests/MailProxy.Protocols.Tests/Fuzz, with an oracle that is written another way"));
     }
 
-    // A parser may be a static method or an object.
+    // True if a fuzz test calls this parser, either as a static method or on an object that the test creates.
     private static bool IsNamed(string type, string method) =>
         Targets.Contains($"{type}.{method}(", StringComparison.Ordinal)
         || (Targets.Contains($"new {type}(", StringComparison.Ordinal) && Targets.Contains($".{method}(", StringComparison.Ordinal));
@@ -32,7 +32,7 @@ public sealed partial class FuzzTests
     [GeneratedRegex(@"^public ", RegexOptions.Multiline)]
     private static partial Regex PublicType();
 
-    // TryCreate is excluded. It only checks attributes that another parser has read, and it is covered through TryParse, which calls it.
+    // TryCreate is excluded. It only checks attributes that another parser has read. TryParse calls TryCreate, so the fuzz tests of TryParse cover both.
     [GeneratedRegex(@"^    public (?!override)[\w<>?\[\], ]+ (?<method>(?:Try(?!Create)|Read|Find|Scan|Parse|Decode)\w*)\(", RegexOptions.Multiline)]
     private static partial Regex Parser();
 }

@@ -12,7 +12,7 @@ public sealed class ReferenceTests
         ["MailProxy.Directory"] = [],
         ["MailProxy.Routing"] = [],
 
-        // The code that moves a user to another store looks the user up, changes the route, and calls the stores' move API.
+        // To move a user to another store, this project looks up the user (Directory), changes the route (Routing), and calls the stores' move API (Store).
         ["MailProxy.Moves"] = ["MailProxy.Directory", "MailProxy.Routing", "MailProxy.Store"],
         ["MailProxy.Dev"] = ["MailProxy.Routing"],
         ["MailProxy.Proxy"] = ["MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],

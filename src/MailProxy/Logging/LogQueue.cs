@@ -11,8 +11,8 @@ namespace MailProxy.Logging;
 internal sealed class LogQueue : ILogEventSink, IDisposable
 {
     /// <summary>
-    /// Maximum number of waiting lines. The writing thread may hold 10,000 more. A busy node logs 10,000 lines in about ten seconds. That many lines take a few
-    /// megabytes.
+    /// Maximum number of lines in the queue. The writing thread may hold another 10,000 that it has already taken from the queue. A busy node logs 10,000 lines
+    /// in about ten seconds. That many lines take a few megabytes.
     /// </summary>
     public const int Capacity = 10_000;
 
@@ -25,8 +25,8 @@ internal sealed class LogQueue : ILogEventSink, IDisposable
     // After an error, such as a full disk, the thread waits for a second before it tries again.
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    // A thread waits at most 1 second until its debug line is written. If a line takes longer, threads stop waiting. Once the queue is empty, threads wait
-    // again.
+    // A thread that logs a debug line waits until the line is written, but at most 1 second. After one such timeout, no thread waits for its debug lines until
+    // the queue is empty again.
     private static readonly TimeSpan DebugPatience = TimeSpan.FromSeconds(1);
 
     // Before the process ends, it waits until the last lines are written, but at most 2 seconds.
@@ -42,7 +42,8 @@ internal sealed class LogQueue : ILogEventSink, IDisposable
     private List<LogEvent> _waiting = [];
     private List<LogEvent> _taken = [];
 
-    // The number of lines that were dropped after the last line in _waiting (_dropped), and after the last line in _taken (_droppedBehind).
+    // _dropped counts the lines that were dropped after the last line in the queue (_waiting). _droppedBehind counts those that were dropped after the last
+    // line that the writing thread has taken (_taken).
     private long _dropped;
     private long _droppedBehind;
     private string? _problem;
@@ -266,7 +267,7 @@ internal sealed class LogQueue : ILogEventSink, IDisposable
         return true;
     }
 
-    // Writes the kept lines, and tries again after each error. Returns false if the queue was disposed and the output still fails.
+    // Writes the lines that the output has buffered, and tries again after each error. Returns false if the queue was disposed and the output still fails.
     private bool TryFlush()
     {
         while (_output.Flush() is { } problem)

@@ -18,7 +18,7 @@ internal static class LoggingSetup
             .MinimumLevel.ControlledBy(level)
             .MinimumLevel.Override("Microsoft", LogEventLevel.Warning)
 
-            // If the start fails, the node prints one clear message. Microsoft.Extensions.Hosting would add a stack trace.
+            // If the start fails, the node prints one clear message. Microsoft.Extensions.Hosting would add a stack trace, so only its fatal errors are logged.
             .MinimumLevel.Override("Microsoft.Extensions.Hosting", LogEventLevel.Fatal)
             .MinimumLevel.Override("System.Net.Http", LogEventLevel.Warning)
             .MinimumLevel.Override("Yarp", LogEventLevel.Warning)

@@ -49,7 +49,7 @@ internal sealed class PlainJsonFormatter : ITextFormatter
         {
             output.Write(',');
 
-            // The format's own names begin with @, so an @ at the beginning of other names is doubled.
+            // The format reserves property names that begin with @. If one of our names begins with @, that @ is doubled.
             JsonValueFormatter.WriteQuotedJsonString(name.StartsWith('@') ? "@" + name : name, output);
             output.Write(':');
             Values.Format(value, output);

@@ -71,7 +71,8 @@ internal sealed class FirstSetup(InitAnswers answers, SetupFolder folder)
         }
     }
 
-    // Checks that the service can read the certificate and its key. Root can read every file, but the service cannot read certbot's folders, for example.
+    // Checks that the service can read the certificate and its key. It is not enough that root can read them. For example, the service cannot read certbot's
+    // folders.
     private async Task<string?> RightsProblemAsync(CancellationToken stop)
     {
         if (!IsForService || !Environment.IsPrivilegedProcess || answers.Certificate is InitAnswers.SelfSigned or InitAnswers.Acme)

@@ -10,7 +10,7 @@ internal sealed record InitAnswers(string HostName, StoreKind Store, string Stor
     public const string SelfSigned = "self-signed";
     public const string Acme = "acme";
 
-    /// <summary>The key of <see cref="Certificate"/>; null if it is in the same file.</summary>
+    /// <summary>The file with the private key for <see cref="Certificate"/>; null if the certificate's file contains the key.</summary>
     public string? Key { get; init; }
 
     /// <summary>The address of the proxy's listeners; null for all IPv4 addresses.</summary>

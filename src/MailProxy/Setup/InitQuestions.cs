@@ -1,6 +1,6 @@
 namespace MailProxy.Setup;
 
-/// <summary>The questions of <c>mailproxy init</c>. Each has an option, and is asked only if the option is missing.</summary>
+/// <summary>The questions of <c>mailproxy init</c>. Each question has a command-line option, and is asked only if that option is not given.</summary>
 internal sealed class InitQuestions
 {
     private readonly Option<string?> _hostName = new("--host-name") { Description = "The name to which mail programs connect, like mail.example.org." };

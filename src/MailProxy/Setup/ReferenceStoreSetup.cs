@@ -2,16 +2,18 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace MailProxy.Setup;
 
-/// <summary>Makes the configuration of a reference store, and the certificates with which the store and the proxy authenticate each other.</summary>
+/// <summary>
+/// Makes the configuration of MailProxy's own store (the reference store). Also makes the certificates with which store and proxy authenticate each other.
+/// </summary>
 internal static class ReferenceStoreSetup
 {
     /// <summary>The files that the store's machine needs.</summary>
     public static readonly string[] Files = [SetupFolder.Store, "store.crt", "store.key", "internal-ca.pem"];
 
-    // The certificates are valid for 20 years, because the CA's key is not kept, and so they cannot be renewed.
+    // The certificates cannot be renewed, because the CA's key is not kept. They are therefore valid for 20 years.
     private static readonly TimeSpan Lifetime = TimeSpan.FromDays(20 * 365);
 
-    // This number is added to the store's ports if the store runs on the proxy's machine, because the proxy uses the standard ports there.
+    // If the store runs on the proxy's machine, the proxy has the standard ports. This number is then added to the store's ports.
     private const int LocalOffset = 10_000;
 
     public static StoreSetup Make(InitAnswers answers, SetupFolder folder)

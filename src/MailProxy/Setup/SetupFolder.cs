@@ -64,8 +64,8 @@ internal sealed class SetupFolder(string path, bool mayReplace)
                 await File.WriteAllTextAsync(System.IO.Path.Combine(draft.FullName, name), text, stop);
             }
 
-            // This users' file is only a placeholder for the check. The first "mailproxy user add" creates the real file, because no domain is known until
-            // then.
+            // This users file is only a placeholder for the check. The real file needs a domain, which is not known yet. The first "mailproxy user add" creates
+            // it.
             await File.WriteAllTextAsync(System.IO.Path.Combine(draft.FullName, "users.json"), """{ "domains": ["example.org"], "users": [] }""", stop);
             await ProxyHost.TryAsync(ConfigurationLoader.Load<ProxyConfig>(System.IO.Path.Combine(draft.FullName, Proxy), []));
             if (_files.ContainsKey(Store))

@@ -1,12 +1,12 @@
 namespace MailProxy.Warmup;
 
 /// <summary>
-/// Warms up a store in the background. A store must serve its users at once, because no other store has their mail. The warm-up ends when many clients connect,
-/// or when a large mailbox is loaded. Users then get the whole CPU.
+/// Warms up a store while it already serves users. The users cannot wait for the warm-up, because no other store has their mail. The warm-up ends when many
+/// clients connect, or when a large mailbox is loaded. Users then get the whole CPU.
 /// </summary>
 internal sealed class BackgroundWarmup : IAsyncDisposable
 {
-    // The first connections may be only health checks and a few early clients, so the warm-up ends at the 20th.
+    // The first connections may be only health checks and a few early clients, so the warm-up ends only at the 20th connection.
     private const int ManyClients = 20;
 
     private readonly CancellationTokenSource _end = new();

@@ -1,7 +1,9 @@
 namespace MailProxy.Warmup;
 
 /// <summary>The commands of a client in a test session, and the beginning of each expected answer.</summary>
-/// <param name="Steps">The commands, with CRLF, and the expected beginning of the last line of each answer. The last command ends the session.</param>
+/// <param name="Steps">
+/// Each step has a command with its CRLF, and the text with which the answer's last line must begin. The last command ends the session.
+/// </param>
 internal sealed record WarmupScript(MailProtocol Protocol, bool IsEncrypted, string Greeting, IReadOnlyList<(string Send, string Expect)> Steps)
 {
     public const string Password = "rehearsal";

@@ -10,7 +10,7 @@ public sealed class ImportReadersTests
 
     private static readonly ImportOptions Usual = new("example.org", null);
 
-    // The same table as different programs save it.
+    // One table, in the formats in which different programs save it.
     public static TheoryData<string, byte[]> Saved()
     {
         const string table = "E-Mail;Name;Password;Store\r\nalice@example.org;Alice;{PLAIN}a;store-1\r\nbob;Bob;{PLAIN}b;\r\n";

@@ -4,7 +4,9 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Import;
 
-/// <summary>Imports the fields that tell a Dovecot proxy the server of each user, from a passwd-file and from the columns of a query.</summary>
+/// <summary>
+/// A Dovecot proxy finds each user's server in extra fields. Tests the import of these fields from a passwd-file and from the columns of a query.
+/// </summary>
 public sealed class ProxyFieldsTests
 {
     private static readonly ImportOptions Usual = new("example.org", null);

@@ -5,7 +5,9 @@ namespace MailProxy.Directory.Tests.Passwords;
 
 public sealed class PasswordParserTests
 {
-    /// <summary>Most stored passwords in a large users file get only a fast syntax check. That check must not accept hashes that cannot be parsed.</summary>
+    /// <summary>
+    /// Most stored passwords in a large users file get only a fast syntax check. Every hash that passes this check must also be readable by the full parser.
+    /// </summary>
     [Fact]
     public void The_fast_check_accepts_only_readable_digests()
     {

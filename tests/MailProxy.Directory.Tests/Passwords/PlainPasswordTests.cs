@@ -6,7 +6,7 @@ namespace MailProxy.Directory.Tests.Passwords;
 
 public sealed class PlainPasswordTests
 {
-    // Passwords are masked with random octets in memory. These lengths are around the size of the mask for short passwords, and one is much longer.
+    // Passwords are masked with random octets in memory. Most of these lengths are near the size of the mask that short passwords use. The last is much longer.
     [Theory]
     [InlineData(1)]
     [InlineData(63)]
@@ -22,7 +22,7 @@ public sealed class PlainPasswordTests
         Assert.False(password.Verify(octets.AsSpan(1)));
         Assert.False(password.Verify(octets.AsSpan(0, length - 1)));
 
-        // Nothing may be appended to the password: no NULs, no octets of the mask, no repetition.
+        // The password must not match if anything is appended to it: NULs, octets of the mask, or the password itself.
         Assert.False(password.Verify([.. octets, (byte)'!']));
         Assert.False(password.Verify([.. octets, 0]));
         Assert.False(password.Verify([.. octets, .. new byte[128]]));

@@ -55,7 +55,8 @@ public sealed class RedisThrottleTests
             Assert.Equal(Wrong, await (number % 2 == 0 ? one : two).AskAsync("123456", $"user{number}", "2001:db8:1:2::1"));
         }
 
-        // A node reports to Redis without waiting. Its next request is processed after the report, so these requests flush the reports.
+        // A node reports failed logins to Redis without waiting for the answer. Redis handles a node's requests in order. So once these two logins are
+        // answered, Redis has all earlier reports.
         await one.AskAsync("anything", from: "192.0.2.1");
         await two.AskAsync("anything", from: "192.0.2.2");
         Assert.Equal(Wrong, await two.AskAsync("123456", "the last one", "2001:db8:1:2::1"));
@@ -103,7 +104,8 @@ public sealed class RedisThrottleTests
             await Beat.WaitAsync(5, TestContext.Current.CancellationToken);
         }
 
-        // Across all addresses, a user has 4 * 3 free attempts, plus the first attempt above the limit. The order of the nodes does not matter.
+        // A user has 3 free attempts at one IP address, and 4 times as many at all addresses together. The first attempt above that limit is checked too, which
+        // makes 13. It does not matter which node gets which attempt.
         Assert.Equal(13, one.Provider.Asked + two.Provider.Asked);
         one.Provider.LetGo();
         two.Provider.LetGo();

@@ -63,7 +63,7 @@ internal sealed class SharedNode : IAsyncDisposable
             new AuthenticationRequest(user, "", secret, "PLAIN", "imap", new IPEndPoint(IPAddress.Parse(from), 1), true), CancellationToken.None)).Outcome;
     }
 
-    /// <summary>Waits until this node uses the shared counters again (<paramref name="together"/> is true), or has fallen back to its own (false).</summary>
+    /// <summary>If <paramref name="together"/> is true, waits until this node uses the shared counters again. If false, waits until it uses its own.</summary>
     public async Task UntilAsync(bool together)
     {
         var patience = Stopwatch.StartNew();

@@ -6,7 +6,8 @@ namespace MailProxy.EndToEnd.Tests.Certificates;
 /// <summary>A folder in which the program openssl makes certificates and connects to a proxy.</summary>
 internal sealed class OpenSslFolder : IDisposable
 {
-    // The shell function "issue FILE KEY-TYPE NAME [CA] [OPTION...]" writes FILE.key, and FILE.crt with the CA's certificate. Without CA, it creates a CA.
+    // The shell function "issue FILE KEY-TYPE NAME [CA] [OPTION...]" writes the key to FILE.key. It writes the new certificate to FILE.crt, followed by the
+    // CA's certificate. If the argument CA is missing, the new certificate is itself a CA.
     private const string Functions = """
         issue() {
           local file=$1 key="-newkey rsa:2048" name=$3 signer=

@@ -28,7 +28,8 @@ public sealed class StoreFilesReloadTests(DevClusterFixture cluster) : IDisposab
         await proxy.Process.SeeAsync("own.key were reloaded");
         await using var session = await proxy.LogInAsync(user);
 
-        // A new certificate without its key is not loaded. With the key it is loaded, and logins fail because the store does not trust it.
+        // The proxy does not load a new certificate while the key is still the old one. Once the key is replaced too, the proxy loads both. Logins then fail,
+        // because the store does not trust the new certificate.
         await _files.RunAsync("cp wrong.crt own.crt");
         proxy.Process.HangUp();
         await proxy.Process.SeeAsync("TLS files were not reloaded");

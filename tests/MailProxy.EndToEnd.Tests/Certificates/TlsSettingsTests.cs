@@ -99,7 +99,7 @@ public sealed class TlsSettingsTests : IDisposable
         await using var proxy = await StartAsync(transport, "Tls:Folder=all");
         Assert.Equal(["a.example", "b.example", "gone.example", "a.example"], await NamesAsync(proxy, "a.example", "b.example", "gone.example", "x.new.example"));
 
-        // b.example is in the middle of a renewal.
+        // b.example is in the middle of a renewal: it gets a new certificate, but still has the old key.
         await _files.RunAsync("""
             rm all/gone.*; issue new ec '*.new.example' ca; cat new.crt new.key > all/new.pem; echo text > all/broken.crt
             issue b ec b.example ca; mv b.crt all/b.example/fullchain.pem

@@ -44,7 +44,7 @@ public sealed class KerberosTests(DevClusterFixture cluster) : IDisposable
         await proxy.Process.SeeAsync("is no person of a realm");
         (await RunAsync($"echo secret | kinit stranger; {imap}")).Expect(67);
 
-        // The service gets a new key, which the proxy has only after the keytab is written again.
+        // The service gets a new key in the KDC. The proxy does not know that key until its keytab is written again.
         (await RunAsync($"kadmin.local cpw -randkey imap/localhost; echo secret | kinit {user}; {imap}")).Expect(67);
         await proxy.Process.SeeAsync("the Kerberos ticket is refused");
         (await RunAsync($"kadmin.local ktadd -k mail.keytab -norandkey imap/localhost; {imap}")).Expect(0);

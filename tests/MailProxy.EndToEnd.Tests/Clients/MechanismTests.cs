@@ -132,8 +132,8 @@ public sealed class MechanismTests(DevClusterFixture cluster)
         }
     }
 
-    // gsasl is used for IMAP only. In SMTP it misses STARTTLS in the last line of the EHLO reply, and exits with 0 without logging in. Unless it gets --no-cb,
-    // it insists on channel binding.
+    // gsasl is used for IMAP only. In SMTP, gsasl overlooks STARTTLS if that is the last line of the EHLO reply, and exits with 0 without logging in. The
+    // option --no-cb stops gsasl from insisting on channel binding.
     private Task<ProgramResult> GsaslAsync(MechanismProxy proxy, string mechanism, string user, string password) => ForeignProgram.RunAsync(
         "gsasl",
         [

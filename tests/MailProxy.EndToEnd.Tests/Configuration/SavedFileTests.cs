@@ -13,7 +13,8 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Configuration;
 
 /// <summary>
-/// Each example file must mean the same, however an editor, Windows or a template tool saves it. If a form is not supported, the error must name the cause.
+/// Editors, Windows and template tools save the same text in different forms. Each example file must mean the same in every form. If a form is not supported,
+/// the error must name the cause.
 /// </summary>
 public sealed class SavedFileTests : IDisposable
 {

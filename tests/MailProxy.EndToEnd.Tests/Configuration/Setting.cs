@@ -28,7 +28,7 @@ internal sealed record Setting(
                 property.Name,
                 type,
                 Summaries.Of(property),
-                // A default outside the allowed range means that the setting is required.
+                // If the property's initial value is outside the allowed range, the setting has no default and is required.
                 SettingNames.IsValue(type) && range?.IsValid(value) != false ? value : null,
                 range,
                 type.IsEnum ? NamesOf(type) : [.. property.GetCustomAttribute<AllowedValuesAttribute>()?.Values.Cast<string>() ?? []],

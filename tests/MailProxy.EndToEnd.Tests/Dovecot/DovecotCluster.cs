@@ -26,7 +26,7 @@ public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
     private EmbeddedConsulAgent? _agent;
     private int _base;
 
-    /// <summary>The store for users whose own password the proxy passes on to Dovecot. It is store-1 under another name.</summary>
+    /// <summary>At this store, the proxy logs in with the user's own password. It is the Dovecot of store-1 under another name.</summary>
     internal const string ReplayStore = "store-replay";
 
     /// <summary>A master user, who may log in as any other user. The password is <c>boss</c>.</summary>
@@ -80,7 +80,7 @@ public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
     {
         if (!ForeignProgram.IsInstalled("dovecot"))
         {
-            // Each test reports by itself that it is skipped.
+            // Do not fail here. Each test skips itself, and reports why.
             return;
         }
 

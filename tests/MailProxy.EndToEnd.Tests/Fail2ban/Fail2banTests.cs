@@ -38,7 +38,8 @@ public sealed class Fail2banTests : IDisposable
         proxy.Interrupt();
         await proxy.ExitAsync();
 
-        // When fail2ban bans the address in the last line, it has read all lines. It sometimes hangs when it is asked to stop, so it is killed.
+        // Append a line with a new IP address. Once fail2ban bans that address, it has read the whole log. The test kills fail2ban, because it sometimes hangs
+        // when it is asked to stop.
         var last = guessed.Replace("198.51.100.7", "198.51.100.99", StringComparison.Ordinal);
         await File.WriteAllTextAsync(_folder.File("log"), $"{proxy.Output}\n{last}\n", TestContext.Current.CancellationToken);
         await using var fail2ban = await Fail2banServer.StartAsync(_folder, _folder.File("log"));

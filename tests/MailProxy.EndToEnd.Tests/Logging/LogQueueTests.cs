@@ -67,7 +67,7 @@ public sealed class LogQueueTests
         listener.SetMeasurementEventCallback<long>((_, value, _, _) => Interlocked.Add(ref dropped, value));
         listener.Start();
 
-        // The queue holds at most Capacity lines, and the writer may have taken as many again. The rest is dropped.
+        // The queue holds at most Capacity lines, and the writing thread may hold another Capacity lines. All other lines are dropped.
         Log(queue, 0, Capacity * 5);
         Assert.InRange(dropped, Capacity * 3, Capacity * 4);
         Assert.Contains("log lines were dropped: standard output was not read", queue.Notice, StringComparison.Ordinal);

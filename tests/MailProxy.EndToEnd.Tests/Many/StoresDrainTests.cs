@@ -43,7 +43,8 @@ public sealed class StoresDrainTests
             Assert.Equal(["newcomer"], await cluster.IdsAsync(ManyCluster.NameOf(number)));
         }
 
-        // Per-user routes (pins) remain only for users who are not routed by slots: those with a home in the directory, and one whom the operator pinned.
+        // Only users who are not routed by slots still have a route of their own (a pin). These are the users with a home in the directory, and one user whom
+        // the operator pinned.
         Assert.Equal(Enumerable.Range(1, WithHome + 1).Select(ManyCluster.NameOf), (await cluster.KeysAsync("users")).Order(StringComparer.Ordinal));
         Assert.Equal((0, "draining", false), await StatusAsync(cluster));
         var slots = await cluster.AskAsync(0, "slots");

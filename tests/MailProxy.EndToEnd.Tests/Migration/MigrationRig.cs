@@ -10,8 +10,8 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Migration;
 
 /// <summary>
-/// The setup for replacing a proxy: two Dovecots at 127.0.0.2 and 127.0.0.3, a Consul agent, and clients that use a port which can be switched between the
-/// proxies.
+/// The setup for replacing a proxy. It has two Dovecots at 127.0.0.2 and 127.0.0.3, a Consul agent, and clients. The clients' port can be switched from the old
+/// proxy to the new one.
 /// </summary>
 internal sealed class MigrationRig : IAsyncDisposable
 {

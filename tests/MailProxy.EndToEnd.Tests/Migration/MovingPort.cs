@@ -19,7 +19,7 @@ internal sealed class MovingPort : IAsyncDisposable
     {
         var (port, socket) = (HeldPort.Take(), folder.File("haproxy.sock"));
 
-        // Nothing listens on port 1, so HAProxy retries connections to the server "hold" every second.
+        // The server "hold" makes logins wait. Nothing listens on its port 1, so HAProxy retries each connection every second.
         var haproxy = await HaProxyProcess.StartAsync(folder, $"""
             global
                 stats socket {socket} mode 600 level admin
@@ -34,7 +34,7 @@ internal sealed class MovingPort : IAsyncDisposable
         return new MovingPort(haproxy, socket, port);
     }
 
-    /// <summary>Makes new logins wait. Returns when at most this many sessions are left at the old proxy.</summary>
+    /// <summary>Makes new logins wait. Returns when the old proxy has at most <paramref name="sessions"/> sessions left.</summary>
     public async Task HoldAsync(int sessions)
     {
         await SayAsync("set server mail/hold state ready");

@@ -167,7 +167,7 @@ public sealed class DirectorTests(DevClusterFixture cluster)
 
         await MoveAsync(user, "store-2");
 
-        // RFC 1939 has no unsolicited responses. Either the connection just closes, or the next command gets the reason.
+        // POP3 (RFC 1939) has no unsolicited responses. Either the connection just closes, or the proxy gives the reason in its answer to the next command.
         var rest = await client.RestAsync();
         Assert.True(rest is "" or "-ERR [SYS/TEMP] Your mailbox has moved, please connect again.\r\n", rest);
         Assert.Equal(["before"], await InboxAsync(user));

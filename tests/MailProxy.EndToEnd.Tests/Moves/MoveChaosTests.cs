@@ -6,8 +6,8 @@ namespace MailProxy.EndToEnd.Tests.Moves;
 
 /// <summary>
 /// Moves random users who have live sessions and incoming mail, while proxies, stores and the move commands are killed. At the end, each acknowledged message
-/// must exist exactly once, on one store. No user may have been served by two stores at once, and no client may have read invalid IMAP or POP3.
-/// MAILPROXY_CHAOS_SEED repeats the same actions, but their timing depends on the machine. MAILPROXY_CHAOS_LOG names a file for all events.
+/// must exist exactly once, on one store. No user may have been served by two stores at once, and no client may have read invalid IMAP or POP3. Runs with the
+/// same MAILPROXY_CHAOS_SEED take the same actions, but the timing depends on the machine. All events are written to the file that MAILPROXY_CHAOS_LOG names.
 /// </summary>
 [Collection(nameof(MoveChaosCollection))]
 public sealed class MoveChaosTests

@@ -80,8 +80,8 @@ internal sealed class PlainClient : IDisposable
     }
 
     /// <summary>
-    /// Reads until the connection closes. With <paramref name="mayBeReset"/>, a reset also counts as the end. It reads fast, because the proxy waits only
-    /// seconds for the client to read its BYE.
+    /// Reads until the connection closes. With <paramref name="mayBeReset"/>, a reset also counts as the end. This method reads fast, because the proxy waits
+    /// only a few seconds for the client to read its BYE.
     /// </summary>
     public async Task<string> RestAsync(bool mayBeReset = false)
     {

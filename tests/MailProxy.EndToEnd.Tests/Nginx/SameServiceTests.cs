@@ -128,7 +128,7 @@ public sealed class SameServiceTests
         Assert.Equal("RCPT TO:<refuse@example.org>", theirs["Auth-SMTP-To"]);
         Assert.Equal("client.example.org", theirs["Auth-SMTP-Helo"]);
 
-        // Skip the headers about the client. MailProxy knows nothing about the client at the point where it looks up an address.
+        // Skip the headers about the client. MailProxy knows nothing about the client when it looks up a mail address.
         foreach (var header in theirs.Headers.Where(header => header.Key is not ("Client-IP" or "Auth-SMTP-Helo" or "Auth-Login-Attempt")))
         {
             Assert.Equal($"{header.Key}: {header.Value}", $"{header.Key}: {our[header.Key]}");

@@ -11,7 +11,8 @@ public sealed class VerdictKeyTests
 {
     private static readonly byte[] HashKey = new byte[32];
 
-    // Short texts of few letters, so that equal inputs and inputs with equal concatenations occur.
+    // The texts are short and use few letters. So the test often gets equal inputs, and inputs that are equal only when joined, such as "a" + "b" and "ab" +
+    // "".
     private static readonly Gen<string> Word = Gen.Char["ab\0"].Array[0, 3].Select(characters => new string(characters));
 
     private static readonly Gen<Inputs> Requests = Gen.Select(

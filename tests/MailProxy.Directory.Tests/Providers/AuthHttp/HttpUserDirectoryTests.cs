@@ -61,7 +61,7 @@ public sealed class HttpUserDirectoryTests
         Assert.ThrowsAny<System.Security.Cryptography.CryptographicException>(() => result.User.Login.Secret.Open(other));
     }
 
-    // Until version 2.3.20, Dovecot's Director sent master logins to a different server than the user's mail.
+    // Until version 2.3.20, Dovecot's Director had a bug here: it sent a master login to a server other than the user's own.
     [Theory]
     [InlineData("alice@example.org", "alice@example.org*proxy", "alice@example.org")]
     [InlineData("Alice@example.org", "alice@example.org*proxy", "alice@example.org")]

@@ -212,7 +212,7 @@ public sealed class FileReloadTests : IAsyncDisposable
     /// <summary>Advances the clock by one poll interval, and waits until the file has been checked.</summary>
     private async Task PollAsync()
     {
-        // The file watcher may already have started a check. Then this poll's check is not the next one, but the one after it.
+        // The file watcher may already have started a check of its own. The poll's check then comes second, after the watcher's.
         var looked = _directory!.NextCheck;
         _time.Advance(FileWatch.PollInterval);
         await looked.WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);

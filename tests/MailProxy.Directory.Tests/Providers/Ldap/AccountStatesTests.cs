@@ -102,7 +102,8 @@ public sealed class AccountStatesTests
             Assert.True(result.Outcome == expected, $"{user}, {password}: {result}");
         }
 
-        // A wrong password is cached. The failed bind must not change the user's entry, or each attempt would reach the server and lock the account.
+        // The proxy remembers a wrong password until the user's LDAP entry changes. A failed bind must not count as such a change. Otherwise all ten attempts
+        // would reach the server, and the server would lock the account.
         await using var remembering = await Directories.StartAsync(Directories.Options(server));
         for (var time = 0; time < 10; time++)
         {

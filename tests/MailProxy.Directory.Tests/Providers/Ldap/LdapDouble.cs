@@ -7,7 +7,7 @@ namespace MailProxy.Directory.Tests.Providers.Ldap;
 
 /// <summary>
 /// A fake LDAP server (RFC 4511). The test supplies its entries and its answers to binds. It is as strict as Active Directory: it returns only the requested
-/// attributes, and at most 1,500 values of each. The rest needs range retrieval (MS-ADTS 3.1.1.3.1.3.3).
+/// attributes, and at most 1,500 values of each. To get further values, a client must use range retrieval (MS-ADTS 3.1.1.3.1.3.3).
 /// </summary>
 internal sealed class LdapDouble : IAsyncDisposable
 {

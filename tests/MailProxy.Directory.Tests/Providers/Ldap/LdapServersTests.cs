@@ -177,7 +177,8 @@ public sealed class LdapServersTests
         Assert.Equal(AuthenticationOutcome.Authenticated, (await directory.LoginAsync("alice", "secret")).Outcome);
         relay.Hold();
 
-        // The queue is full when one request is at the server and two wait. The thread may not have taken the first yet, so add requests until one is refused.
+        // The queue is full when one request is at the server and two wait. The provider's thread may not have taken the first request from the queue yet. So
+        // add requests until one is refused.
         using var cancel = new CancellationTokenSource();
         var asked = new List<Task<AuthenticationResult>>();
         while (!asked.Any(task => task.IsCompletedSuccessfully))

@@ -67,7 +67,7 @@ public sealed class LdapUserDirectoryTests : IAsyncLifetime
             // Run twice, to detect state left over from the first run.
             foreach (var time in new[] { 1, 2 })
             {
-                // Hash mode cannot check a stored password of this length. The result must be a temporary failure, not a wrong password.
+                // Hash mode cannot check the password of the user "long", because of its length. The result must be a temporary failure, not a wrong password.
                 if (mode == LdapMode.Hash && name == "long")
                 {
                     Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, (await directory.LoginAsync(name, password, actAs)).Outcome);

@@ -131,7 +131,7 @@ public sealed class TokenChainTests : IAsyncLifetime
             Assert.Equal(AuthenticationOutcome.WrongPassword, (await ByTokenAsync(directory, $"guess-{number}.b.c", "alice@example.org")).Outcome);
         }
 
-        // The 13 wrong tokens have used up half of the address's 25 free attempts, so the next attempt is delayed.
+        // The client's IP address has 25 free attempts, and delays begin when more than half are used. After 13 wrong tokens, the next attempt is delayed.
         var waiting = ByTokenAsync(directory, "guess-13.b.c", "alice@example.org");
         Assert.False(waiting.IsCompleted);
         Assert.Equal(AuthenticationOutcome.Authenticated, (await ByPasswordAsync(directory, "secret", "198.51.100.1")).Outcome);

@@ -6,8 +6,8 @@ using Xunit;
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
 /// <summary>
-/// Debian's pgbouncer in front of a server. It pools transactions over a few connections, so a client's prepared statements may be missing or mixed up with
-/// those of another client.
+/// Debian's pgbouncer in front of a server. It runs the transactions of all clients over a few shared connections. A client's prepared statements may therefore
+/// be missing, or be mixed up with those of another client.
 /// </summary>
 internal sealed class PgBouncer : IAsyncDisposable
 {

@@ -9,7 +9,9 @@ namespace MailProxy.Directory.Tests.Providers.Sql;
 /// <summary>Helpers shared by the tests of all SQL databases.</summary>
 internal static class SqlRig
 {
-    /// <summary>SQL that inserts users into the default schema. The prefix is the schema name for PostgreSQL.</summary>
+    /// <summary>
+    /// SQL that inserts users into the default schema. For PostgreSQL, <paramref name="prefix"/> puts the schema's name before each table name.
+    /// </summary>
     public static string Users(string prefix, string yes) => $$"""
         INSERT INTO {0}domains (name) VALUES ('example.org'), ('empty.example.org'), ('whole.example');
         INSERT INTO {0}users (name, password, home, quota) VALUES

@@ -3,7 +3,7 @@ namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 /// <summary>Decides which errors a client is allowed to see while processes die.</summary>
 internal static class ChaosFaults
 {
-    /// <summary>Records a closed connection. If it closed in the middle of a response, the end of the run decides whether that was allowed.</summary>
+    /// <summary>Records a closed connection. If it closed in the middle of a response, a check after the run decides whether that was allowed.</summary>
     public static void Note(ChaosJournal journal, string user, string kind, string proxy, double began, ChaosCutException cut)
     {
         journal.Count(cut.IsTorn ? "connections cut within a response" : "connections cut between responses");

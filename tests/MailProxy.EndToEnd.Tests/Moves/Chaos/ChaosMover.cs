@@ -4,12 +4,12 @@ using MailProxy.Moves;
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
 /// <summary>
-/// Simulates an operator who moves one user after another. The operator's commands are interrupted or killed, resume unfinished moves, and race with other
-/// operators for the same user.
+/// Simulates an operator who moves one user after another. Some of the operator's commands are interrupted or killed. Some resume unfinished moves. Others race
+/// with another operator's command for the same user.
 /// </summary>
 internal sealed class ChaosMover(ChaosOperator operators, IReadOnlyList<ChaosUser> users, ChaosDice dice, ChaosJournal journal)
 {
-    /// <summary>Begins moves while <paramref name="mayBegin"/> returns true. All movers share the counter behind it.</summary>
+    /// <summary>Begins moves while <paramref name="mayBegin"/> returns true. That function counts the moves of all movers together.</summary>
     public async Task RunAsync(Func<bool> mayBegin, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested && mayBegin())

@@ -7,7 +7,7 @@ using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
-/// <summary>Runs <c>mailproxy user move</c>, either in this process so that it can be interrupted, or as a separate process so that it can be killed.</summary>
+/// <summary>Runs <c>mailproxy user move</c>. In this process the command can be interrupted. As a separate process it can be killed.</summary>
 internal sealed class ChaosOperator(string operatorFile, ChaosJournal journal)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);

@@ -6,7 +6,9 @@ namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 /// <param name="Movers">The number of operators who move users concurrently.</param>
 /// <param name="KillEvery">The average time between two kills. It varies by ±50%.</param>
 /// <param name="Senders">The number of concurrent deliveries.</param>
-/// <param name="Pause">The average pause between a user's other sessions, and between a sender's messages, in milliseconds. It varies by ±50%.</param>
+/// <param name="Pause">
+/// The average pause in milliseconds between two messages of a sender, and between two sessions of a user (except the IDLE session). It varies by ±50%.
+/// </param>
 /// <param name="Limit">No more moves begin after this time.</param>
 internal sealed record ChaosSize(int Users, int Moves, int Movers, TimeSpan KillEvery, int Senders, int Pause, TimeSpan Limit)
 {

@@ -42,7 +42,9 @@ internal sealed class ChaosUser(int number, ChaosJournal journal)
     /// <summary>Records that a message was acknowledged. From this point it must be in the mailbox.</summary>
     public void Acknowledge(string id) => _acknowledged[id] = true;
 
-    /// <summary>Checks the message count that a session sees. <paramref name="before"/> messages were acknowledged before the session logged in.</summary>
+    /// <summary>
+    /// Checks the message count that a session sees. <paramref name="before"/> is the number of messages that were acknowledged before its login.
+    /// </summary>
     public void SeeCount(int count, int before, string how)
     {
         var most = Attempted;

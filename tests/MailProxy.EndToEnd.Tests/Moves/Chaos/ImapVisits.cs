@@ -68,7 +68,7 @@ internal sealed partial class ImapVisits(IChaosProxies cluster, ChaosUser user, 
         journal.Count($"{_kind}: logins");
         if (_farewell is { } farewell)
         {
-            // The time from the BYE to the next login is how long a move interrupts the client.
+            // Record how long the move interrupted the client: from the BYE until the next login.
             journal.Took("away for a move", ChaosClock.Now - farewell);
             _farewell = null;
         }

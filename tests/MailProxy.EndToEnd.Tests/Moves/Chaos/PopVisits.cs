@@ -65,7 +65,7 @@ internal sealed partial class PopVisits(IChaosProxies cluster, ChaosUser user, C
             journal.Violate(user.Name, $"pop3: STAT says {count}, UIDL lists {listed.Count}");
         }
 
-        // Nothing is deleted, so each number keeps its UIDL for ever.
+        // Nothing is deleted, so each message number keeps its UIDL for ever.
         foreach (var parts in listed.Select(line => line.Split(' ')))
         {
             var number = int.Parse(parts[0], CultureInfo.InvariantCulture);

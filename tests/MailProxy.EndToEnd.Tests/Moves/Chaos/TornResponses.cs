@@ -1,9 +1,9 @@
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
 /// <summary>
-/// Checks connections that ended in the middle of a response, after the run. This is allowed in three cases. The proxy was killed during the connection. Or the
-/// user's store was killed. Or the proxy logged that it cut the connection because the response did not end in time for a BYE, which happens to clients that do
-/// not read.
+/// After the run, checks the connections that ended in the middle of a response. Such an end is allowed if the proxy or the user's store was killed during the
+/// connection. It is also allowed if the proxy logged that it cut the connection. The proxy does that if a response does not end in time for a BYE, as with a
+/// client that does not read.
 /// </summary>
 internal static class TornResponses
 {
