@@ -113,7 +113,7 @@ public sealed class ApplicationTests : HttpTierFixture
         Assert.Equal(status, (int)(await response).StatusCode);
     }
 
-    // Radicale closes the connection after each answer, but perhaps only when the next request is already on its way.
+    // Radicale closes the connection after each answer, but sometimes so late that the proxy has already sent the next request on it.
     [Fact]
     public async Task A_store_that_speaks_http_1_0_gets_a_new_connection_for_each_request()
     {

@@ -91,7 +91,7 @@ public sealed class MetricsTests : HttpTierFixture
         using var staying = new Meter("MailProxy.MetricsTests");
         var leaving = new Meter("MailProxy.MetricsTests");
 
-        // Other tests' collectors read this gauge too, on their own threads.
+        // The collectors of other tests read this gauge too, on their own threads. Only a read on this test's thread may dispose the meter.
         var thread = Environment.CurrentManagedThreadId;
         leaving.CreateObservableGauge("test.leaving.first", () =>
         {

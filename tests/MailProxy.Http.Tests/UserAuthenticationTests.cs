@@ -14,7 +14,7 @@ public sealed class UserAuthenticationTests
 {
     private readonly FixedDirectory _directory = new();
 
-    // fail2ban bans clients whose failed logins are logged.
+    // A reported failure is logged, and fail2ban may then ban the client. An old cookie must not cause that.
     [Theory]
     [InlineData(false, 1)]
     [InlineData(true, 0)]

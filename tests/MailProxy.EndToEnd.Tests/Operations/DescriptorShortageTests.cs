@@ -18,7 +18,7 @@ public sealed class DescriptorShortageTests
     // More connections than the descriptor limit allows.
     private const int Crowd = 450;
 
-    // More logins than the proxy has reserved descriptors for connections to stores.
+    // The proxy reserves some descriptors for connections to stores. This many logins need more than that reserve.
     private const int Early = 60;
 
     // The size of a download in octets. The proxy would send it through a pipe if it could open one.
@@ -150,7 +150,7 @@ public sealed class DescriptorShortageTests
             }
             catch (Exception exception) when (exception is IOException or DialogueException)
             {
-                // The proxy opened this connection for a client that has disconnected since.
+                // The proxy opened this connection for a client that is no longer there.
             }
 
             await store.DisposeAsync();

@@ -29,7 +29,7 @@ public sealed class StoreProcessTests
         await cluster.SeeAsync("Store store-1: imaps at 127.0.0.1:");
         await cluster.SeeAsync("store-1 has ended. To start it again:");
 
-        // The stores end with the cluster, even if it is killed and cannot signal them.
+        // The stores end with the cluster, even if the cluster's process is killed and cannot signal them.
         await cluster.KillAsync();
         await second.WaitForExitAsync().WaitAsync(TimeSpan.FromSeconds(60));
     }

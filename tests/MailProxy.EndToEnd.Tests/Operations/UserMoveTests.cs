@@ -91,7 +91,7 @@ public sealed class UserMoveTests(DevClusterFixture cluster) : IDisposable
         _copier.Say(0);
         await using (var incomplete = Move(user, "--resume"))
         {
-            // The copy command that is recorded in Consul is never run, so --via must be given again.
+            // Consul has a record of the copy command, but mailproxy never runs a command from that record. So --via must be given again.
             Assert.Equal(1, await incomplete.ExitAsync());
             Assert.Contains($"mailproxy user move {user} --resume --via COMMAND.", incomplete.Output, StringComparison.Ordinal);
         }

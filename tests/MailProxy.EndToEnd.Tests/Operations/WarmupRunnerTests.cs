@@ -14,7 +14,8 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 /// <summary>The warm-up before a proxy listens.</summary>
 public sealed partial class WarmupRunnerTests
 {
-    // The sessions in one round: 4 clients run each of the 6 scenarios without TLS 12 times. It takes several rounds until the JIT compiles nothing new.
+    // The number of sessions in one round. There are 6 scenarios without TLS, and each of 4 clients runs each scenario 12 times. It takes several rounds until
+    // the JIT compiles nothing new.
     private const int OneRound = 4 * 12 * 6;
 
     [Theory]

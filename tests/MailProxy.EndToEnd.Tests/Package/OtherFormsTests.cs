@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Package;
 
-/// <summary>The tarball and the .NET tool, and what all forms of the program say about themselves.</summary>
+/// <summary>Tests the tarball and the .NET tool. Also tests what the program says about itself in each form in which it is shipped.</summary>
 public sealed class OtherFormsTests : IDisposable
 {
     private const string Init = "init --folder . --host-name localhost --store reference --store-address localhost --users file --certificate self-signed";

@@ -85,7 +85,7 @@ public sealed class MilterBesidePostfixTests : IDisposable
         return (Compared(ours), Compared((await node.InboxAsync("carol@example.org"))[^1]), told, OfLastSession(notes()));
     }
 
-    // Keeps only the last session. The check that waits for a server to listen also connects, and causes earlier sessions.
+    // Keeps only the last session. The earlier sessions come from the test's checks whether a server listens yet.
     private static List<string> OfLastSession(IReadOnlyList<string> notes)
     {
         var all = notes.ToList();

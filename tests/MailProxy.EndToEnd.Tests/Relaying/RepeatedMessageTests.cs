@@ -51,7 +51,8 @@ public sealed class RepeatedMessageTests : IDisposable
             Assert.Equal(message, Messages.WithoutTrace(System.Text.Encoding.Latin1.GetBytes(Assert.Single(await node.InboxAsync($"{user}@example.org")))));
         }
 
-        // Two recipients times two repeated attempts give four log lines. The store writes its log a moment later.
+        // The message was repeated twice, and the store logs each repeat for both of its recipients. That makes four lines. The store writes its log a moment
+        // later.
         for (var beat = 0; beat < 600 && node.Store(0).CountOf("already has this message") < 4; beat++)
         {
             await Beat.WaitAsync(100);

@@ -2,7 +2,10 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>The tests of commands and APIs share one cluster. The tests of a collection run one after the other, so there are three collections.</summary>
+/// <summary>
+/// The tests of commands and APIs share one cluster. The tests of one collection run one after the other. There are three collections, so that some tests can
+/// run in parallel.
+/// </summary>
 [CollectionDefinition(nameof(DevClusterCollection))]
 public sealed class DevClusterCollection : ICollectionFixture<DevClusterFixture>;
 

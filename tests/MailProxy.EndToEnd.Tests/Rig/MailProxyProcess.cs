@@ -36,7 +36,8 @@ internal sealed class MailProxyProcess : WatchedProcess
             start.Environment["MAILPROXY__Rehearsal"] = "00:00:00";
         }
 
-        // Only the packed program is fast without the second compilation, and the warm-up exists to cause that compilation.
+        // AsShortLived stops .NET from compiling often-used methods again with optimization. Only the packaged program is fast enough without that. A test of
+        // the warm-up needs the optimization too, because the warm-up exists to trigger it.
         var warmsUp = arguments.Any(argument => argument.StartsWith("Rehearsal=", StringComparison.Ordinal));
         return new MailProxyProcess(Packed is null || warmsUp ? start : start.AsShortLived());
     }

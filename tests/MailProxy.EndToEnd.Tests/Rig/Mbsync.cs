@@ -65,7 +65,9 @@ internal sealed class Mbsync(TempDirectory folder)
     /// <summary>The Maildir flags of a file.</summary>
     public static string FlagsOf(string file) => file[(file.LastIndexOf(',') + 1)..];
 
-    /// <summary>Removes the X-TUID field, which mbsync adds to uploads if the server lacks UIDPLUS. Nothing else may differ.</summary>
+    /// <summary>
+    /// Removes the X-TUID field, which mbsync adds to uploads if the server lacks UIDPLUS. Apart from this field, an upload must equal the local message.
+    /// </summary>
     public static string WithoutMark(string message) =>
         string.Join("\r\n", message.Split("\r\n").Where(line => !line.StartsWith("X-TUID: ", StringComparison.Ordinal)));
 }

@@ -14,7 +14,7 @@ internal static class PortBase
     {
         for (var attempt = 0; attempt < 1_000; attempt++)
         {
-            // Stay below 32768. Outgoing connections take their ephemeral ports from there on, so a whole set of ports is rarely free.
+            // Stay below 32768. The ports from 32768 up are used by outgoing connections, so a whole set of them is rarely free.
             var candidate = Random.Shared.Next(2_000, 32_768 - Offsets[^1]);
             if (HeldPort.TryTake(Offsets.Select(offset => candidate + offset)))
             {

@@ -114,8 +114,8 @@ internal sealed class PostfixServer : WatchedProcess
         }
     }
 
-    // Removes duplicate settings. Every daemon warns about a duplicate, including the log daemon. Its socket holds only 10 lines, so it could deadlock on its
-    // own warnings.
+    // Removes duplicate settings. Each Postfix daemon logs a warning about a duplicate, and so does the log daemon itself. The log daemon's socket holds only
+    // 10 lines, so that daemon could deadlock on its own warnings.
     private static IEnumerable<string> EachOnce(IEnumerable<string> settings) => settings.DistinctBy(setting => setting.Split('=')[0].Trim());
 
     private async Task ListenAsync()

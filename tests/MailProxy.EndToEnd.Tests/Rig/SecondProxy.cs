@@ -23,7 +23,7 @@ internal sealed class SecondProxy(DevClusterFixture cluster, string name, MailPr
         var configuration = JsonNode.Parse(await System.IO.File.ReadAllTextAsync(Path.Combine(cluster.Data, "proxy.json")))!;
         configuration["Node"]!["Name"] = name;
 
-        // Reserve the port, so that nothing else takes it while the proxy is drained and does not listen.
+        // Reserve the port, because a drained proxy stops listening, and another process could then take the port.
         var port = HeldPort.Take();
         configuration["Listeners"] = JsonSerializer.SerializeToNode(new[] { new { Protocol = "imap", Address = "127.0.0.1", Port = port, Tls = "starttls" } });
         configuration["Admin"]![nameof(Port)] = 0;

@@ -9,7 +9,7 @@ namespace MailProxy.EndToEnd.Tests.Rig;
 internal class WatchedProcess : IAsyncDisposable
 {
     // This timeout is reached only if something hangs, or if other builds overload the machine. Moving fifty users took 17 s at a load average of 19, and more
-    // than a minute at 70.
+    // than a minute at a load average of 70.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(180);
 
     private readonly Process _process;

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.SameAnswers;
 
-/// <summary>The Dovecot with whose answers ours are compared. Clients connect to it directly.</summary>
+/// <summary>A Dovecot whose answers the tests compare with those of our store. Clients connect to it directly.</summary>
 public sealed class OtherServer : IAsyncLifetime
 {
     // Dovecot's unprivileged processes must be able to traverse the folder.

@@ -39,7 +39,9 @@ public static class SoughtMessages
         "SENTON 1-Jan-2024", "SENTON 2-Jan-2024",
     ];
 
-    /// <summary>Messages and keys that our store finds but Dovecot does not, as listed in docs/stores.md.</summary>
+    /// <summary>
+    /// Each row has a message and a search key. Our store finds the message with this key, but Dovecot does not. These cases are listed in docs/stores.md.
+    /// </summary>
     public static TheoryData<string, string> Differing { get; } = new()
     {
         { Forwarded, "BODY innersubject" },

@@ -7,8 +7,9 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Servers;
 
 /// <summary>
-/// Three Dovecots share their mailboxes, while they, the proxies and Consul are killed, frozen and drained. The logs must show no user on two Dovecots at once,
-/// and each acknowledged message must exist exactly once. MAILPROXY_CHAOS_SEED and MAILPROXY_CHAOS_LOG work as in <see cref="MoveChaosTests"/>.
+/// Three Dovecots share their mailboxes. The test kills and freezes Dovecots and proxies, drains Dovecots, and stops Consul. The logs must show no user on two
+/// Dovecots at once, and each acknowledged message must exist exactly once. MAILPROXY_CHAOS_SEED and MAILPROXY_CHAOS_LOG work as in
+/// <see cref="MoveChaosTests"/>.
 /// </summary>
 [Collection(nameof(MoveChaosCollection))]
 public sealed class ServerChaosTests

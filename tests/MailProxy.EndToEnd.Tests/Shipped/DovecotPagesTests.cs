@@ -3,8 +3,8 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
 /// <summary>
-/// Compares the documentation pages for Dovecot 2.3 and 2.4. Debian 12 has no Dovecot 2.4 to test that page with, so the parts that both pages share must be
-/// identical.
+/// Compares the documentation pages for Dovecot 2.3 and 2.4. The page for 2.4 cannot be tested, because Debian 12 has no Dovecot 2.4. Instead, the parts that
+/// both pages share must be identical.
 /// </summary>
 public sealed class DovecotPagesTests
 {

@@ -4,7 +4,7 @@ namespace MailProxy.EndToEnd.Tests.Shipped;
 
 /// <summary>A code block of a page under docs/.</summary>
 /// <param name="Language"><c>sh</c> for commands. Any other language means the content of a file.</param>
-/// <param name="File">The file under /etc that the line before the block names, or null if there is none.</param>
+/// <param name="File">The block's file under /etc, as named in the line before the block. Null if that line names none.</param>
 /// <param name="Text">The content of the block.</param>
 internal sealed partial record PageBlock(string Language, string? File, string Text)
 {

@@ -5,7 +5,8 @@ namespace MailProxy.Protocols.Tests.Conversations;
 
 public sealed class Pop3ConversationTests
 {
-    // POP3 has no unsolicited responses. The proxy's closing message answers a command that it holds back, so each script ends with an extra command.
+    // POP3 has no unsolicited responses. To end a session, the proxy holds back a command and answers it with the closing message. So each script ends with an
+    // extra command.
     [Theory]
     [InlineData("C: STAT\\r\\n\nS: |+OK 0 0\\r\\n|\nC: NOOP\\r\\n\nS: +OK\\r\\n|\nC: NOOP\\r\\n")]
     [InlineData("C: RETR 1\\r\\n\nS: |+OK 12 octets\\r\\nx\\r\\n..\\r\\n.y\\r\\n.\\r\\n|\nC: NOOP\\r\\n")]

@@ -7,7 +7,8 @@ namespace MailProxy.Protocols.Tests.Fuzz;
 internal static partial class LooseContentOracle
 {
     /// <summary>
-    /// Returns the content, the end position (null if there is none), and whether a line with only a dot was ignored for lack of CRLFs around it.
+    /// Returns the content, and the position of its end (null if there is none). <c>HasMissedEnd</c> is true if a line with only a dot did not count as the
+    /// end, because it lacked the CRLFs around it.
     /// </summary>
     public static (string Content, int? End, bool HasMissedEnd) Read(string text, bool isDotted)
     {

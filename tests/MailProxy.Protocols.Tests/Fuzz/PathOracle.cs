@@ -25,8 +25,8 @@ internal static class PathOracle
     private static readonly Regex NeedsNoQuotes = new($@"\A{DotString}\z");
 
     /// <summary>
-    /// Returns null if the path is invalid. Otherwise returns whether it is within the limits of RFC 5321 4.5.3.1, its normal form, and the parameters in
-    /// order.
+    /// Returns null if the path is invalid. Otherwise returns the path's normal form, and its parameters in order. <c>IsShort</c> is true if the path is within
+    /// the limits of RFC 5321 4.5.3.1.
     /// </summary>
     public static (bool IsShort, string Address, (string, string)[] Parameters)? Read(byte[] argument, SmtpPathKind kind)
     {

@@ -101,7 +101,7 @@ public abstract class XclientSuite(RigTransport on)
         await rig.Log.SeeAsync("client 192.0.2.7:52011, user -");
     }
 
-    // Otherwise a second client could take over the first client's login.
+    // If XCLIENT were accepted after a login, a second client could take over the first client's login.
     [Fact]
     public async Task Xclient_is_refused_after_login()
     {

@@ -75,7 +75,7 @@ public sealed class RefusedLoginsTests
         _logins.Settle(name, protocol, new IPEndPoint(IPAddress.Parse(client), 2), program);
         Assert.Equal(isSettled ? _time.GetUtcNow() : null, Assert.Single(_logins.Of(_ => true, 10)).LoggedIn);
 
-        // A new refusal clears the record of the later successful login.
+        // The entry notes that a successful login followed the refusal. A new refusal clears that note.
         Add("alice ", "192.0.2.1", "Thunderbird");
         Assert.Null(Assert.Single(_logins.Of(_ => true, 10)).LoggedIn);
     }

@@ -34,7 +34,7 @@ public sealed class EditedHeaderTests
         Assert.True(header.IsEdited);
     }
 
-    // The positions are the same as in Postfix.
+    // An inserted header field gets the same position as it would in Postfix.
     [Theory]
     [InlineData("0", "X0|Ours|Received|Subject|Received")]
     [InlineData("1", "Ours|X1|Received|Subject|Received")]

@@ -224,7 +224,7 @@ public abstract class MilterSuite(RigTransport on) : MilterRig(on)
             entry => entry.Text.Contains("milter m0", StringComparison.Ordinal) && entry.Text.Contains("goes on without it", StringComparison.Ordinal));
     }
 
-    // Otherwise a client could bypass the milter by naming another recipient.
+    // If later recipients were accepted, a client could bypass the failed milter by sending another RCPT.
     [Fact]
     public async Task A_milter_that_fails_at_a_recipient_refuses_the_next_recipients_temporarily()
     {

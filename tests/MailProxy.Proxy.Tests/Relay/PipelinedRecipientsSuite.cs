@@ -50,7 +50,8 @@ public abstract class PipelinedRecipientsSuite(RigTransport on)
         await using var second = await rig.StoreAsync("store-2", 24);
         var client = await OpenAsync(rig);
 
-        // Give the quick store an idle connection from an earlier message, so that advancing the clock below triggers no timeout there.
+        // Send an earlier message, so that the proxy has an idle connection to the quick store. Advancing the clock below then triggers no timeout for that
+        // store.
         await client.SendAsync("MAIL FROM:<me@example.net>\r\nRCPT TO:<bob@example.org>\r\nDATA\r\n");
         var quick = await second.AcceptLmtpAsync();
         await quick.TakeRecipientAsync("bob@example.org");
@@ -163,7 +164,7 @@ public abstract class PipelinedRecipientsSuite(RigTransport on)
         await client.SendLineAsync("RSET");
         await client.ExpectAsync("250 *");
 
-        // A first recipient may span several stores. Otherwise an alias with members on both stores could never get mail.
+        // The first recipient of a transaction may be an alias with members on several stores. Otherwise such an alias could never get mail.
         await client.SendAsync("MAIL FROM:<me@example.net>\r\nRCPT TO:<team@example.org>\r\nRCPT TO:<alice@example.org>\r\n");
         (var one, two) = await StoreScripts.AcceptLmtpAsync(first, second);
         await one.TakeRecipientAsync("alice@example.org");

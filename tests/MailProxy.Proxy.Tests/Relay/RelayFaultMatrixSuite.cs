@@ -7,8 +7,8 @@ using Xunit;
 namespace MailProxy.Proxy.Tests.Relay;
 
 /// <summary>
-/// A store fails at every step in every way, by SMTP and LMTP, with one recipient and with two at different stores. Each accepted recipient must have the
-/// message once, and the others not at all. The sender's retry must complete the delivery, and no connection may remain.
+/// Makes a store fail at every step and in every way. Each case runs by SMTP and by LMTP, with one recipient and with two at different stores. Each accepted
+/// recipient must have the message once, and the others not at all. The sender's retry must complete the delivery, and no connection may remain.
 /// </summary>
 public abstract class RelayFaultMatrixSuite(RigTransport on)
 {
@@ -17,7 +17,7 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
     private const string First = "the first";
     private const string Second = "the second";
 
-    // More than an in-memory connection can buffer, so that the proxy notices a store that does not read before the message ends.
+    // The message is larger than the buffer of an in-memory connection. If a store stops reading, the proxy therefore notices before the message ends.
     private const int LongMessage = 200 * 1024;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);

@@ -99,7 +99,7 @@ public abstract class RelayRepeatSuite(RigTransport on)
     [Fact]
     public async Task A_client_that_closed_before_the_answer_will_repeat_but_not_a_client_that_still_reads()
     {
-        // In-memory connections have no reset, so the proxy cannot tell the two clients apart.
+        // In-memory connections have no reset, so the proxy cannot tell a client that has closed from one that still reads.
         Assert.SkipWhen(on == RigTransport.Memory, "needs sockets");
         foreach (var isListening in (bool[])[true, false])
         {
@@ -145,7 +145,8 @@ public abstract class RelayRepeatSuite(RigTransport on)
         await proxy.SendAsync("250 2.1.5 stored\r\n552 5.2.2 Mailbox full\r\n");
         await client.ExpectAsync("451 4.4.0 *");
 
-        // On the retry, the full mailbox is deferred to a separate transaction. Alice already has the message, so the store does not get its final dot.
+        // On the retry, the proxy defers the recipient with the full mailbox to a separate transaction. Alice already has the message, so the proxy does not
+        // send the final dot to her store.
         await client.SendAsync("MAIL FROM:<me@example.net>\r\nRCPT TO:<alice@example.org>\r\nRCPT TO:<postmaster@example.org>\r\n");
         await proxy.ExpectAsync("MAIL FROM:<me@example.net>");
         await proxy.SendLineAsync("250 OK");

@@ -12,7 +12,8 @@ namespace MailProxy.Proxy.Tests.Rig;
 /// <param name="portOf">Maps a store's well-known port to its real port.</param>
 internal sealed class TableRouter(Func<string, string> addressOf, Func<string, int, int> portOf) : IRouter
 {
-    // Each store is created anew on every use, because a scripted store may start after it was added. Its health state is kept, as in the real catalog.
+    // The StoreNode is created anew on every use, because a scripted store may start after AddStore was called. The store's health state is kept, as in the
+    // real catalog.
     private readonly Dictionary<string, Func<StoreNode>> _stores = [];
     private readonly Dictionary<string, StoreHealth> _health = [];
     private readonly Dictionary<string, PlaceUses> _uses = [];
@@ -148,8 +149,8 @@ internal sealed class TableRouter(Func<string, string> addressOf, Func<string, i
                 : node is null ? RouteOutcome.NoRoute
                 : node.State == StoreState.Offline ? RouteOutcome.StoreOffline
                 : RouteOutcome.Routed;
-            // The node's session list is always subscribed, so a second subscriber is a waiting login. It sets its timeout, subscribes, and then reads the
-            // route.
+            // The node's session list is always subscribed, so a second subscriber is a waiting login. Such a login sets its timeout, subscribes, and then
+            // reads the route.
             if (outcome == RouteOutcome.Held && Changed?.GetInvocationList().Length > 1)
             {
                 _heldLoginWaits.TrySetResult();

@@ -65,7 +65,7 @@ public abstract class UserSessionsSuite(RigTransport on)
         await using var store = await rig.StoreAsync("store-1", 143);
         var client = await OpenAsync(rig, MailProtocol.Imap);
 
-        // No route, a wrong password, a refusal by the store, a store that closes, and a client that closes.
+        // The logins below fail in five ways: no route, a wrong password, a refusal by the store, a store that closes, and a client that closes.
         await AskAsync(client, MailProtocol.Imap, "erik");
         await client.ExpectAsync("a NO [UNAVAILABLE] *");
         await client.SendLineAsync("a LOGIN alice@example.org wrong");

@@ -97,7 +97,7 @@ public abstract class HalfCloseSuite(RigTransport on)
         await client.ExpectUntilAsync("354 *");
         await client.ExpectAsync(answer);
 
-        // The proxy waits a second to see whether the client is still there. A client that has given up would send the message again.
+        // The proxy waits a second to see whether the client is still there. If the client had given up, the proxy would have to expect the same message again.
         var goodbye = client.ExpectAsync("221 *");
         for (; !goodbye.IsCompleted; await Task.WhenAny(goodbye, Beat.WaitAsync(20)))
         {

@@ -108,7 +108,8 @@ public abstract class MovingUserSuite(RigTransport on)
             await client.ExpectAsync("a OK *");
         }
 
-        // The client may read the answer to its login before the twentieth session is spliced. The session must already be counted then.
+        // The last client may read the answer to its login before the proxy begins to pass its data through (the splice). That session must be counted even
+        // then.
         Assert.Equal(20, rig.Node.LinkedSessions);
         var left = WhenLeft(rig);
         rig.Router.HoldForMove(Alice, "m1");

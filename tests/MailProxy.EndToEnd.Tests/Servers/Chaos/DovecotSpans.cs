@@ -24,7 +24,7 @@ internal static partial class DovecotSpans
             var end = run.Killed ?? double.MaxValue;
             var open = new Dictionary<string, (string User, string What, double From)>(StringComparer.Ordinal);
 
-            // Two processes log the beginning and the end of a session, so the end of a very short one may come first.
+            // One process logs the beginning of a session, and another logs its end. For a very short session, the end may be logged first.
             var ended = new HashSet<string>(StringComparer.Ordinal);
             foreach (Match line in LinePattern().Matches(run.Output))
             {

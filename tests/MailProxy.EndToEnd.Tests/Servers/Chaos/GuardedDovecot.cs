@@ -78,8 +78,8 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
     }
 
     /// <summary>
-    /// Sends SIGSTOP to all its processes except the log process. That process adds the timestamps. If it were frozen, a session that had just ended would seem
-    /// to last until the thaw.
+    /// Sends SIGSTOP to all its processes except the log process. The log process adds the timestamps. If it were frozen too, the end of a session just before
+    /// the freeze would get the time of the thaw.
     /// </summary>
     public void Freeze()
     {
@@ -94,7 +94,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
         }
     }
 
-    /// <summary>Makes fencing this server take this many seconds, like powering off a machine. A frozen server may wake up in that time.</summary>
+    /// <summary>Sets how many seconds it takes to fence this server, to simulate powering off a machine. A frozen server may wake up in that time.</summary>
     public void SlowFence(int seconds) => File.WriteAllText(options.Path("delay"), string.Create(CultureInfo.InvariantCulture, $"{seconds}\n"));
 
     /// <summary>Sends SIGCONT. This has no effect if the fence has killed the server in the meantime.</summary>

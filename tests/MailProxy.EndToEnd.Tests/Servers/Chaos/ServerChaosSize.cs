@@ -7,7 +7,7 @@ namespace MailProxy.EndToEnd.Tests.Servers.Chaos;
 /// <param name="AtOnce">The maximum number of simultaneous faults.</param>
 /// <param name="Longest">The longest time that a process is down or frozen, in milliseconds.</param>
 /// <param name="Senders">The number of concurrent deliveries.</param>
-/// <param name="Pause">The average pause between a user's other sessions, in milliseconds. It varies by ±50%.</param>
+/// <param name="Pause">The average pause in milliseconds between two sessions of a user (except the IDLE session). It varies by ±50%.</param>
 internal sealed record ServerChaosSize(int Users, TimeSpan Lasts, TimeSpan FaultEvery, int AtOnce, int Longest, int Senders, int Pause)
 {
     /// <summary>The size for normal test runs.</summary>

@@ -3,15 +3,16 @@ using System.Globalization;
 namespace MailProxy.EndToEnd.Tests.Servers.Chaos;
 
 /// <summary>
-/// The test's fence script, which cuts a failed server off, and the script that starts a server. Fencing kills all processes of a server, and it can start
-/// again only after the fence is lifted. Both scripts lock the server's folder, so a server that is just starting is either killed or refused.
+/// Two scripts: the fence script, which cuts off a failed server, and the script that starts a server. Fencing kills all processes of the server. The server
+/// can start again only after the fence is lifted. Both scripts lock the server's folder. So if a server is fenced while it starts, it is either killed or
+/// refused.
 /// </summary>
 internal static class ServerFence
 {
     /// <summary>The message that a fenced server prints instead of starting.</summary>
     public const string Refusal = "this server is fenced";
 
-    /// <summary>The script for <c>Routing:Servers:Fence</c>. It ignores calls that are older than the last fence or lift.</summary>
+    /// <summary>The script for <c>Routing:Servers:Fence</c>. It ignores a call unless the call's epoch is higher than that of the last fence or lift.</summary>
     /// <param name="folder">The folder that has a subfolder for each server, named after the server.</param>
     public static string Command(string folder) => $"""
         #!/bin/sh

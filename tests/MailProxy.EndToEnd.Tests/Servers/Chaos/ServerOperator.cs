@@ -10,12 +10,12 @@ namespace MailProxy.EndToEnd.Tests.Servers.Chaos;
 /// <summary>An operator who drains servers and sets them online, and moves single users. While something is down, commands may be refused.</summary>
 internal sealed class ServerOperator(ServerCluster cluster, IReadOnlyList<ChaosUser> users, ChaosDice dice, ChaosJournal journal, ServerChaosSize size)
 {
-    // How many seconds to wait for a drain. It may not finish, because users do not leave a running server while a proxy is frozen.
+    // How many seconds to wait for a drain. A drain might not finish in that time: while a proxy is frozen, no user can leave a running server.
     private const double Patience = 10;
 
     private readonly ChaosOperator _moves = new(cluster.OperatorFile, journal);
 
-    /// <summary>Runs until it is stopped. No server is drained when it returns.</summary>
+    /// <summary>Runs until it is stopped. When it returns, all drained servers are online again.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         while (true)

@@ -22,7 +22,8 @@ public abstract class ReferralSuite(RigTransport on)
         var proxy = await two.AcceptImapLoginAsync();
         await client.ExpectAsync("a OK *");
 
-        // Routing first names the old store, and then the new store. Neither change ends this session.
+        // Two routing changes follow. After the first, Alice's route still names the old store. After the second, it names the new store. Neither change ends
+        // her session.
         rig.Router.Pin("bob@example.org", "store-1");
         rig.Router.Pin(Alice, "store-2");
         await client.SendLineAsync("b NOOP");

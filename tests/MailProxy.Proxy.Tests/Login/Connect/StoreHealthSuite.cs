@@ -189,7 +189,8 @@ public abstract class StoreHealthSuite(RigTransport on)
         await client.SendLineAsync("b LOGIN erik@example.org secret");
         await client.ExpectAsync("b NO [UNAVAILABLE] *");
 
-        // The store never stopped sending greetings, so a probe proves nothing. The next login is tried, and succeeds.
+        // The store sent greetings even while it left logins unanswered, so a probe cannot show that it works again. The proxy tries the next login there,
+        // which succeeds.
         var probe = await ProbeAsync(rig, store);
         await probe.SendLineAsync("* OK store");
         await probe.ExpectAsync("P LOGOUT");
@@ -298,7 +299,8 @@ public abstract class StoreHealthSuite(RigTransport on)
         var others = new[] { await AgainAsync(rig), await AgainAsync(rig) };
         await UntilAsync(() => rig.Router.HealthOf("store-1").Waiting == 2);
 
-        // When the deadlines are checked after a second, one of the two waiting logins may still be admitted. The store does not answer that login.
+        // After a second, one of the two waiting logins may still be let through to the store, which does not answer it. So expect a refusal for only one of
+        // them.
         rig.Time.Advance(TimeSpan.FromSeconds(1));
         var line = await await Task.WhenAny(others.Select(other => other.ReadLineAsync()));
         Assert.StartsWith("a NO [UNAVAILABLE]", line, StringComparison.Ordinal);

@@ -22,7 +22,7 @@ public sealed class StoreLegOptionsTests
         Assert.Contains("Stores:TokenIssuer", Assert.Single(Problems(folder.File("private"), "")), StringComparison.Ordinal);
     }
 
-    // A store's catalog entry may ask for a token, so the key is checked even if the default is another method.
+    // A store's entry in the catalog may ask for a login by token. So the token key is checked even if the default login method is a different one.
     [Fact]
     public void A_token_key_is_checked_whatever_the_default_login_is() =>
         Assert.Single(new StoreLegOptions { Login = StoreLoginMethod.Password, TokenKeyFile = "/nowhere/key" }.Validate("Stores"));
