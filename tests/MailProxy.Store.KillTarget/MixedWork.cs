@@ -15,7 +15,7 @@ public static class MixedWork
     /// <summary>The number of messages that are processed concurrently.</summary>
     public const int Lanes = 8;
 
-    /// <summary>The mailboxes that contain a message after each of its steps. An exclamation mark stands for \Flagged.</summary>
+    /// <summary>For each step of this message, returns the mailboxes that contain it after that step. An exclamation mark stands for \Flagged.</summary>
     public static IReadOnlyList<string> PlacesOf(int number) => (number % 6) switch
     {
         0 or 1 => ["", "INBOX"],
@@ -27,7 +27,7 @@ public static class MixedWork
 
     public static IReadOnlyList<string> UsersOf(int number) => [.. NumberedMessage.Recipients(number).Take(number % 6 < 2 ? 2 : 1)];
 
-    /// <summary>Some messages are too large to be kept in memory. They consist of several blobs, and share one of the blobs with each other.</summary>
+    /// <summary>Some messages are too large to be kept in memory. Each of these consists of several blobs, and one blob is the same in all of them.</summary>
     public static byte[] ContentOf(int number) => [.. NumberedMessage.Content(number), .. new byte[number % 37 == 0 ? 600_000 : 0]];
 
     /// <summary>The settings of the store. The heap's segments are small, so that there are many of them.</summary>

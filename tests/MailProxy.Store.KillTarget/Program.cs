@@ -4,10 +4,11 @@ using MailProxy.Store.Engine;
 using MailProxy.Store.KillTarget;
 using Microsoft.Extensions.Logging.Abstractions;
 
-// The arguments are the data folder, the first number, the count, and optionally the free space that new mail must leave. The program delivers that many
-// numbered messages in parallel, and prints the number of each acknowledged message. On a full disk, it retries each change until there is room. It also keeps
-// changing other mailboxes until its standard input is closed, so it cannot end before the test kills it. With the arguments "node", data folder, id and port,
-// it instead runs a store with an HTTP listener for moves, until its standard input is closed.
+// The usual arguments are the data folder, the first message number, and the number of messages. An optional fourth is the disk space that new mail must leave
+// free. The program delivers the numbered messages in parallel, and prints the number of each acknowledged message. On a full disk, it retries each change
+// until there is room. It also keeps changing other mailboxes until its standard input is closed, so it cannot end before the test kills it.
+// With the arguments "node", data folder, id and port, the program runs a store with an HTTP listener for moves instead. This store also runs until its
+// standard input is closed.
 if (args[0] == "node")
 {
     await MoveNodeProgram.RunAsync(args[1], args[2], int.Parse(args[3], CultureInfo.InvariantCulture));

@@ -6,8 +6,8 @@ namespace MailProxy.Testing;
 
 /// <summary>
 /// Reserves a port for a server that cannot choose a free port itself, or that must restart on the same port. A socket is bound to the port but never listens.
-/// The system therefore gives the port to no other listener or outgoing connection. A server that sets SO_REUSEADDR, as they all do, can still listen there,
-/// stop and restart. While no server listens, connections are refused.
+/// The system therefore gives the port to no other listener or outgoing connection. A server can still listen there, stop and restart, because all servers set
+/// SO_REUSEADDR. While no server listens, connections are refused.
 /// </summary>
 public sealed class HeldPort : IDisposable
 {
@@ -17,8 +17,8 @@ public sealed class HeldPort : IDisposable
 
     private static readonly ConcurrentBag<HeldPort> Taken = [];
 
-    // .NET sets SO_REUSEADDR before it binds a TCP socket, so two processes could reserve the same port without noticing. It does not do that if the protocol
-    // is unspecified.
+    // The protocol is Unspecified on purpose. For ProtocolType.Tcp, .NET sets SO_REUSEADDR before it binds the socket. Two processes could then reserve the
+    // same port without noticing.
     private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Unspecified);
 
     /// <summary>Reserves a port on every IPv4 address.</summary>

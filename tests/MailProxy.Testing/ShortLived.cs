@@ -6,8 +6,8 @@ namespace MailProxy.Testing;
 public static class ShortLived
 {
     /// <summary>
-    /// Environment variables that stop .NET from compiling often-used methods again with optimization. That costs a third of such a program's CPU time. The
-    /// delay is hexadecimal, and means 17 minutes.
+    /// Environment variables that stop .NET from compiling often-used methods again with optimization. That second compilation would take a third of the CPU
+    /// time of a short-lived program. The value of CallCountingDelayMs is hexadecimal, and means 17 minutes.
     /// </summary>
     public static IReadOnlyDictionary<string, string> Variables { get; } = new Dictionary<string, string>
     {

@@ -25,8 +25,8 @@ public static class Signals
     }
 
     /// <summary>
-    /// Sends SIGSTOP, and waits until all threads have stopped (Linux). One thread must get the CPU to handle the signal. Until then, the other threads
-    /// still answer requests.
+    /// Sends SIGSTOP, and waits until all threads have stopped (Linux). The signal takes effect only when one of the threads gets the CPU and handles it. Until
+    /// then, the other threads still answer requests.
     /// </summary>
     public static void Freeze(int process)
     {

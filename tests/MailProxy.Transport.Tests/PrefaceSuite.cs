@@ -11,7 +11,8 @@ using Xunit;
 namespace MailProxy.Transport.Tests;
 
 /// <summary>
-/// Tests the PROXY header (the preface) that precedes the protocol. Nothing after it may be consumed, and the client that it names counts towards the limits.
+/// Tests the PROXY header (the preface) that precedes the protocol. Reading the header must not consume any data after it. The client that the header names
+/// counts towards the connection limits.
 /// </summary>
 public abstract class PrefaceSuite(Func<TimeProvider, IMailTransport> create) : TransportSuite(create)
 {

@@ -22,7 +22,7 @@ public sealed class ConsoleBrowser : IAsyncLifetime
     private IPlaywright? _playwright;
     private IBrowser? _browser;
 
-    /// <summary>The folder for screenshots of the pages, which people can look at after a change. Without it, no screenshots are taken.</summary>
+    /// <summary>The folder for screenshots of the pages, which people can look at after a change. If it is null, no screenshots are taken.</summary>
     private static readonly string? Pictures = Environment.GetEnvironmentVariable("CONSOLE_PICTURES");
 
     public async ValueTask InitializeAsync()

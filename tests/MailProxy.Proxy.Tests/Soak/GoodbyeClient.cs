@@ -14,7 +14,7 @@ internal sealed class GoodbyeClient(DialogueClient connection, int seed)
     private readonly Random _chance = new(seed);
     private readonly TaskCompletionSource _isIn = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Completes when the client is logged in. If the user moves earlier, the login is routed again and gets no BYE.</summary>
+    /// <summary>Completes when the client is logged in. If the user moves before that, the proxy routes the login again and sends no BYE.</summary>
     public Task IsIn => _isIn.Task;
 
     /// <summary>Returns true if the client got the BYE, and false if the connection was closed without it.</summary>

@@ -31,7 +31,7 @@ public sealed class SoakTests(ITestOutputHelper output)
         output.WriteLine($"seed {seed}, {Duration.TotalSeconds} s");
         await using (var rehearsal = await SoakProxy.StartAsync(on))
         {
-            // Run once before counting, because the runtime keeps some things forever, e.g. its own epoll.
+            // Run once before counting the descriptors. The runtime opens some at first use and never closes them, e.g. the one for its own epoll.
             await rehearsal.RunAsync(TimeSpan.FromMilliseconds(1), seed, new SoakTally());
         }
 

@@ -61,7 +61,7 @@ public abstract class SubmittedMailSuite(RigTransport on)
         await store.SendLineAsync("354 go");
         await client.ExpectAsync("354 *");
 
-        // The text after the dot is long enough to be forwarded at once. When the store gets data, the proxy must have read the dot.
+        // The text after the dot is long enough to be forwarded at once. So data at the store proves that the proxy has read the dot.
         await client.SendAsync("Subject: x\n\nhi\n.\n" + RelayScripts.APiece);
         await store.ExpectAsync("Received: *");
         var end = client.ExpectAsync("421 4.4.2 The message has not ended: *");

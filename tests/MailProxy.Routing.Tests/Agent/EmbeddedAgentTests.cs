@@ -163,7 +163,8 @@ public sealed class EmbeddedAgentTests
         await agent.DisposeAsync();
         var early = await Record.ExceptionAsync(() => blocked.WaitAsync(TimeSpan.FromSeconds(20)));
 
-        // The query must never hang. It is answered with the old index, or it fails because it was accepted too late to be read.
+        // The query must never hang. Either the stopping agent answers it with the old index, or the query fails because the agent stopped before it read the
+        // request.
         Assert.True(early is null ? (await blocked).Index == index : early is ConsulException, early?.ToString());
     }
 

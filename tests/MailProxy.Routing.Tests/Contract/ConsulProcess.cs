@@ -84,7 +84,7 @@ internal sealed class ConsulProcess : IAsyncDisposable
         _folder.Dispose();
     }
 
-    // Creates a session as a test. That needs both a leader and this node's own registration.
+    // Checks readiness by creating a Consul session. That works only if there is a leader and this node is registered.
     private static async Task<bool> IsReadyAsync(ConsulClient consul)
     {
         try

@@ -244,7 +244,8 @@ public sealed class PinFeedTests
         Assert.Empty(rig.Pins.Problems);
     }
 
-    // An operator may stop an empty Consul, and import a backup only after its next start.
+    // Consul may have lost its data. An operator may then stop it, start it again later, and only then import a backup. The proxy must keep its routes until
+    // then.
     [Fact]
     public async Task While_Consul_is_away_missing_entries_are_not_dropped()
     {

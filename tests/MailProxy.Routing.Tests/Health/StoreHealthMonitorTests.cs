@@ -141,7 +141,7 @@ public sealed class StoreHealthMonitorTests : IDisposable
             LeaveUnanswered(0, 1);
         }
 
-        // That user plus other users are not enough either, as long as the total is one below the threshold.
+        // Now other users get no answer either. Together with the first user they are one fewer than SilentUsers, so the store still counts as up.
         LeaveUnanswered(1, _options.SilentUsers - 2);
         Assert.False(Imap.IsDown);
     }
@@ -214,7 +214,7 @@ public sealed class StoreHealthMonitorTests : IDisposable
         await UntilAsync(() => CandidateOrder.ForLogin(_store, StoreService.Imap, "alice").Count == 1);
         Assert.True(Imap.IsDown);
 
-        // Alice's login used up the one trial. A query for the order, as an operator makes it, gets no trial.
+        // The store allowed one trial login, and Alice's login has used it up. CandidateOrder.Of, which answers operators' queries, never gets a trial.
         Assert.Empty(CandidateOrder.ForLogin(_store, StoreService.Imap, "bob"));
         Assert.Empty(CandidateOrder.Of(_store, StoreService.Imap, "bob"));
         LeaveUnanswered(0, 1);

@@ -42,7 +42,8 @@ public sealed class MoveDriverTests
         AssertLivesAt(world, "store-2");
     }
 
-    // The first run crashes before or after each operation in turn. So does the second run, which resumes or aborts the move. The third run does not crash.
+    // Each case runs the move command three times. The first run crashes, and so does the second, which resumes or aborts the move. The third does not crash.
+    // The test tries a crash before and after each operation.
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

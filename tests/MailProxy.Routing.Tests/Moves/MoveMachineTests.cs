@@ -22,7 +22,8 @@ public sealed class MoveMachineTests
     public void The_pin_is_held_at_exactly_the_steps_where_the_user_waits() =>
         Assert.All(Enum.GetValues<MoveStep>(), step => Assert.Equal(MoveMachine.IsHeld(step), Record(step).Pin.State == PinState.Held));
 
-    // The user's route (pin) must keep its server. Otherwise new logins would go to the user's default server, while sessions continue on the old one.
+    // While the mail is copied, the user's route (pin) must still name the old server. Otherwise new logins would go to the user's default server, while
+    // sessions continue on the old one.
     [Fact]
     public void A_user_who_is_pinned_to_a_server_stays_there_until_the_hold()
     {

@@ -6,8 +6,8 @@ using Xunit;
 namespace MailProxy.Routing.Tests.Moves;
 
 /// <summary>
-/// An in-memory model of a move: two stores, the user's route (pin) and the move's record. They survive the death of a command. Mail arrives whenever a store
-/// serves the user. After every change, the model checks that at most one store serves the user.
+/// An in-memory model of a move: two stores, the user's route (pin) and the move's record. All of these survive the death of a move command. Mail arrives
+/// whenever a store serves the user. After every change, the model checks that at most one store serves the user.
 /// </summary>
 internal sealed class MoveWorld : IStoreMover
 {
@@ -81,7 +81,7 @@ internal sealed class MoveWorld : IStoreMover
     public void NextRun(int crashAt = 0, bool crashAfter = false) => (_operations, CrashAt, CrashAfter) = (0, crashAt, crashAfter);
 
     /// <summary>
-    /// The old store's temporary lock on the user (the hold) expires after the command has died. A proxy that knows nothing of the move then delivers mail.
+    /// Lets the hold (the old store's temporary lock on the user) expire after the command has died. A proxy that knows nothing of the move then delivers mail.
     /// </summary>
     public void LoseHold()
     {

@@ -31,7 +31,8 @@ public sealed class ProxyMembershipTests
             await time.PassPauseAsync();
         }
 
-        // Four proxies together may send three requests per second to Consul, including their five watches of 30 s each.
+        // Four proxies together may send at most three requests per second to Consul. That includes each proxy's five watches, which repeat their queries every
+        // 30 s.
         await time.SeePauseAsync();
         Assert.Equal(1, handler.Count("PUT /v1/kv/"));
         Assert.InRange(handler.Count("PUT /v1/session/renew/"), 9, 11);

@@ -8,8 +8,8 @@ namespace MailProxy.Routing.Tests.Places;
 /// same four cases after the proxy has closed the session, while the server is still working on it.
 /// </param>
 /// <param name="IsQuiet">
-/// True if the proxy has restarted and does not wait for servers to finish the sessions of its previous process. This happens only if <see
-/// cref="ModelRule.Former"/> is left out.
+/// True if the proxy has restarted and ignores the sessions of its previous process, although servers may still work on them. This happens only if
+/// <see cref="ModelRule.Former"/> is left out.
 /// </param>
 internal readonly record struct ModelProxy(int View, int Saved, bool IsMember, int Work, bool IsQuiet)
 {

@@ -8,7 +8,7 @@ public enum ModelRule
     /// <summary>A change is finished only when every member proxy has confirmed it.</summary>
     Confirmed,
 
-    /// <summary>A proxy confirms only when it has no sessions left on servers that must not have the user.</summary>
+    /// <summary>A proxy confirms a table only after the user's sessions have ended on all servers that the table forbids.</summary>
     Settled,
 
     /// <summary>After a crash, a proxy confirms only when the servers have finished the sessions of its previous process.</summary>
@@ -29,7 +29,7 @@ public enum ModelRule
     /// <summary>The table is on disk before it is confirmed.</summary>
     Disk,
 
-    /// <summary>A proxy's confirmation is required until the proxy has finished its sessions and left the cluster.</summary>
+    /// <summary>Changes need a proxy's confirmation as long as it is a member: until it has finished its sessions and left the cluster.</summary>
     Member,
 
     /// <summary>Sessions that ran on a server before it was fenced do not continue after the fence is lifted.</summary>

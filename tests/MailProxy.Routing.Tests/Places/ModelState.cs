@@ -2,7 +2,7 @@ namespace MailProxy.Routing.Tests.Places;
 
 /// <summary>A state of <see cref="PlaceModel"/>. It is packed into a few integers, because there are many states.</summary>
 /// <param name="History">
-/// The id in <see cref="ModelTables"/> of the list of tables that some proxy may still route by. The last table is the one in Consul.
+/// Identifies a list in <see cref="ModelTables"/>. The list has all tables that some proxy may still route by. The last table is the one in Consul.
 /// </param>
 /// <param name="Servers">Four bits for each server: its <see cref="ModelServer"/> state, and whether its fence and lift commands have ended.</param>
 /// <param name="Decided">A change that a coordinator has decided on but not written yet, or 0 for none.</param>

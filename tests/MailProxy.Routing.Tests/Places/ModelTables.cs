@@ -8,8 +8,8 @@ using MailProxy.Routing.Rules;
 namespace MailProxy.Routing.Tests.Places;
 
 /// <summary>
-/// The model's tables of user groups and their servers, and the route that each table gives the user. Equal tables share one id. Epochs are counted from the
-/// oldest table still in use, so the number of states stays small however many changes happen.
+/// The model's tables of user groups and their servers, and the route that each table gives the user. Equal tables share one id. Epochs (table versions) are
+/// counted from the oldest table still in use. This keeps the number of states small, even after many changes.
 /// </summary>
 internal sealed class ModelTables
 {

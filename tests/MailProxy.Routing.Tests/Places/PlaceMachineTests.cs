@@ -15,7 +15,7 @@ public sealed class PlaceMachineTests
         var commands = PlaceMachine.Next(scene);
         Assert.Equal((PlaceStepKind.Command, "mail-1 mail-2"), (commands.Kind, string.Join(" ", commands.Servers!.Select(server => server.Name))));
 
-        // That mail-1 is fenced says nothing about mail-2.
+        // Only mail-1 is fenced, so only mail-1 becomes Gone. mail-2 stays Leaving.
         var first = PlaceMachine.Next(scene with { Fenced = new HashSet<(string, long)> { ("mail-1", leaving.Epoch) } }).Table!;
         Assert.Equal((ServerState.Gone, ServerState.Leaving), (first.Servers[0].State, first.Servers[1].State));
         Assert.All(Enumerable.Range(0, first.Count), place => Assert.NotEqual(0, first.OwnerOf(place)));

@@ -26,7 +26,7 @@ internal sealed class PlaceModel
     /// <param name="lag">How many tables a proxy may miss.</param>
     /// <param name="hasFence">True if there is a fence command. If false, a server that does not answer is really dead.</param>
     /// <param name="isPinned">True if the user is pinned to server A. A may then disappear from Consul's catalog.</param>
-    /// <param name="isNew">True if the store has just got its second server, so the user may be on either. If false, the user starts on A.</param>
+    /// <param name="isNew">True if the store has just got its second server, so the user may be on A or B. If false, the user starts on A.</param>
     /// <param name="without">The rule that is left out.</param>
     public PlaceModel(int proxies, int lag, bool hasFence, bool isPinned, bool isNew = false, ModelRule without = ModelRule.None)
     {
@@ -205,7 +205,7 @@ internal sealed class PlaceModel
         return string.Join("\n", lines.Select((line, index) => $"{index + 1}. {line}"));
     }
 
-    // False once no proxy depends on the time before the first table. From then on the model is the same as for an established store.
+    // True while some proxy still depends on the time before the store had its first table. After that, the model is the same as for an established store.
     private bool IsNew(ModelState state)
     {
         var isAnyFree = _tables.Table(state.History, 0) is not { } first || first.OwnerOf(0) == PlaceTable.None;
@@ -329,7 +329,7 @@ internal sealed class PlaceModel
             return;
         }
 
-        // The fence may also take effect late, when every member proxy has confirmed before the command has ended.
+        // The fence may also take effect late. That happens if every member proxy confirms the table while the fence command is still running.
         var isLeaving = told.State == ServerState.Leaving;
         if (!state.IsLiftDone(server) && (status != ModelServer.Fenced || (isLeaving && !state.IsFenceDone(server))))
         {
@@ -378,7 +378,7 @@ internal sealed class PlaceModel
         }
     }
 
-    // Drops the tables that no proxy can fall back to. This allows any number of changes. Only the lag of a proxy is limited.
+    // Drops the tables that no proxy can fall back to. So the model needs no limit on the number of changes. It limits only how many tables a proxy may miss.
     private ModelState Trim(ModelState state)
     {
         var now = _tables.Last(state.History);

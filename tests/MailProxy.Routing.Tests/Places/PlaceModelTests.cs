@@ -41,9 +41,10 @@ public sealed class PlaceModelTests(ITestOutputHelper output)
         Assert.True(trace is null, trace);
         foreach (var (proxyAway, serverAway) in new[] { (Nobody, Nobody), (Nobody, 0), (Nobody, 1), (0, Nobody), (1, Nobody) })
         {
-            // Skip two cases in which the user may have to wait. First, one server fails while the other returns. A pinned user then waits until a missing
-            // proxy is back or is forgotten. Second, a new store's users are being assigned to servers. A login may then still go to a server that has just
-            // failed, and the other server's return waits for that login.
+            // Skip the two cases in which the user may have to wait.
+            // A pinned user, and a proxy that stays down: if one server fails while the other returns, the user waits until that proxy is back or is forgotten.
+            // A new store, and a server that stays down: while users are still being assigned to servers, a login may go to the server that has just failed.
+            // The other server cannot return until that login has ended.
             if ((isPinned && proxyAway != Nobody) || (isNew && serverAway != Nobody))
             {
                 continue;

@@ -2,7 +2,7 @@ using MailProxy.Routing.Places;
 
 namespace MailProxy.Routing.Tests.Places;
 
-/// <summary>Builds tables that assign user groups (places) to servers, and scenes: the coordinating proxy's view of the cluster.</summary>
+/// <summary>Builds tables and scenes. A table assigns user groups (places) to servers. A scene is the coordinating proxy's view of the cluster.</summary>
 internal static class PlaceTables
 {
     public static readonly DateTimeOffset Now = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);

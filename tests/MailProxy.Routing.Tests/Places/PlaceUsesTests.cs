@@ -8,7 +8,7 @@ public sealed class PlaceUsesTests
 {
     private static readonly PlaceTable Table = PlaceTables.Rest(2, _ => 0);
 
-    // The two sides of the race: a login counts itself and then routes again, while the proxy publishes a table and then reads the counts.
+    // A login races with a new table. The login counts itself, and then looks up its route again. The proxy publishes the table, and then reads the counts.
     [Fact]
     public void A_login_and_a_change_that_cross_always_see_each_other()
     {
@@ -91,7 +91,7 @@ public sealed class PlaceUsesTests
         var next = new PlaceChange(before, "proxy-1");
         (next.Owners[0], next.Owners[3]) = (1, 2);
 
-        // This user group comes from mail-2, which is working. Such moves are already rate-limited, so they do not count as taken over.
+        // User group 1 moves away from mail-2, which is working. Moves from a working server are already rate-limited, so TakenSince leaves this group out.
         next.Owners[1] = 2;
         var taken = next.Done().TakenSince(before);
         Assert.Equal(["mail-2", "mail-3"], taken.Keys.Order());

@@ -114,7 +114,7 @@ public sealed class StorePlacementTests
         var ports = FrozenDictionary<StoreService, int>.Empty;
         var health = new StoreHealth();
 
-        // If servers is 0, the store has only mail-2.
+        // The argument "servers" selects the store's servers: 2 for both, 1 for only mail-1, and 0 for only mail-2.
         var candidates = new[] { 1, 2 }.Where(number => servers == 2 || number == 2 - servers)
             .Select(number => new StoreCandidate($"10.0.0.{number}", ports, health, server: $"mail-{number}")).ToList();
         var store = new StoreNode("store", "10.0.0.1", ports, StoreTlsMode.None, null, StoreState.Online) { IsSpreadFree = isSpreadFree }.With(health, candidates);

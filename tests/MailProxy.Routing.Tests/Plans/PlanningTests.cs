@@ -40,7 +40,7 @@ public sealed class PlanningTests
         Assert.Equal(TimeSpan.FromSeconds(30), new Estimate(4, 0, 1, 0, 0, TimeSpan.FromSeconds(10)).Remaining);
         Assert.Equal(TimeSpan.Zero, new Estimate(4, 10, 3, 1, 5, TimeSpan.FromSeconds(10)).Remaining);
 
-        // Moving a user with 90 MB took ten seconds, and a user with 190 MB is left.
+        // The first user had 90 MB, and the move took ten seconds. The one remaining user has 190 MB.
         Assert.Equal(TimeSpan.FromSeconds(20), new Estimate(2, 280_000_000, 1, 0, 90_000_000, TimeSpan.FromSeconds(10)).Remaining);
         Assert.Equal((2, 6.0), (new Estimate(4, 0, 1, 1, 0, TimeSpan.FromSeconds(10)).Left, new Estimate(4, 0, 1, 1, 0, TimeSpan.FromSeconds(10)).PerMinute));
     }

@@ -50,7 +50,8 @@ public sealed class RegistrationTests : IDisposable
             Assert.Equal(TimeSpan.FromSeconds(3), await _ownTime.PassPauseAsync());
         }
 
-        // The loop pauses again only after its last report was answered. Do not end this pause, or another report would be in flight.
+        // The store's reporting loop pauses only after Consul has answered its report, so wait for that pause. Do not end the pause, or another report would be
+        // in flight.
         await _ownTime.SeePauseAsync();
         Assert.Equal("passing", Status((await HealthAsync(reader))!));
 

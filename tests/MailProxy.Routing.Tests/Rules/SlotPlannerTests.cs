@@ -43,7 +43,7 @@ public sealed class SlotPlannerTests
         var least = test.Table.Count - after.Sum(share => Math.Min(share.Value, before.GetValueOrDefault(share.Key)));
         Assert.Equal(least, moves.Count);
 
-        // No other way to distribute the remainder of the slots would have saved a move.
+        // Dividing the slots by weight leaves some slots over. Giving those to other stores would not have saved a move.
         var sum = test.Weights.Values.Sum();
         var odd = test.Table.Count - test.Weights.Sum(weight => test.Table.Count * weight.Value / sum);
         var kept = test.Weights.Sum(weight => Math.Min(test.Table.Count * weight.Value / sum, before.GetValueOrDefault(weight.Key)));

@@ -12,7 +12,9 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
-/// <summary>Stored/layout-3.tar.gz is a data folder that commit fc41ab5c left after a crash. It also contains that version's listing of the mail.</summary>
+/// <summary>
+/// Stored/layout-3.tar.gz is the data folder of a crashed store that was built from commit fc41ab5c. It also contains that version's listing of the mail.
+/// </summary>
 public sealed class ConversionTests
 {
     [Theory]
@@ -105,7 +107,7 @@ public sealed class ConversionTests
         File.Move(file + ".away", file);
         await Assert.ThrowsAsync<StoreUnusableException>(() => OpenAsync(options => options.Data = Path.Combine(store.Data, "converting")));
 
-        // The store goes on working before the second attempt.
+        // After the failed conversion, the store still works.
         await store.ReopenAsync();
         Assert.Equal(expected, await DumpAsync(store));
         await store.DeliverAsync("between", Alice);

@@ -6,7 +6,8 @@ namespace MailProxy.Store.Tests.Engine;
 
 public sealed class CopySourceTests
 {
-    // The standby's copy requests the same content links until it has them. If the links referred to each other in a cycle, it would never get their content.
+    // The standby asks for each missing link (a reference to message content) until it has that link. The answer may refer to another link with equal content.
+    // If such answers formed a cycle, the standby would never get the content.
     [Fact]
     public async Task Links_whose_shared_content_the_copy_has_lost_get_it_again()
     {

@@ -112,7 +112,7 @@ public sealed class HeapTests
             await AssertRebuildsAsync(crashed, await MailDump.OfAsync(crashed, Alice));
         }
 
-        // Simulate that the write to the segment was synced, but the index has lost it.
+        // Simulate a crash in which the write to the segment was synced, but its entry in the index was lost.
         await File.WriteAllBytesAsync(Path.Combine(before.Data, "heap", segment), whole, Stop);
         await before.ReopenAsync();
         Assert.Equal(await MailDump.OfAsync(store, Alice), await MailDump.OfAsync(before, Alice));

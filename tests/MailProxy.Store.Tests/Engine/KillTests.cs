@@ -14,7 +14,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
     private const int Messages = 2_000;
     private const int MinFreeOctets = 1 << 20;
 
-    // This lock is held while the disk is full, and while the disk must not be filled.
+    // The task that fills the disk holds this lock while the disk is full. The test takes the lock whenever it needs free space.
     private readonly SemaphoreSlim _room = new(1);
 
     public void Dispose() => _room.Dispose();

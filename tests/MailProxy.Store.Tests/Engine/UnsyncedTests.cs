@@ -147,7 +147,7 @@ public sealed class UnsyncedTests() : EngineTests(EngineKind.Hashed)
         _clock.Advance(TimeSpan.FromSeconds(1));
         await ForSyncsAsync(store.Engine.Counters.Files, 1);
 
-        // After a restart the file is durable, and a copy needs no sync.
+        // After a restart the file is durable, so copying the message needs no sync.
         var before = store.Engine.Counters.FileSyncs;
         await store.CloseAsync();
         await store.ReopenAsync();

@@ -7,7 +7,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Moves;
 
-/// <summary>Tests the cleanup of inactive (staged) copies. They are left if a move is undone while the target store cannot be reached.</summary>
+/// <summary>Tests the cleanup of inactive (staged) copies. Such a copy stays behind if a move is undone while the target store cannot be reached.</summary>
 public sealed class StagedSweepTests : TwoStores
 {
     private const string Move = "m-1";

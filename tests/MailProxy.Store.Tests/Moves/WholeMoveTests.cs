@@ -111,7 +111,7 @@ public sealed class WholeMoveTests : TwoStores
         var second = await Target.PullWellAsync(Alice, Move, Source);
         Assert.Equal((hold, 1L, 1L, 1L, 1L), (second.Hold, second.Messages, second.Reused, second.Changed, second.Removed));
 
-        // Remove the fence that makes the source refuse the user, so that the source can be read and compared with the copy.
+        // Finish the move, and then remove the fence that makes the source refuse the user. The source can then be read and compared with the copy.
         await Source.Client.FenceAsync(Alice, new FenceRequest(Move, hold, ToTarget), Stop);
         await Target.Client.ActivateAsync(Alice, new ActivateRequest(Move, hold), Stop);
         await Source.Client.UnfenceAsync(Alice, Move, Stop);
@@ -134,7 +134,8 @@ public sealed class WholeMoveTests : TwoStores
             await inbox.MoveAsync([1, 2, 3], "Archive", Stop);
         }
 
-        // The first message is fetched. From the second on, it is cheaper to read 300 digests and reuse content than to fetch it.
+        // The target fetches the first of the three moved messages. For the other two, it is cheaper to read the 300 digests and reuse the content that the
+        // target already has.
         var second = await Target.PullWellAsync(Alice, Move, Source);
         Assert.Equal((1L, 2L, 3L), (second.Messages, second.Reused, second.Removed));
     }

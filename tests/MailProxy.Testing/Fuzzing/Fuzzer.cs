@@ -20,7 +20,8 @@ public sealed class Fuzzer(IReadOnlyList<string> seeds, IReadOnlyList<string> wo
         ["\r", "\n", "\r\n", ".", "\r\n.\r\n", "\0", " ", "\t", "\x7F", "\x80", "\xFF", "\xC2\x85", "\xC3\xA9", "\xED\xA0\x80", "\xF0\x9F\x98\x80", "\x1A"];
 
     /// <param name="check">
-    /// Compares parser and oracle, and throws if they differ. Returns a text that describes the outcome. It uses the Random to cut the input into pieces.
+    /// Compares parser and oracle, and throws if they differ. Returns a text that describes the outcome. The check can use its Random argument to cut the input
+    /// into pieces.
     /// </param>
     public void Run(Func<byte[], Random, string> check)
     {

@@ -111,7 +111,7 @@ public sealed class LinuxTicketTests() : TransportSuite(LinuxTransports.Create),
         Assert.False(await IsResumedAsync(client, lenient with { ClientAuthorities = Authority.Authorities }));
         Assert.False(await IsResumedAsync(client, Authority.ServerSettings() with { TicketKeys = keys }));
 
-        // Each of these handshakes gave the client a new ticket, except the one that requested a client certificate.
+        // The handshakes above each gave the client a new ticket, except the one that requested a client certificate.
         Assert.False(await IsResumedAsync(client, lenient with { ClientAuthorities = Authority.Authorities }));
     }
 

@@ -136,7 +136,8 @@ public sealed class ServerTlsFilesTests : IDisposable
     [Fact]
     public void A_changed_symbolic_link_is_noticed()
     {
-        // Kubernetes uses the links tls.pem -> ..data/tls.pem and ..data -> one. An update changes the second link to ..data -> two.
+        // In Kubernetes, tls.pem is a link to ..data/tls.pem, and ..data is a link to a folder, here "one". An update points ..data to another folder, here
+        // "two".
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows wants a privilege for symbolic links.");
         var (one, two, data) = (_files.Directory.File("one"), _files.Directory.File("two"), _files.Directory.File("..data"));
         foreach (var (name, folder) in new[] { ("first", one), ("second", two) })
