@@ -8,7 +8,7 @@ internal sealed class MoveRunner(MoveContext context, MoveSettings settings, Tex
 {
     /// <param name="user">The user's canonical name.</param>
     /// <param name="isPinned">True if the user already has a pin (per-user route).</param>
-    /// <param name="isPlanned">True if a bulk move wrote the user's pin.</param>
+    /// <param name="isPlanned">True if the user's pin (per-user route) was written by a bulk move.</param>
     /// <param name="stop">Cancel this to stop the move immediately. A stopped move can be resumed later.</param>
     /// <exception cref="MoveException">The move cannot begin, or cannot continue.</exception>
     public async Task<MoveResult> BeginAsync(
@@ -33,7 +33,8 @@ internal sealed class MoveRunner(MoveContext context, MoveSettings settings, Tex
     /// <exception cref="MoveException">Another command is working on the move, or the move cannot continue.</exception>
     public async Task<MoveResult> ResumeAsync(MoveRecord unfinished, bool isAbort, Action<MoveProgress> progress, CancellationToken stop)
     {
-        // The --via command in the record is never run, because everybody who can write to Consul could change it.
+        // The move's record in Consul names the --via command, but anybody who can write to Consul could change the record. So the recorded command is never
+        // run, and the operator must give --via again.
         if (unfinished.Via is not null && settings.Via is null && !isAbort && !unfinished.Undo)
         {
             throw new MoveException($"A command copies the mail of this move. Give it again with --via. {MoveReport.HowToContinue(unfinished)}");
@@ -64,6 +65,6 @@ internal sealed class MoveRunner(MoveContext context, MoveSettings settings, Tex
 
 /// <param name="Via">The command that copies the mail, or null if the stores copy it themselves.</param>
 /// <param name="Purge">True if the old store deletes its copy of the mail at the end of the move.</param>
-/// <param name="Hold">The longest time that a user's logins may wait before the move is undone.</param>
+/// <param name="Hold">The longest time for which a user's logins may wait. If they have to wait longer, the move is undone.</param>
 /// <param name="Server">The user's new server, if the user moves between two servers of one store. Null if the user moves to another store.</param>
 internal sealed record MoveSettings(string? Via, bool Purge, TimeSpan Hold, string? Server = null);

@@ -3,12 +3,12 @@ namespace MailProxy.Moves;
 internal sealed record MoveTimes
 {
     /// <summary>
-    /// The longest time that the user's logins may wait before the move is undone. When it is too late to undo the move, failed requests to the stores are
-    /// retried for this long.
+    /// The longest time for which the user's logins may wait. If they have to wait longer, the move is undone. The last steps of a move cannot be undone. In
+    /// those steps, failed requests to the stores are retried for this long.
     /// </summary>
     public TimeSpan Hold { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>The time for which one hold request makes the old store refuse the user. The hold request is repeated after a third of this time.</summary>
+    /// <summary>After a hold request, the old store refuses the user for this long. The move repeats the request after a third of this time.</summary>
     public TimeSpan Lease { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
@@ -17,18 +17,18 @@ internal sealed record MoveTimes
     public TimeSpan ShortCopy { get; init; } = TimeSpan.FromSeconds(0.5);
 
     /// <summary>
-    /// A mailbox is copied at most this many times before the user's logins have to wait. One copy is not enough for users who get a lot of mail. With 20 new
-    /// messages a second, three copies of a gigabyte took 20, 1.5 and 0.3 s.
+    /// The maximum number of passes that copy a mailbox while the user can still log in. Each pass copies the mail that is still missing. One pass is not
+    /// enough for users who get a lot of mail. For example, a mailbox of one gigabyte got 20 new messages a second. Its three passes took 20, 1.5 and 0.3 s.
     /// </summary>
     public int Rounds { get; init; } = 5;
 
     /// <summary>
-    /// The first interval for polling the proxies' confirmations that a user is on hold. The interval is short, because most proxies confirm within tens of
-    /// milliseconds. The interval doubles after each poll.
+    /// A move polls until the proxies confirm that the user is on hold. This is the first interval between two polls. It is short, because most proxies confirm
+    /// within tens of milliseconds. The interval doubles after each poll.
     /// </summary>
     public TimeSpan FirstLook { get; init; } = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>The longest interval for polling the proxies' confirmations that a user is on hold.</summary>
+    /// <summary>A move polls until the proxies confirm that the user is on hold. This is the longest interval between two polls.</summary>
     public TimeSpan Look { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The time to wait before a failed request to a store is retried.</summary>

@@ -1,8 +1,8 @@
 namespace MailProxy.Moves;
 
 /// <summary>
-/// Where operators' commands write their output and read their input: normally the console of their own process. If a proxy runs a command for a client of its
-/// admin API, the output goes to this client.
+/// The input and output of an operator's command. Normally the command uses the console. A proxy can also run the command for a client of the admin API. The
+/// output then goes to that client.
 /// </summary>
 internal static class Terminal
 {
@@ -15,7 +15,7 @@ internal static class Terminal
     /// <summary>True if a proxy runs the command for a client of its admin API.</summary>
     public static bool IsRemote => Remote.Value is not null;
 
-    /// <summary>The command's input if it comes from a pipe, a file or a client of the admin API; null if it comes from the keyboard.</summary>
+    /// <summary>The command's input from a pipe, a file or a client of the admin API. Null if the input comes from the keyboard.</summary>
     public static TextReader? Input => Remote.Value?.Input ?? (Console.IsInputRedirected ? Console.In : null);
 
     /// <summary>The person who runs the command, as <c>name@machine</c>.</summary>

@@ -10,7 +10,7 @@ namespace MailProxy.Moves;
 internal sealed class UserHold(MoveContext context)
 {
     /// <returns>The user's name, and the store on which the user stays.</returns>
-    /// <exception cref="MoveException">The user cannot be held, and the message tells the operator why.</exception>
+    /// <exception cref="MoveException">The user cannot be put on hold. The exception's message tells the operator why.</exception>
     public Task<(string User, string Store)> HoldAsync(string name, CancellationToken stop) => ChangeAsync(name, Hold, stop);
 
     /// <returns>The user's name, and the store on which the user is.</returns>
@@ -62,7 +62,7 @@ internal sealed class UserHold(MoveContext context)
                 $"{user.Name} is on hold because of a move. Finish it with 'mailproxy user move {user.Name} --resume', or undo it with --abort.");
         }
 
-        // Find the store that the other routing rules would choose without the user's pin (per-user route). If it is the same store, the pin can be deleted.
+        // Find the store that the user would get without the pin (per-user route). If the pin names that same store and no server, the pin can be deleted.
         var next = context.Router.Explain(user.Name, user.Home).FirstOrDefault(look => look.Rule != RouteReason.Pin && look.Store is not null);
         return (next?.Store == pin.Store && pin.Server is null ? null : pin with { State = PinState.Active }, pin.Store);
     }

@@ -26,8 +26,8 @@ internal sealed class UserMove(MoveContext context, MoveReport report)
     }
 
     /// <summary>
-    /// Returns a text for the operator of an interrupted command: the progress of the move, and how to continue it. Returns null if the user is not being
-    /// moved.
+    /// Returns the text that the operator sees after interrupting the command. The text says how far the move has got, and how to continue it. Returns null if
+    /// the user is not being moved.
     /// </summary>
     public async Task<string?> ExplainAsync(string user, CancellationToken cancellationToken) =>
         await FindMoveAsync(user, cancellationToken) is { Move: var move }
@@ -109,7 +109,7 @@ internal sealed class UserMove(MoveContext context, MoveReport report)
 
     private MoveRunner Runner(MoveRequest request) => new(context, request.Settings, report.CopierOutput);
 
-    // The user's pin (per-user route) normally has the id of the move. If somebody has changed the pin, the move is looked up in the list of all moves.
+    // The user's pin (per-user route) normally contains the id of the move. If somebody has changed the pin, the move is looked up in the list of all moves.
     private async Task<MoveListing?> FindMoveAsync(string user, CancellationToken stop)
     {
         var pin = await context.Moves.PinAsync(user, stop);

@@ -4,10 +4,10 @@ using System.Diagnostics;
 namespace MailProxy.Moves.Stores;
 
 /// <summary>
-/// Runs the operator's command (<c>--via</c>) that moves mail between stores without a move API. The command runs once, while the user's logins wait. The
-/// command's arguments are the user, the old store and the new store. The environment variables MAILPROXY_USER, MAILPROXY_FROM and MAILPROXY_TO have the same
-/// values as the arguments. MAILPROXY_MOVE has the id of the move. Exit code 0 means that all mail is at the new store. When an interrupted move is resumed,
-/// the command runs again.
+/// Runs the operator's command (<c>--via</c>) to move a user's mail. This is for stores that have no move API. The command runs once, while the user's logins
+/// wait. The command's arguments are the user, the old store and the new store. The environment variables MAILPROXY_USER, MAILPROXY_FROM and MAILPROXY_TO have
+/// the same values as the arguments. MAILPROXY_MOVE has the id of the move. Exit code 0 means that all mail is at the new store. When an interrupted move is
+/// resumed, the command runs again.
 /// </summary>
 internal sealed class CommandMover(string command, TextWriter output) : NoMover
 {

@@ -1,8 +1,8 @@
 namespace MailProxy.Moves.Stores;
 
 /// <summary>
-/// The requests that a move sends to the old and the new store. Each request may be sent more than once, for example if a move continues after its command has
-/// died. If a store refuses, a <see cref="MoveException"/> tells the operator what to do.
+/// The requests that a move sends to the old and the new store. Each request may be sent more than once, for example when a move is resumed after a crash. If a
+/// store refuses a request, a <see cref="MoveException"/> tells the operator what to do.
 /// </summary>
 internal interface IStoreMover
 {
@@ -18,10 +18,10 @@ internal interface IStoreMover
     /// <summary>Ends the refusal that <see cref="HoldSourceAsync"/> began. Does not end a refusal that <see cref="FenceSourceAsync"/> began.</summary>
     Task ReleaseSourceAsync(MoveRecord move, CancellationToken cancellationToken);
 
-    /// <summary>Fences the user: the old store refuses the user permanently, and refers to the new store.</summary>
+    /// <summary>Makes the old store refuse the user permanently, and name the new store in each refusal. This is called a fence.</summary>
     Task FenceSourceAsync(MoveRecord move, CancellationToken cancellationToken);
 
-    /// <summary>Ends the refusal that <see cref="FenceSourceAsync"/> began, if it belongs to this move.</summary>
+    /// <summary>Ends the refusal that <see cref="FenceSourceAsync"/> began. Does nothing if another move began the refusal.</summary>
     Task UnfenceAsync(MoveRecord move, CancellationToken cancellationToken);
 
     /// <summary>Makes the copy at the new store the user's live mailbox.</summary>

@@ -8,7 +8,7 @@ namespace MailProxy.Moves.Stores;
 /// <param name="authorities">The certificate authorities to trust for the stores' certificates, or null to trust the system's list.</param>
 internal sealed class StoreApiClients(X509Certificate2? certificate, X509Certificate2Collection? authorities) : IDisposable
 {
-    // The timeout for connecting, including the TLS handshake. It is long, because users are often moved away from an overloaded store.
+    // The timeout for connecting, including the TLS handshake. It is long, because the old store may be slow: overload is a common reason for a move.
     private static readonly TimeSpan Connect = TimeSpan.FromSeconds(15);
 
     // The timeout for a request. A request to put a user on hold takes the longest, because the store waits until the user's last session has ended.

@@ -1,6 +1,6 @@
 namespace MailProxy.Moves.Stores;
 
-/// <summary>Moves mail between two reference stores through their HTTPS API.</summary>
+/// <summary>Moves mail between two of MailProxy's own stores (reference stores), through their HTTPS API.</summary>
 internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreNode?> nodeOf) : IStoreMover
 {
     // The number of seconds between two progress reports of a store that is copying.
@@ -26,7 +26,8 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
     {
         if (isLast && await IsFencedAsync(move, cancellationToken))
         {
-            // An earlier command has copied everything. The mail has not changed since then, because the old store refuses the user permanently.
+            // This move was interrupted after it had copied everything. The mail has not changed since then, because the old store refuses the user
+            // permanently.
             return;
         }
 
@@ -108,7 +109,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         {
             await AskAsync(move.To, client => client.DropStagedAsync(move.User, move.Id, cancellationToken));
 
-            // Check again, because a request from a crashed command may have activated the copy in the meantime.
+            // Check again. An earlier run of this move may have asked the store to activate the copy, and then crashed. That request may have arrived late.
             return (await StateAsync(move.To, move, cancellationToken)).ActivatedMove != move.Id;
         }
 
@@ -118,7 +119,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
     public Task PurgeAsync(MoveRecord move, CancellationToken cancellationToken) =>
         AskAsync(move.From, client => client.PurgeLeftBehindAsync(move.User, move.Id, cancellationToken));
 
-    // A user has only one move at a time, so everything that other moves have left at the stores can be deleted.
+    // Removes what earlier moves of this user have left at the stores. This is safe, because a user has only one move at a time.
     private async Task CleanUpAsync(MoveRecord move, CancellationToken cancellationToken)
     {
         var target = await StateAsync(move.To, move, cancellationToken);
@@ -136,7 +137,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
 
     private static CopyProgress ProgressOf(PullProgress pull) => new(pull.Messages, pull.Octets);
 
-    // Returns the id of the hold (the old store's refusal of the user) during which the new store completed its copy.
+    // The new store completes its copy during a hold, which is a period in which the old store refuses the user. Returns the id of that hold.
     private static string HoldOfCopy(UserMoveState target, MoveRecord move) => target.Staged is { Hold: { } hold } staged && staged.Move == move.Id
         ? hold
         : throw new MoveException($"{move.To} has no complete copy of {move.User}");

@@ -20,6 +20,6 @@ internal enum ConversationFlags : byte
     // IMAP: the client has sent IDLE. The client's next line ends IDLE.
     IsIdle = 16,
 
-    // POP3: the proxy has held back the client's last command. The client waits for an answer, and the proxy will answer with its own closing message.
+    // POP3: the proxy has held back the client's last command. The client waits for an answer. The proxy will send its goodbye as that answer.
     IsAsked = 32,
 }

@@ -8,8 +8,8 @@ internal struct ConversationState<TClientPlace, TStorePlace>
     where TClientPlace : struct, Enum
     where TStorePlace : struct, Enum
 {
-    // While a verb arrives, this field holds its first letters (see PackedVerb). While a literal or chunk arrives, this field is the number of octets that are
-    // still missing.
+    // While a verb arrives, this field holds the verb's first letters (see PackedVerb). While a literal or chunk arrives, the field holds the number of octets
+    // that are still missing.
     public ulong ClientNumber;
     public ulong StoreNumber;
 
@@ -33,7 +33,8 @@ internal struct ConversationState<TClientPlace, TStorePlace>
         : ConversationStand.Busy;
 
     /// <summary>
-    /// Returns the number of octets that may pass unchecked: the rest of a literal or chunk, or everything if the proxy cannot follow the conversation.
+    /// Returns how many octets the proxy may send on without looking at them. Within a literal or chunk, these are its remaining octets. If the proxy cannot
+    /// follow the conversation, there is no limit.
     /// </summary>
     public readonly long Unseen(bool isCounted, ulong left) =>
         Has(ConversationFlags.IsOpaque) ? long.MaxValue : isCounted ? (long)Math.Min(left, long.MaxValue) : 0;

@@ -48,8 +48,8 @@ internal static class ConversationSteps
     }
 
     /// <summary>
-    /// Returns true if the octets contain an LF. <paramref name="length"/> is the number of octets up to and including the first LF, or the number of all
-    /// octets if there is no LF.
+    /// Returns true if the octets contain an LF. <paramref name="length"/> counts the octets up to and including the first LF. If there is no LF, it counts all
+    /// octets.
     /// </summary>
     public static bool HasLineEnd(ReadOnlySpan<byte> octets, out int length)
     {

@@ -1,21 +1,23 @@
 namespace MailProxy.Protocols.Conversations;
 
 /// <summary>
-/// Follows the conversation between a client and a store after login. This tells the proxy when it can end the session with a goodbye, such as IMAP's BYE. The
-/// conversation's text is not stored. Callers must pass all octets to this interface in the order received, and must do so before they send the octets on.
-/// Conversations are not thread-safe.
+/// Follows the conversation between a client and a store after login. The proxy thus knows when it can end the session with a goodbye, such as IMAP's BYE. The
+/// conversation's text is not stored. Callers must pass all octets to this interface before they send them on, and must keep the octets in order. Conversations
+/// are not thread-safe.
 /// </summary>
 public interface IConversation
 {
     ConversationStand Stand { get; }
 
     /// <summary>
-    /// The number of octets from the client that may pass unchecked. Report such octets with <see cref="PassFromClient"/>, not with <see cref="FromClient"/>.
+    /// How many of the client's next octets the proxy may send on without looking at them, e.g. the rest of a literal. Report such octets with
+    /// <see cref="PassFromClient"/>, not with <see cref="FromClient"/>.
     /// </summary>
     long UnseenFromClient { get; }
 
     /// <summary>
-    /// The number of octets from the store that may pass unchecked. Report such octets with <see cref="PassFromStore"/>, not with <see cref="FromStore"/>.
+    /// How many of the store's next octets the proxy may send on without looking at them, e.g. the rest of a literal. Report such octets with
+    /// <see cref="PassFromStore"/>, not with <see cref="FromStore"/>.
     /// </summary>
     long UnseenFromStore { get; }
 
@@ -25,12 +27,14 @@ public interface IConversation
     void End();
 
     /// <summary>
-    /// Reads octets from the client, and returns how many of them may be sent to the store. After <see cref="End"/>, the caller must drop the remaining octets.
+    /// Reads octets from the client, and returns how many of them may be sent to the store. After <see cref="End"/>, this may be only a part of the octets. The
+    /// caller must drop the rest.
     /// </summary>
     int FromClient(ReadOnlySpan<byte> octets);
 
     /// <summary>
-    /// Reads octets from the store, and returns how many of them may be sent to the client. After <see cref="End"/>, the caller must drop the remaining octets.
+    /// Reads octets from the store, and returns how many of them may be sent to the client. After <see cref="End"/>, this may be only a part of the octets. The
+    /// caller must drop the rest.
     /// </summary>
     int FromStore(ReadOnlySpan<byte> octets);
 

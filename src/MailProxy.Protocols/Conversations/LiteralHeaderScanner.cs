@@ -2,7 +2,8 @@ namespace MailProxy.Protocols.Conversations;
 
 /// <summary>
 /// Finds the header of a literal at the end of a line: <c>"{" 1*19DIGIT ["+"] "}" [CR] LF</c> (RFC 9051 4.3, RFC 7888). The line may end in a bare LF, because
-/// servers accept that. The header may arrive in pieces. Between two pieces the caller keeps a state of one octet, and the literal's size.
+/// servers accept that. The header may arrive in pieces. Between two pieces, the caller keeps two values: the scanner's state (one octet) and the literal's
+/// size.
 /// </summary>
 internal static class LiteralHeaderScanner
 {
@@ -17,7 +18,7 @@ internal static class LiteralHeaderScanner
     /// <summary>The line has ended in <c>{n+}</c>, so the literal follows at once.</summary>
     public const byte NonSynchronizing = 31;
 
-    // The state is 1 after "{", and 1 + n after "{" and n digits.
+    // After "{" the state is 1. Each digit that follows adds 1 to the state.
     private const byte Open = 1;
     private const byte MaxDigits = 19;
     private const byte Plus = 24;

@@ -11,7 +11,7 @@ internal static class MessageEnd
 
     private static ReadOnlySpan<byte> Mark => "\r\n.\r\n"u8;
 
-    /// <summary>Returns the number of octets up to the end of CRLF "." CRLF, or 0 if this end has not arrived.</summary>
+    /// <summary>Looks for CRLF "." CRLF. Returns the number of octets up to and including its last LF, or 0 if that LF has not arrived.</summary>
     public static int Read(ReadOnlySpan<byte> octets, ref byte state)
     {
         // The first octets may complete a CRLF "." CRLF that began in an earlier piece.

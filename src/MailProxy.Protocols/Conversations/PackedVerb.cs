@@ -20,13 +20,13 @@ internal static class PackedVerb
     public static readonly ulong No = Of("NO"u8);
     public static readonly ulong Ok = Of("OK"u8);
 
-    // Commands of SMTP, except STARTTLS, which is above.
+    // Commands of SMTP. STARTTLS is already defined above.
     public static readonly ulong Auth = Of("AUTH"u8);
     public static readonly ulong Bdat = Of("BDAT"u8);
     public static readonly ulong Data = Of("DATA"u8);
     public static readonly ulong Quit = Of("QUIT"u8);
 
-    // Commands of POP3, except QUIT, which is above. UTF8 is stored without its digit, because only letters are stored. POP3 has no command UTF.
+    // Commands of POP3. QUIT is already defined above. Only letters are stored, so UTF8 is stored as UTF. This is safe, because POP3 has no command UTF.
     public static readonly ulong Capa = Of("CAPA"u8);
     public static readonly ulong Dele = Of("DELE"u8);
     public static readonly ulong Lang = Of("LANG"u8);

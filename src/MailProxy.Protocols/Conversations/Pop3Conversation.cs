@@ -1,15 +1,15 @@
 namespace MailProxy.Protocols.Conversations;
 
 /// <summary>
-/// Follows POP3 (RFC 1939, RFC 2449) after login. Answers come in the order of the commands. An answer has one line, or it begins with "+" and has several
-/// lines up to a line with a single dot. A queue with one bit for each command says which answers can have several lines. A POP3 server sends only answers to
-/// commands, so the proxy must wait for a command before it can say goodbye. The proxy holds back the client's next command and says goodbye as the answer to
-/// it.
+/// Follows POP3 (RFC 1939, RFC 2449) after login. Answers come in the order of the commands. An answer has one line or several. A multi-line answer begins with
+/// "+" and ends with a line that has a single dot. For each command, a bit in a queue says whether the answer can have several lines. A POP3 server may speak
+/// only to answer a command. To end a session, the proxy therefore holds back the client's next command, and answers it with a goodbye.
 /// <code>
 /// client  verb [SP argument] LF
 /// store   "+" text LF [lines "." CRLF] / "-" text LF
 /// </code>
-/// The proxy cannot follow the conversation after STLS, AUTH or an unknown verb. The answer to an unknown verb may have one line or several.
+/// The proxy cannot follow the conversation after STLS, AUTH or an unknown verb. With an unknown verb, the proxy cannot tell whether the answer has one line or
+/// several.
 /// </summary>
 public struct Pop3Conversation : IConversation, IConversationSteps
 {
@@ -104,8 +104,8 @@ public struct Pop3Conversation : IConversation, IConversationSteps
         }
         else if (_state.Client == ClientPlace.Verb)
         {
-            // UTF8 is the only verb with a digit, and is stored without the digit. Every octet that is neither a letter nor the digit 8 counts as Z, which
-            // makes the verb unknown.
+            // Letters are added to the verb. The digit 8 is skipped, because it occurs in UTF8, the only verb with a digit. Any other octet is added as Z, so
+            // that the verb matches no known command.
             _ = PackedVerb.TryAdd(octet, ref _state.ClientNumber) || octet == '8' || PackedVerb.TryAdd((byte)'Z', ref _state.ClientNumber);
         }
     }

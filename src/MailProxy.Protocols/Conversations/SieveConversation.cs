@@ -7,8 +7,8 @@ namespace MailProxy.Protocols.Conversations;
 /// client  verb ... [literal ...] LF                   literals are {n+}
 /// store   *(string ... [literal ...] LF) ("OK" / "NO" / "BYE") ... [literal ...] LF
 /// </code>
-/// A server may send BYE at any time (RFC 5804 1.2), so the proxy may say goodbye whenever every command has its answer. In two cases the proxy cannot follow
-/// the conversation: after STARTTLS, AUTHENTICATE or UNAUTHENTICATE, and if a client announces a literal with <c>{n}</c>.
+/// A server may send BYE at any time (RFC 5804 1.2), so the proxy may say goodbye whenever every command has its answer. The proxy cannot follow the
+/// conversation after STARTTLS, AUTHENTICATE or UNAUTHENTICATE. The same is true after a client announces a literal with <c>{n}</c> in place of <c>{n+}</c>.
 /// </summary>
 public struct SieveConversation : IConversation, IConversationSteps
 {

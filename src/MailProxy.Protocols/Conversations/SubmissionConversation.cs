@@ -7,7 +7,7 @@ namespace MailProxy.Protocols.Conversations;
 /// client  verb ... LF        after a 354: message CRLF "." CRLF        after BDAT n: n octets
 /// store   3DIGIT ("-" text LF ...) / ([SP text] LF)
 /// </code>
-/// In three cases the proxy cannot follow the conversation: after STARTTLS or AUTH, after a reply without a code, and if the client sends a message without
+/// The proxy cannot follow the conversation after STARTTLS, another AUTH, or a reply without a code. The same is true if the client sends a message without
 /// waiting for 354.
 /// </summary>
 public struct SubmissionConversation : IConversation, IConversationSteps
@@ -16,8 +16,8 @@ public struct SubmissionConversation : IConversation, IConversationSteps
     private const int Closing = 421;
     private const int MaxChunkDigits = 18;
 
-    // In SMTP, the field StoreNumber is the code of the store's reply. While the size of a chunk is read, ClientMark is the number of digits that have been
-    // read. Within a message, ClientMark is the state of MessageEnd.
+    // In SMTP, the field StoreNumber is the code of the store's reply. ClientMark has two uses. In a BDAT command, it counts the digits of the chunk's size.
+    // Within a message, it holds the state of MessageEnd, which looks for the final dot.
     private ConversationState<ClientPlace, StorePlace> _state;
 
     private enum ClientPlace : byte

@@ -20,8 +20,8 @@ public sealed class ImapCapabilities
     public bool HasLiteralPlus { get; }
 
     /// <summary>
-    /// Reads a server's list of capabilities, with or without the word CAPABILITY at its start. The list is sent to clients, so names that are not valid atoms
-    /// are left out.
+    /// Reads a server's list of capabilities, with or without the word CAPABILITY at its start. Only names that are valid atoms are kept, because the list is
+    /// passed on to clients.
     /// </summary>
     public static ImapCapabilities Parse(string text)
     {

@@ -38,7 +38,8 @@ public sealed record ImapCommand(string Tag, string Verb, ReadOnlyMemory<byte> A
         return ReadStatus.Done;
     }
 
-    // Some clients send extra spaces around the arguments. If the command has a literal, spaces at the end are kept, because they may belong to the literal.
+    // Some clients send extra spaces around the arguments. This method removes them. But if the command has a literal, spaces at the end are kept, because they
+    // may belong to the literal.
     private static ReadOnlyMemory<byte> WithoutBlanks(ReadOnlyMemory<byte> arguments)
     {
         arguments = arguments.TrimStart((byte)' ');

@@ -8,7 +8,7 @@ public static class ImapCommandReader
     /// with the whole buffer when more octets have arrived.
     /// </summary>
     /// <remarks>
-    /// The result is Malformed only after the whole invalid line has arrived. After an invalid line, <c>frame.End</c> is the position after the line's LF,
+    /// If a line is invalid, the method returns Malformed only when the whole line has arrived. <c>frame.End</c> is then the position after the line's LF,
     /// where the next command begins.
     /// </remarks>
     public static ImapReadStatus TryRead(in ReadOnlySequence<byte> buffer, ImapReadLimits limits, out ImapCommandFrame frame)
@@ -53,7 +53,7 @@ public static class ImapCommandReader
                 return ImapReadStatus.TooLong;
             }
 
-            // An empty literal has no octets that could be missing. Even so, the client waits for "+", so the result must be NeedLiteral.
+            // The client waits for "+" even before an empty literal, {0}. So the result must be NeedLiteral, although no octets of the literal are missing.
             if (reader.Remaining < header.Size || reader.Remaining == 0)
             {
                 return ImapReadStatus.NeedLiteral;
@@ -80,8 +80,7 @@ public static class ImapCommandReader
 /// command that has arrived, up to the CRLF of the last literal's header.</param>
 /// <param name="End">If the result is Done: the position after the command's last CRLF. If reading stopped at a literal: the position after the literal's
 /// header.</param>
-/// <param name="LiteralCount">The number of literal headers that have arrived. The caller sends <c>+</c> only if this number has grown since the caller's last
-/// <c>+</c>.</param>
+/// <param name="LiteralCount">The number of literal headers that have arrived. The caller uses this number to send <c>+</c> only once for each literal.</param>
 /// <param name="PendingLiteral">The size in octets of the literal at which reading stopped, or -1 if it did not stop at a literal.</param>
 /// <param name="PendingIsSynchronizing">True if reading stopped at a literal announced by <c>{n}</c>; false for <c>{n+}</c> (RFC 7888).</param>
 public readonly record struct ImapCommandFrame(
@@ -90,8 +89,10 @@ public readonly record struct ImapCommandFrame(
 /// <summary>Limits for the size of one command, in octets.</summary>
 /// <param name="Line">The maximum length of a line with its CRLF. The octets of literals are not included. RFC 7162 4 recommends 8,192 octets, but OAuth tokens
 /// need more.</param>
-/// <param name="Literal">The maximum size of a literal that is read into the buffer. If a literal is larger, the result is TooLong. The frame describes the
-/// large literal, so that APPEND can stream it.</param>
+/// <param name="Literal">
+/// The maximum size of a literal that is read into the buffer. If a literal is larger, the result is TooLong. The frame still gives the literal's position and
+/// size, so that the caller can stream the literal of an APPEND.
+/// </param>
 /// <param name="Total">The maximum size of a command, with all its literals.</param>
 public sealed record ImapReadLimits(int Line, int Literal, int Total, int Literals)
 {

@@ -2,7 +2,7 @@ namespace MailProxy.Protocols.Imap;
 
 /// <summary>
 /// Reads and writes dates (RFC 9051 9): <c>date-text = date-day "-" date-month "-" date-year</c> and <c>date-time = DQUOTE date-day-fixed "-" date-month "-"
-/// date-year SP time SP zone DQUOTE</c>. Clients write the third day of a month as <c>" 3"</c>, <c>"03"</c> or <c>"3"</c>, in dates and in date-times.
+/// date-year SP time SP zone DQUOTE</c>. In both forms, clients write a day such as the third as <c>" 3"</c>, <c>"03"</c> or <c>"3"</c>.
 /// </summary>
 public static class ImapDate
 {

@@ -7,8 +7,8 @@ internal readonly record struct ImapLiteralHeader(long Size, bool IsSynchronizin
 {
     /// <summary>
     /// Looks for a literal's header at the end of a line. Here, the result NeedMore means that the line announces no literal. The result is Malformed if the
-    /// header is invalid, for example <c>{x}</c> or a number of over 63 bits. An invalid header must be an error, because the literal's octets could otherwise
-    /// be read as commands.
+    /// header is invalid, for example <c>{x}</c> or a number of over 63 bits. If an invalid header were ignored, the literal's octets could be read as
+    /// commands.
     /// </summary>
     public static ReadStatus TryRead(in ReadOnlySequence<byte> line, out ImapLiteralHeader header)
     {

@@ -69,8 +69,8 @@ public static class ImapModifiedUtf7
     }
 
     /// <summary>
-    /// Decodes a mailbox name from a client that may not know this encoding. An ampersand that begins no valid <c>&amp;base64-</c> stands for itself. 8-bit
-    /// octets are read as UTF-8, or as Latin-1 if they are not valid UTF-8. For a correctly encoded name, the result is the same as that of
+    /// Decodes a mailbox name from a client that may not know this encoding. An ampersand stands for itself unless it begins a valid <c>&amp;base64-</c>. Any
+    /// 8-bit octets are read as UTF-8, or as Latin-1 if they are not valid UTF-8. For a correctly encoded name, the result is the same as that of
     /// <see cref="TryDecode"/>.
     /// </summary>
     public static string DecodeLoosely(ReadOnlySpan<byte> octets)

@@ -57,7 +57,7 @@ public static class ImapResponseReader
         }
     }
 
-    // Only responses with data contain literals. The free text of a status may end in "{5}" without announcing a literal.
+    // Only data responses, such as FETCH, contain literals. The free text of a status response, such as OK, may end in "{5}", but no literal follows.
     private static bool MayHoldLiterals(StringBuilder text)
     {
         var start = text.ToString(0, Math.Min(text.Length, 16));

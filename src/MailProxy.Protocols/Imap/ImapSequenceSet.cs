@@ -9,7 +9,7 @@ public sealed class ImapSequenceSet
     /// <summary>The greatest number that a set can contain. Some clients write <c>1:4294967295</c> for all messages, in place of 1:*.</summary>
     public const uint Star = uint.MaxValue;
 
-    // Stands for "*", whose value depends on the mailbox. 0 can be used as this marker, because no message has the number 0.
+    // The marker for "*", which means the largest number in the mailbox. The marker is 0, because no message has the number 0.
     private const uint Largest = 0;
 
     private readonly List<(uint First, uint Last)> _ranges;

@@ -1,8 +1,8 @@
 namespace MailProxy.Protocols.Milter;
 
 /// <summary>
-/// An MTA's offer to a milter, or the milter's choice from this offer. An offer and a choice have three parts: version, actions and steps. Each part is a
-/// big-endian number of four octets. A milter may add the names of the macros that it wants.
+/// The protocol options that an MTA offers to a milter, or that the milter chooses from this offer. The options have three parts: version, actions and steps.
+/// Each part is a big-endian number of four octets. A milter may add the names of the macros that it wants.
 /// </summary>
 /// <param name="Steps">Steps that the milter does not need to see or answer.</param>
 public readonly record struct MilterOffer(uint Version, MilterActions Actions, MilterSteps Steps)
@@ -24,7 +24,10 @@ public readonly record struct MilterOffer(uint Version, MilterActions Actions, M
         MilterPacket.Write(output, (byte)MilterCommand.Negotiate, data);
     }
 
-    /// <summary>Reads the milter's choice. Returns false for another kind of packet, an unsupported version, or a choice that was not offered.</summary>
+    /// <summary>
+    /// Reads the milter's choice. Returns false if the packet is not a negotiation or has an unsupported version. Also returns false if the milter chose
+    /// something that was not offered.
+    /// </summary>
     public static bool TryRead(in MilterPacket packet, in MilterOffer offered, out MilterOffer wanted)
     {
         wanted = default;

@@ -23,7 +23,7 @@ public enum MilterSteps : uint
 
     NoEndOfHeaders = 1 << 6,
 
-    /// <summary>The milter sees header fields but does not answer them. Each Silent flag turns off the answers to one step.</summary>
+    /// <summary>The milter sees header fields but does not answer them. The other Silent flags do the same for other steps.</summary>
     SilentHeaders = 1 << 7,
 
     NoUnknown = 1 << 8,

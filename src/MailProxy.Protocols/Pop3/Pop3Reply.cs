@@ -41,7 +41,7 @@ public sealed record Pop3Reply(Pop3ReplyKind Kind, string Text, string Code)
         }
     }
 
-    // Text in brackets is no response code if it contains a space: some servers greet with "+OK [host name] ready".
+    // If the text in brackets contains a space, it is not a response code. For example, some servers greet with "+OK [host name] ready".
     private static Pop3Reply WithCode(Pop3ReplyKind kind, string text)
     {
         var close = text.StartsWith('[') ? text.IndexOf(']', StringComparison.Ordinal) : -1;

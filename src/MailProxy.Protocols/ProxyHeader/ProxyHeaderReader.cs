@@ -33,8 +33,8 @@ public static class ProxyHeaderReader
     }
 
     /// <summary>
-    /// Returns the number of octets to receive next after <see cref="TryRead"/> has returned NeedMore. The number is at least 1, and never includes octets that
-    /// follow the header.
+    /// Call this after <see cref="TryRead"/> has returned NeedMore. Returns how many octets the caller should receive next. The number is at least 1, and never
+    /// includes octets that follow the header.
     /// </summary>
     /// <param name="seen">The octets of the header that have arrived.</param>
     public static int Missing(ReadOnlySpan<byte> seen)
@@ -44,7 +44,7 @@ public static class ProxyHeaderReader
             return ShortestText - seen.Length;
         }
 
-        // A text header can end at the next octet, so the proxy must receive one octet at a time. A binary header contains its length.
+        // A text header does not state its length, so the proxy must receive one octet at a time. A binary header states its length.
         return !IsBeginning(seen, Signature) ? 1
             : seen.Length < ProxyHeaderVersion2.FixedLength ? ProxyHeaderVersion2.FixedLength - seen.Length
             : Math.Max(1, ProxyHeaderVersion2.FixedLength + BinaryPrimitives.ReadUInt16BigEndian(seen[14..]) - seen.Length);

@@ -16,7 +16,7 @@ internal static class ProxyHeaderTlvs
     // The maximum length of a text in octets. Host names (RFC 1035 2.3.4), ALPN names (RFC 7301 3.1) and common names (RFC 5280 A) have at most 255 octets.
     private const int TextLimit = 255;
 
-    // The number of octets in PP2_TYPE_SSL before its own TLVs: the fields client (1) and verify (4).
+    // PP2_TYPE_SSL begins with the fields "client" (1 octet) and "verify" (4 octets). Nested TLVs follow these 5 octets.
     private const int SslHead = 5;
     internal const byte ClientSsl = 0x01;
     private const byte ClientCertificateConnection = 0x02;

@@ -33,7 +33,7 @@ public static class ProxyHeaderWriter
     {
         if (forwarded.IsLocal || forwarded is not { Source: { } source, Destination: { } destination })
         {
-            // The two zeros are the length of the rest, which is filled in later.
+            // The two zeros are a placeholder for the header's length field, which is filled in later.
             header.Write<byte>([Unspecified, 0, 0]);
             return;
         }

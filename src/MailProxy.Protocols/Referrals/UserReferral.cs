@@ -9,8 +9,10 @@ namespace MailProxy.Protocols.Referrals;
 /// SMTP, LMTP (Dovecot's)      550 5.2.900 &lt;user@host:port&gt;
 /// </code>
 /// </summary>
-/// <param name="User">The user's name on that server. Empty if it is the name with which the user has logged in here. Only ManageSieve referrals can leave out
-/// the name.</param>
+/// <param name="User">
+/// The user's name on the server that has the mailbox. Empty if that server uses the same name as the refused login. Only ManageSieve referrals can leave out
+/// the name.
+/// </param>
 /// <param name="Host">Host name or IP address, without brackets.</param>
 /// <param name="Port">The port; null if the store names none.</param>
 public sealed record UserReferral(string User, string Host, int? Port)
@@ -88,8 +90,8 @@ public sealed record UserReferral(string User, string Host, int? Port)
 
     private static bool TryParseHost(string text, out string host, out int? port)
     {
-        // An IPv6 address is in brackets. In POP3 the response code is also in brackets, and ends at the first "]". So the address may arrive without its "]"
-        // and its port.
+        // An IPv6 address is in brackets, as in [::1]:110. A POP3 response code ends at the first "]", which cuts off the rest. So this method may get only
+        // "[::1", without the "]" and the port.
         var end = text.StartsWith('[') ? text.IndexOf(']', StringComparison.Ordinal) : text.IndexOf(':', StringComparison.Ordinal);
         host = text.StartsWith('[') ? text[1..(end < 0 ? text.Length : end)] : end < 0 ? text : text[..end];
         port = null;

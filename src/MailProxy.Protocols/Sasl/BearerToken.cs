@@ -7,7 +7,8 @@ namespace MailProxy.Protocols.Sasl;
 public static class BearerToken
 {
     /// <summary>
-    /// The maximum length of a token or password in octets. Some providers' tokens have 4 KB. In base64, 8,192 octets fit into a line of 12,288.
+    /// The maximum length of a token or password in octets. Some providers' tokens have 4 KB. A token of 8,192 octets, encoded in base64, still fits into a
+    /// line of 12,288 octets.
     /// </summary>
     public const int Limit = 8_192;
 

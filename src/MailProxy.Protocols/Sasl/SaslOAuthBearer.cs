@@ -22,7 +22,9 @@ public sealed record SaslOAuthBearer(string AuthorizationId, string Host, int Po
     // The maximum number of keys in a message. Clients send only host, port and auth, but more keys may be defined later.
     private const int MostPairs = 16;
 
-    /// <summary>The client's answer to the server's error message (JSON). The server then ends the failed login (RFC 7628 3.2.3).</summary>
+    /// <summary>
+    /// The client sends this response after the server has reported an error in JSON. The server then ends the failed login (RFC 7628 3.2.3).
+    /// </summary>
     public static ReadOnlySpan<byte> DummyResponse => [Separator];
 
     /// <summary>

@@ -67,8 +67,8 @@ public enum ScramBinding
     None,
 
     /// <summary>
-    /// <c>y</c>: the client supports channel binding, but thinks that the server does not. If the server did offer channel binding, an attacker has removed the
-    /// offer.
+    /// <c>y</c>: the client supports channel binding, but thinks that the server does not. If a server offers channel binding and still gets <c>y</c>, an
+    /// attacker has removed the offer on its way to the client.
     /// </summary>
     NotOffered,
 

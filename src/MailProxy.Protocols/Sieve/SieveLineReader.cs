@@ -29,7 +29,8 @@ public static class SieveLineReader
     /// when more octets have arrived.
     /// </summary>
     /// <remarks>
-    /// The result is Malformed only after the whole invalid line has arrived. For a malformed line, <paramref name="end"/> is after the line's LF.
+    /// If a line is invalid, the method returns Malformed only when the whole line has arrived. <paramref name="end"/> is then the position after the line's
+    /// LF.
     /// </remarks>
     public static ReadStatus TryRead(in ReadOnlySequence<byte> buffer, SieveLimits limits, SieveLiteralForm form, out SieveLine? line, out SequencePosition end)
     {
@@ -240,7 +241,8 @@ public sealed record SieveLimits(int Octets, int Tokens)
     public static SieveLimits BeforeLogin { get; } = new(Octets: 12_288 + 64, Tokens: 8);
 
     /// <summary>
-    /// The limits for stores until the login ends. A list of all extensions has less than 1 KB, and a challenge with an error message (JSON) has a few KB.
+    /// The limits for lines that a store sends during login. A list of all Sieve extensions has less than 1 KB. A SASL challenge with an error in JSON has a
+    /// few KB.
     /// </summary>
     public static SieveLimits OfStore { get; } = new(Octets: 8_192, Tokens: 64);
 }

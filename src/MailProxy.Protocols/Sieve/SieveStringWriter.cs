@@ -16,8 +16,8 @@ public static class SieveStringWriter
     }
 
     /// <summary>
-    /// Returns the header of the literal in which a base64 text of this length is sent to a server. Returns null if the text is short enough for a quoted
-    /// string.
+    /// A long base64 text is sent to a server as a literal. Returns the literal's header, <c>{n+}</c>, for a text of this length. Returns null if the text is
+    /// short enough for a quoted string.
     /// </summary>
     public static string? LiteralHeader(int octets) =>
         octets <= QuotedLimit ? null : string.Create(CultureInfo.InvariantCulture, $"{{{octets}+}}\r\n");

@@ -129,8 +129,8 @@ public abstract class ContentReader
         return length;
     }
 
-    // Returns the number of leading octets that have no bare CR or LF and no line that begins with a dot. Checks whole SIMD vectors, which is faster than
-    // searching for each line's end.
+    // Counts the octets at the start that can be copied unchanged. The count stops before a bare CR, a bare LF, or a line that begins with a dot. Checks whole
+    // SIMD vectors, which is faster than searching for each line's end.
     private static int CountPlain(ReadOnlySpan<byte> octets)
     {
         var count = 0;

@@ -5,8 +5,8 @@ namespace MailProxy.Protocols.Smtp;
 /// </summary>
 /// <remarks>
 /// Only CRLF.CRLF ends a message (RFC 5321 2.3.8 and 4.1.1.4). Servers that also accepted LF.LF or CR.CR let attackers smuggle in a second message. A message
-/// with a bare CR or LF sets <see cref="HasBareLineEnd"/> and must be refused. The rest of such a message is read but not written, because the refusal must be
-/// the reply to the whole message.
+/// with a bare CR or LF sets <see cref="HasBareLineEnd"/> and must be refused. The server can send the refusal only after the final dot. The rest of such a
+/// message is therefore read, but not written.
 /// </remarks>
 public sealed class DotReader() : ContentReader(isDotted: true)
 {
@@ -14,8 +14,10 @@ public sealed class DotReader() : ContentReader(isDotted: true)
     public bool HasBareLineEnd => IsRefused;
 
     /// <param name="buffer">The octets that follow those of the previous call.</param>
-    /// <param name="output">Receives the content, which is at most one octet longer than the buffer. If <paramref name="output"/> is null, the content is
-    /// discarded, for example because the message is over its size limit.</param>
+    /// <param name="output">
+    /// Receives the content. One call writes at most one octet more than <paramref name="buffer"/> holds. If <paramref name="output"/> is null, the content is
+    /// discarded, for example because the message is over its size limit.
+    /// </param>
     /// <param name="consumed">The position after the final dot's CRLF if the result is Done; otherwise the end of the buffer.</param>
     public ReadStatus TryRead(in ReadOnlySequence<byte> buffer, IBufferWriter<byte>? output, out SequencePosition consumed) =>
         Read(buffer, output, out consumed);

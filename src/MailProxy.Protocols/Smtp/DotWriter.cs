@@ -4,8 +4,8 @@ namespace MailProxy.Protocols.Smtp;
 /// Writes the content of a message, and adds a dot to each line that begins with a dot (RFC 5321 4.5.2, RFC 1939 3). Each message needs a new writer.
 /// </summary>
 /// <remarks>
-/// A line begins after every LF, even after a bare one. Without the added dot, a peer that takes a bare LF for a line end could see the end of the message too
-/// early. A peer that accepts only CRLF sees an extra dot after a bare LF, but a message with a bare LF is invalid anyway.
+/// A dot after a bare LF is doubled as well. Some peers treat a bare LF as a line end, and could take a single dot after it for the end of the message. Peers
+/// that accept only CRLF keep the extra dot in the message. That is acceptable, because a message with a bare LF is invalid anyway.
 /// </remarks>
 public sealed class DotWriter
 {

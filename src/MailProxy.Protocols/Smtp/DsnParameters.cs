@@ -13,7 +13,7 @@ public static class DsnParameters
     private const int OriginalRecipientLimit = 500;
     private const int EnvelopeIdLimit = 100;
 
-    // The type of addresses that are not ASCII (RFC 6533 3).
+    // The address type in ORCPT for non-ASCII addresses (RFC 6533 3).
     private const string InternationalType = "utf-8";
 
     /// <summary>Returns NOTIFY's value in upper case. Returns null if a word is unknown or repeated, or if NEVER comes together with another word.</summary>

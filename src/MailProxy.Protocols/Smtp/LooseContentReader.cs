@@ -9,11 +9,13 @@ namespace MailProxy.Protocols.Smtp;
 /// </code>
 /// </summary>
 /// <remarks>
-/// A line with a single dot ends the message only between two CRLFs. A single dot between other line ends is part of the message, so nobody can smuggle in a
-/// second message after it.
+/// A single dot ends the message only if CRLF comes before and after it. With any other line ends, such as LF "." LF, the dot is part of the message. So nobody
+/// can smuggle in a second message after such a dot.
 /// </remarks>
-/// <param name="isDotted">True for DATA, in which a single dot ends the message and dots were added to lines. False for BDAT, in which the chunk's size tells
-/// where the message ends.</param>
+/// <param name="isDotted">
+/// True for DATA: a single dot ends the message, and the client doubles a dot at the start of a line. False for BDAT: the chunk's size tells where the message
+/// ends.
+/// </param>
 public sealed class LooseContentReader(bool isDotted) : ContentReader(isDotted)
 {
     /// <summary>
@@ -22,8 +24,9 @@ public sealed class LooseContentReader(bool isDotted) : ContentReader(isDotted)
     public bool HasMissedEnd { get; private set; }
 
     /// <param name="buffer">The octets that follow those of the previous call.</param>
-    /// <param name="output">Receives the content. The content may have twice as many octets as the buffer, plus three. If <paramref name="output"/> is null,
-    /// the content is discarded.</param>
+    /// <param name="output">
+    /// Receives the content. For a buffer of n octets, one call writes at most 2n + 3 octets. If <paramref name="output"/> is null, the content is discarded.
+    /// </param>
     /// <param name="consumed">The position after the final dot's CRLF if the result is Done; otherwise the end of the buffer.</param>
     public ReadStatus TryRead(in ReadOnlySequence<byte> buffer, IBufferWriter<byte>? output, out SequencePosition consumed) =>
         Read(buffer, output, out consumed);
@@ -51,7 +54,7 @@ public sealed class LooseContentReader(bool isDotted) : ContentReader(isDotted)
                 EndLine(isCrLf: Position == Place.AfterDotCr, output);
                 return 1;
             case Cr:
-                // Software that replaces LF by CRLF twice sends CR CR LF. A single dot before CR CR LF does not end the message.
+                // Some software converts LF to CRLF twice, and so sends CR CR LF. A single dot before CR CR LF does not end the message.
                 IsLineAfterCrLf = false;
                 return 1;
             default:

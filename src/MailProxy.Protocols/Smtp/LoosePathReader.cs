@@ -7,8 +7,8 @@ namespace MailProxy.Protocols.Smtp;
 /// </summary>
 internal static class LoosePathReader
 {
-    // The maximum length of a path in octets, as for valid paths. The local part may have over 64 octets, because the reply addresses of ticket systems and
-    // bounce addresses have long local parts.
+    // The maximum length of a path in octets, as for valid paths. The local part may have over 64 octets, because bounce addresses and ticket systems' reply
+    // addresses have long local parts.
     private const int PathLimit = 256;
 
     /// <summary>Reads what follows <c>FROM:</c> or <c>TO:</c>.</summary>
@@ -32,8 +32,8 @@ internal static class LoosePathReader
         return TryReadMailbox(path, out address) && (address.Length > 0 || kind == SmtpPathKind.Reverse) ? ReadStatus.Done : ReadStatus.Malformed;
     }
 
-    // The path ends at the first space outside quotes and brackets. The address is in the innermost brackets. Some clients send two pairs of brackets or none,
-    // a name before the address, or a semicolon after it. Returns 0 or less if there is no path.
+    // The path ends at the first space outside quotes and brackets. The address is in the innermost brackets. Some clients double the brackets or leave them
+    // out. Others put a name before the address, or a semicolon after it. Returns 0 or less if there is no path.
     private static int FindPath(ReadOnlySpan<byte> text, out ReadOnlySpan<byte> path)
     {
         path = [];
@@ -101,8 +101,8 @@ internal static class LoosePathReader
         return true;
     }
 
-    // Writes the mailbox without quotes, comments and spaces into "plain". "at" becomes the index of the last "@" outside quotes, or -1. Returns false for a
-    // control character, an open quote, or two words without a dot or "@" between them.
+    // Copies the mailbox into "plain", leaving out quotes, comments and spaces. Sets "at" to the index of the last "@" outside quotes, or to -1. Returns false
+    // for a control character or an unclosed quote. Also returns false if two words have no dot or "@" between them.
     private static bool TryUnwrap(ReadOnlySpan<byte> mailbox, Span<byte> plain, out int length, out int at)
     {
         (length, at) = (0, -1);

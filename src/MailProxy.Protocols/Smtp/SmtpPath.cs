@@ -8,8 +8,10 @@ namespace MailProxy.Protocols.Smtp;
 /// local   = atom *("." atom) / quoted                param   = keyword ["=" value]
 /// </code>
 /// </summary>
-/// <param name="Address"><c>local@domain</c> as written, but without source routes and unnecessary quotes. The address is empty for &lt;>. <c>Postmaster</c>,
-/// in upper or lower case, has no domain.</param>
+/// <param name="Address">
+/// <c>local@domain</c> as written, but without source routes and unnecessary quotes. The address is empty for &lt;>. The special recipient <c>Postmaster</c>,
+/// in upper or lower case, comes without a domain.
+/// </param>
 /// <param name="Parameters">The values of the parameters by keyword. Keywords are in upper case. A value is empty if the client gave only the keyword.</param>
 public sealed record SmtpPath(string Address, IReadOnlyDictionary<string, string> Parameters)
 {
@@ -21,9 +23,9 @@ public sealed record SmtpPath(string Address, IReadOnlyDictionary<string, string
         TryParse(argument.IsSingleSegment ? argument.FirstSpan : argument.ToArray(), kind, isLoose: false, out path);
 
     /// <summary>
-    /// Parses valid paths, and those invalid paths that devices and scripts send and Postfix accepts. Brackets may be missing or doubled, and dots may be
-    /// anywhere in the local part. Spaces, comments or quotes may be around the parts. The domain may end in a dot or be missing. Control characters are never
-    /// accepted. The resulting <see cref="Address"/> is always valid.
+    /// Parses valid paths, and also the invalid paths that Postfix accepts. Devices and scripts send such paths. Brackets may be missing or doubled, and dots
+    /// may be anywhere in the local part. Spaces, comments or quotes may be around the parts. The domain may end in a dot or be missing. Control characters are
+    /// never accepted. The resulting <see cref="Address"/> is always valid.
     /// </summary>
     public static ReadStatus TryParseLoosely(in ReadOnlySequence<byte> argument, SmtpPathKind kind, out SmtpPath? path)
     {

@@ -2,7 +2,7 @@ namespace MailProxy.Protocols.Smtp;
 
 /// <summary>
 /// Skips the trace fields at the beginning of a message (RFC 5321 4.4), and <c>Delivered-To</c>, which Postfix and Dovecot write. The message may arrive in
-/// pieces. A field is a line with all following lines that begin with a space or a tab:
+/// pieces. A field may be folded, so a line that begins with a space or a tab continues the field above it:
 /// <code>
 /// trace = *( ( "Received" / "Return-Path" / "Delivered-To" ) ":" *( any octet but LF ) LF *( ( SP / HTAB ) *( any octet but LF ) LF ) )
 /// </code>
@@ -21,7 +21,7 @@ public sealed class TraceSkipper
     {
         LineStart,
 
-        /// <summary>A field's name is being read. The octets of the name are held back, because they may belong to the rest of the message.</summary>
+        /// <summary>A field's name is being read. The name's octets are held back until it is clear whether the field is a trace field.</summary>
         Name,
 
         Trace,

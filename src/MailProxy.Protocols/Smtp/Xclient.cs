@@ -1,7 +1,7 @@
 namespace MailProxy.Protocols.Smtp;
 
 /// <summary>
-/// The argument of XCLIENT (Postfix XCLIENT_README): <c>1*(name "=" xtext)</c>. A value that the sender does not know is <c>[UNAVAILABLE]</c> or
+/// The argument of XCLIENT (Postfix XCLIENT_README): <c>1*(name "=" xtext)</c>. For an unknown value, the sender writes <c>[UNAVAILABLE]</c> or
 /// <c>[TEMPUNAVAIL]</c>. In LMTP and POP3, Dovecot adds the names SESSION and TTL.
 /// </summary>
 /// <param name="Attributes">The decoded values by name. Names are in upper case. Values that the sender does not know are left out.</param>

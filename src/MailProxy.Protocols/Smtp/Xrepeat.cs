@@ -17,8 +17,8 @@ public sealed record Xrepeat(string Attempt, IReadOnlyList<string> Mailboxes)
 
     private const int AttemptLimit = 64;
 
-    // If a command would be longer than this number of octets, the next mailbox goes into a new command. Stores read lines of up to 2,048 octets. A single
-    // mailbox may need about 800 characters, because xtext may need three characters for each octet.
+    // The rough limit for an XREPEAT command, in octets. A mailbox that does not fit goes into a new command. Stores read lines of up to 2,048 octets. A
+    // single mailbox may need about 800 characters, because xtext may need three characters for each octet.
     private const int LineLimit = 1_000;
 
     private static readonly SearchValues<char> AttemptCharacters = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.");

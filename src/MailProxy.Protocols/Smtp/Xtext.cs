@@ -2,7 +2,7 @@ namespace MailProxy.Protocols.Smtp;
 
 /// <summary>
 /// Encodes text as xtext (RFC 3461 4): <c>xtext = *( xchar / "+" 2HEXDIG )</c>. An xchar is any character from <c>!</c> to <c>~</c> except <c>+</c> and
-/// <c>=</c>. The encoded text is UTF-8.
+/// <c>=</c>. The text is converted to UTF-8 before it is encoded.
 /// </summary>
 public static class Xtext
 {

@@ -13,8 +13,8 @@ internal static class ClientIdentity
     private const int LeastTtl = 2;
 
     /// <summary>
-    /// Replaces the session's client address, which is the trusted proxy's own, by the address that the proxy sent. Returns the failure that must end the
-    /// session, or null if the session can go on. Callers must check <see cref="Sessions.SessionContext.IsTrusted"/> first.
+    /// Sets the session's client address to the address that the trusted proxy sent. Until then, the session has the proxy's own address. Returns the failure
+    /// that must end the session, or null if the session can go on. Callers must check <see cref="Sessions.SessionContext.IsTrusted"/> first.
     /// </summary>
     public static ProxyFailure? Accept(DialogueSettings settings, Xclient said)
     {
@@ -46,8 +46,8 @@ internal static class ClientIdentity
 /// <summary>
 /// The data that trusted balancers and proxies have sent about a client, apart from the client's address. Each value is null or empty if it was not sent.
 /// </summary>
-/// <param name="Peer">The address of the balancer or proxy that is connected to this node.</param>
-/// <param name="Local">The address of the balancer or proxy to which the client connected.</param>
+/// <param name="Peer">The address from which the balancer or proxy connected to this node.</param>
+/// <param name="Local">The address on which the balancer or proxy accepted the client's connection.</param>
 /// <param name="TimeToLive">The time to live that the proxy sent. Each proxy lowers it by one, which stops forwarding loops.</param>
 /// <param name="SessionId">The session's id in the log of the proxy that forwards the session.</param>
 internal sealed record ForwardedClient(IPEndPoint? Peer, IPEndPoint? Local, ForwardedTls? Tls, int? TimeToLive, string SessionId, string Helo)

@@ -23,8 +23,8 @@ public sealed class ListenerOptions
     public int Connections { get; set; } = 100_000;
 
     /// <summary>
-    /// PROXY header, version 1 or 2, at the beginning of connections, before TLS. off: connections have no header. required: every connection must have it, and
-    /// only TrustedPeers may connect. trusted: connections from TrustedPeers must have it, and other clients connect without it.
+    /// Whether connections begin with a PROXY header (version 1 or 2), which comes before TLS. off: no connection has the header. required: every connection
+    /// must have it, and only TrustedPeers may connect. trusted: connections from TrustedPeers must have it, and other clients connect without it.
     /// </summary>
     public ProxyHeaderMode ProxyHeader { get; set; } = ProxyHeaderMode.Off;
 

@@ -10,12 +10,12 @@ internal sealed class FailurePace(ILogger logger, TimeProvider time)
     // problem affects more than one user.
     private const int LinesOfOurs = 5;
 
-    // The maximum number of log lines per minute about failed TLS handshakes with clients. Each client may fail for a different reason, so clients get more
-    // lines than stores.
+    // The maximum number of log lines per minute about failed TLS handshakes with clients. This limit is higher than the limit for a store's failures, because
+    // each client may fail for a different reason.
     private const int LinesOfClients = 20;
 
-    // The maximum number of problems that are counted separately. A problem is a kind of failure together with the thing that failed. Beyond this limit, new
-    // problems of the same kind share one counter.
+    // The maximum number of problems that are counted separately. A problem is one kind of failure at one place, e.g. timeouts at one store. Beyond this limit,
+    // new problems of the same kind share one counter.
     private const int MostProblems = 1_000;
 
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
@@ -25,7 +25,7 @@ internal sealed class FailurePace(ILogger logger, TimeProvider time)
 
     /// <summary>Counts a failure. Returns true when the failure gets its own log line.</summary>
     /// <param name="about">The thing that failed, usually a store. Each thing has its own count of failures.</param>
-    /// <param name="detail">The reason for the failure. The log line with the number of failures names only the latest reason.</param>
+    /// <param name="detail">The reason for the failure. Once a minute, a log line sums up the failures. That line names only the latest reason.</param>
     public bool Takes(ProxyFailure failure, string about, string detail)
     {
         lock (_gate)
