@@ -21,9 +21,9 @@ public sealed class ProxyNode : IDisposable
     private readonly IRelayPool? _relays;
     private volatile SessionServices _services;
 
-    /// <param name="sharedSessions">Counts each user's sessions on all nodes, or is null if only sessions on this node are counted.</param>
+    /// <param name="sharedSessions">Counts each user's sessions on all nodes. If null, only the sessions on this node are counted.</param>
     /// <param name="health">The monitor that knows which stores are down. If null, the node creates its own monitor.</param>
-    /// <param name="sharedRates">Counts the messages that each user sends through all nodes, or is null if only messages through this node are counted.</param>
+    /// <param name="sharedRates">Counts the messages that each user sends through all nodes. If null, only the messages through this node are counted.</param>
     /// <param name="relays">The smarthosts to use if the settings name none. Smarthosts take mail for other domains.</param>
     public ProxyNode(
         ProxySettings settings, IMailTransport transport, IUserDirectory directory, IRouter router, ILogger<ProxyNode> logger, TimeProvider time, Random random,
@@ -65,7 +65,8 @@ public sealed class ProxyNode : IDisposable
     public IUserPresence Presence => new UserPresence(_services.Registry, _services.Activity);
 
     /// <summary>
-    /// Call this when an HTTP request of a user begins, and dispose the result when the request ends. In between, the user is not moved to another store.
+    /// Call this when an HTTP request of a user begins, and dispose the result when the request ends. The user is not moved to another store while the request
+    /// runs.
     /// </summary>
     public IDisposable Busy(string user) => _services.Activity.Count(user);
 
@@ -98,7 +99,8 @@ public sealed class ProxyNode : IDisposable
     public string? RelayNotice => _services.Smarthost?.Notice;
 
     /// <summary>
-    /// Returns the users who have a session that began when the store had only one server. Such sessions are not counted at any of the store's servers.
+    /// Sessions are counted for each server of a store. Sessions that began while the store had only one server are missing from these counts. Returns the
+    /// users of those sessions.
     /// </summary>
     public IEnumerable<string> UncountedUsersOf(string store) => _services.Registry.UncountedUsersOf(store);
 

@@ -5,8 +5,8 @@ namespace MailProxy.Proxy;
 /// <param name="Tls">
 /// The TLS settings for clients, or null if no listener offers TLS. Certificates are renewed while the node runs, so the settings are read at each handshake.
 /// </param>
-/// <param name="Master">The proxy's own account at stores with the login method <c>master</c>, or null if there is none.</param>
-/// <param name="Tokens">Signs tokens for stores with the login method <c>token</c>, or is null if no key is set.</param>
+/// <param name="Master">The proxy's own account for stores whose login method is <c>master</c>. Null if there is no such account.</param>
+/// <param name="Tokens">Signs tokens for stores whose login method is <c>token</c>. Null if no signing key is set.</param>
 public sealed record ProxySettings(
     string HostName,
     ServerTls? Tls,
@@ -25,7 +25,7 @@ public sealed record ProxySettings(
 
     public MilterOptions Milter { get; init; } = new();
 
-    /// <summary>The trusted CAs and the proxy's own account for smarthosts, which take mail for other domains.</summary>
+    /// <summary>What the proxy needs to connect to smarthosts: the trusted CAs and its own account. Smarthosts take mail for other domains.</summary>
     public RelayAccess RelayAccess { get; init; } = RelayAccess.None;
 
     /// <summary>The text between the user and the master user in a <see cref="MasterName"/>, or empty if such names are not allowed.</summary>

@@ -8,7 +8,8 @@ namespace MailProxy.Proxy.Failures;
 /// <param name="SmtpRecipient">The reply code and enhanced status that answer RCPT or DATA.</param>
 /// <param name="Text">One sentence for the user, which must not contain anything that helps an attacker.</param>
 /// <param name="Level">
-/// The log level. Refused logins and recipients have Information, and other errors of clients have Debug. Faults of this node or a store have Warning or Error.
+/// The log level. It is Information for refused logins and recipients, and Debug for other errors of clients. It is Warning or Error for faults of this node or
+/// a store.
 /// </param>
 /// <param name="Metric">The value of the tag <c>error.type</c> in metrics.</param>
 internal sealed record FailureRow(

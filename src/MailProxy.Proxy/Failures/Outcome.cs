@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Failures;
 
 /// <summary>
-/// The result of one step of a session: a value, or a failure. Every async method that awaits this struct keeps a copy of it. The struct has only two
-/// references, so that these copies are small.
+/// The result of one step of a session: a value, or a failure. Every async method that awaits this struct keeps a copy of it. To keep these copies small, the
+/// struct has only two fields, both of them references.
 /// </summary>
 internal readonly struct Outcome<T>
     where T : class

@@ -44,7 +44,7 @@ public enum ProxyFailure
     /// <summary>The store referred the user to another store, and the proxy did not follow the referral.</summary>
     StoreReferred,
 
-    /// <summary>The user's logins are paused for longer than a login may wait, usually because the mailbox is being moved.</summary>
+    /// <summary>The user's logins are paused, usually because the mailbox is being moved. The pause lasted longer than a login may wait.</summary>
     UserHeld,
 
     /// <summary>The recipient's domain is ours, but the address does not exist.</summary>

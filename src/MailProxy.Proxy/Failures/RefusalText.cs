@@ -2,7 +2,7 @@ using MailProxy.Protocols.Sieve;
 
 namespace MailProxy.Proxy.Failures;
 
-/// <summary>The directory's own text for a refused login, with the response code of the client's protocol in front.</summary>
+/// <summary>The directory can give its own text for a refused login. This class puts the protocol's response code in front of that text.</summary>
 internal static class RefusalText
 {
     /// <summary>Returns the text after <c>NO</c> or <c>-ERR</c>, or the whole reply in SMTP. If the directory gave no text, the result is null.</summary>

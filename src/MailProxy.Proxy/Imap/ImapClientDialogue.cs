@@ -35,7 +35,7 @@ internal sealed class ImapClientDialogue(ProtocolConnection wire, DialogueSettin
     {
         if (welcome.Alerts is { } alerts)
         {
-            // Each alert needs its own line. The tagged answer has room for only one response code, which contains the capabilities.
+            // Each alert needs its own line. The tagged answer has room for only one response code, and the capabilities already use it.
             Wire.Write(string.Concat(alerts.Select(static alert => $"* OK [ALERT] {alert}\r\n")));
         }
 

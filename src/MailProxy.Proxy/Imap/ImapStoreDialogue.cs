@@ -54,7 +54,7 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
             return StoreFault(null, "ID");
         }
 
-        // Most stores answer a login with a single response, which is read here. VerdictAsync reads the other responses if there are more.
+        // Read the first response to the login. Most stores send only this one. If more follow, VerdictAsync reads them.
         var read = await ReadAsync(store, cancellationToken);
         var alerts = default(List<string>);
         if (leg.UpgradeWith is null)
@@ -133,8 +133,8 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
         store.Write(text.ToString());
     }
 
-    // Returns false if the store does not offer the login method. If the store announces LOGINDISABLED (RFC 9051 6.2.3), the command LOGIN would fail, so
-    // AUTHENTICATE sends the password. Without SASL-IR, the SASL response must wait for the store's "+".
+    // Returns false if the store does not offer the login method. If the store announces LOGINDISABLED (RFC 9051 6.2.3), the password is sent with AUTHENTICATE
+    // in place of LOGIN. Without SASL-IR, the SASL response must wait for the store's "+".
     private static bool TryWriteLogin(
         ProtocolConnection store, StoreLeg leg, ImapCapabilities capabilities, out StoreSaslExchange? exchange, out string problem)
     {
@@ -231,7 +231,7 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
         }
     }
 
-    // Returns true for the last response: the tagged answer, BYE or an invalid response. The verdict is null if the response is invalid.
+    // Returns true if this response ends the command. The tagged answer, BYE and an invalid response do so. The verdict is null if the response is invalid.
     private static bool TryTakeVerdict(WireRead<ImapStoreResponse> read, string tag, out ImapResponse? verdict, out ImapCapabilities? capabilities)
     {
         verdict = read.Status == WireStatus.Done ? read.Value!.Response : null;

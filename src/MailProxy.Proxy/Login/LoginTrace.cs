@@ -12,7 +12,7 @@ internal sealed class LoginTrace
 
     private static readonly ActivitySource Source = new(SourceName);
 
-    // The phases before a client can log in, in their order.
+    // The phases that a session passes through, in this order, before the client can log in.
     private static readonly SessionPhase[] BeforeLogin = [SessionPhase.Accepting, SessionPhase.Encrypting, SessionPhase.Greeting];
 
     private readonly TimeProvider _time;
@@ -23,13 +23,14 @@ internal sealed class LoginTrace
     private LoginTrace(TimeProvider time, Activity login) => (_time, _login) = (time, login);
 
     /// <summary>
-    /// The W3C header <c>traceparent</c> for the requests that the user directory sends to other services during this login. Null after the directory has
-    /// answered.
+    /// The value of the W3C header <c>traceparent</c>. The user directory adds it to its requests to other services during this login. Null after the directory
+    /// has answered.
     /// </summary>
     public string? TraceParent => _directory?.Id;
 
     /// <summary>
-    /// Called when the client has sent its login. Returns null if the login is not traced. Most logins are not, and then this method does almost nothing.
+    /// Called when the client has sent its login. Returns null if the login is not traced. Most logins are not traced, and for them this method does almost
+    /// nothing.
     /// </summary>
     /// <param name="share">
     /// The fraction of logins to trace. This method does the sampling itself, because passing every login to the tracer's sampler costs much more.
@@ -89,7 +90,7 @@ internal sealed class LoginTrace
         Stop(_login, now);
     }
 
-    // Returns null if the span is not wanted, because the sampler chose other logins.
+    // Returns null if the tracer's sampler has decided not to record this span.
     private static Activity? Start(string name, ActivityKind kind, ActivityContext parent, DateTimeOffset at)
     {
         var activity = Source.CreateActivity(name, kind, parent);

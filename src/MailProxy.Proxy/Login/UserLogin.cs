@@ -81,14 +81,15 @@ internal sealed class UserLogin(
         (session.User, session.Mechanism) = (_user.Name, attempt.Mechanism);
         session.Transcript?.Name(_user.Name);
 
-        // After a login with a token, result.Actor is not a master user, but the user's own name as the token's issuer knows it.
+        // Normally result.Actor is a master user (an administrator who logs in as the user). After a login with a token, it is only the name under which the
+        // token's issuer knows the user.
         session.Master = result.Actor is { } actor && !attempt.IsToken ? actor.Name : null;
         return services.UserSessions.IsOff ? LoginResult.Authenticated : await CountSessionAsync();
     }
 
     /// <summary>
-    /// True if this node itself takes the messages of a submission session. It does so if the settings say so, or if the user's store has no submission
-    /// service.
+    /// True if this node itself takes the messages of a submission session. That is the case if <c>Submission:Mode</c> is <c>relay</c>, or if the user's store
+    /// has no submission service.
     /// </summary>
     public bool IsForRelay()
     {
@@ -183,8 +184,8 @@ internal sealed class UserLogin(
         var (store, addresses) = (_store!, _addresses!);
         var answer = default(Outcome<StoreWelcome>);
 
-        // If the store has several servers, the first greeting has a short time limit. Within this time, the proxies notice a frozen server, and another server
-        // takes over its users.
+        // If the store has several servers, the login's first attempt waits only briefly for the greeting. That is long enough for the proxies to notice a
+        // frozen server, and for another server to take over its users.
         var isFirstAtServer = addresses.Node.Server is not null && _serverFailedAt is null;
         var greetingLimit = isFirstAtServer && addresses.GreetingLimit > FirstGreeting ? FirstGreeting : addresses.GreetingLimit;
 
@@ -284,7 +285,7 @@ internal sealed class UserLogin(
             return false;
         }
 
-        // LiveSession reports when the session stops using the server, so the login must not report it.
+        // _serverUse counts this session as using the store's server. LiveSession now owns it and will end it, so the login must not end it as well.
         (_live, _serverUse) = (live, default);
         return true;
     }
@@ -308,7 +309,8 @@ internal sealed class UserLogin(
 
     private bool HasMoved() => services.Routing.HasMoved(User.Name, session.DirectoryHome, session.Route!);
 
-    // If the store keeps each user on one server, waits at most a second until another server takes over the user. The login then begins again.
+    // Some stores assign each user to one of their servers. For such a store, this method waits up to a second for another server to take over the user. The
+    // login then begins again.
     private async ValueTask<LoginStep> ServerFailedAsync(FailureReport report, TimeSpan patience)
     {
         if (session.Route!.Store!.Server is null || HasMoved())
@@ -332,7 +334,7 @@ internal sealed class UserLogin(
         return LoginResult.UserMoved;
     }
 
-    // If the user has moved to another store during the login, the failure at the old store does not count.
+    // If the user has moved to another store during the login, ignore the failure at the old store, and find the new store.
     private LoginStep Fail(FailureReport report)
     {
         if (HasMoved())

@@ -2,8 +2,8 @@ namespace MailProxy.Proxy.Milter;
 
 /// <summary>
 /// A message's header, with the changes that milters have made. Fields that no milter has changed stay the same, byte for byte. The <c>Received:</c> field of
-/// this server is not in <see cref="Fields"/>, and milters do not see it. When a milter inserts a field, position 0 is before the <c>Received:</c> field of
-/// this server, and position 1 is after it, as in Postfix.
+/// this server is not in <see cref="Fields"/>, and milters do not see it. But that field counts when a milter inserts a new one, as in Postfix. Position 0 is
+/// before this server's <c>Received:</c> field, and position 1 is after it.
 /// </summary>
 internal sealed class EditedHeader(List<HeaderField> fields)
 {
@@ -69,7 +69,7 @@ internal sealed class EditedHeader(List<HeaderField> fields)
         return octets.WrittenMemory;
     }
 
-    // Milters count the Received field of this server when they give a position.
+    // In a milter's position, this server's Received field counts as a field, although it is not in the list of fields.
     private void Insert(int place, HeaderField field)
     {
         var isAbove = place <= _fieldsBeforeOwn;
@@ -77,8 +77,8 @@ internal sealed class EditedHeader(List<HeaderField> fields)
         _fieldsBeforeOwn += isAbove ? 1 : 0;
     }
 
-    // The milter's index counts only fields with the given name, and begins with 1. An empty value deletes the field. If the field does not exist, it is added,
-    // as in Sendmail.
+    // The milter names a field and gives an index. Index 1 means the first field with that name. An empty value deletes the field. If the field does not exist,
+    // it is added, as in Sendmail.
     private void Change(MilterReply change, bool hasLeadingSpace)
     {
         var left = Math.Max(1, change.Index);

@@ -1,7 +1,8 @@
 namespace MailProxy.Proxy.Milter;
 
 /// <summary>
-/// A message with the changes that milters have made so far. The body is in the spool of the received message, or in the spool of a milter's new body.
+/// A message with the changes that milters have made so far. The body stays in the spool (temporary storage) in which the message was received. If a milter has
+/// replaced the body, the new body has its own spool.
 /// </summary>
 internal sealed class JudgedMessage
 {
@@ -9,7 +10,7 @@ internal sealed class JudgedMessage
     // programs that read it.
     private const int MostHeader = 1024 * 1024;
 
-    // The number of bytes that are read first, which is enough for nearly every header.
+    // The size of the first read from the message, in bytes. Nearly every header fits into this size.
     private const int FirstRead = 16 * 1024;
 
     private bool _isReplaced;

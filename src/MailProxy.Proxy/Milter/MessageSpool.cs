@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Milter;
 
 /// <summary>
-/// Keeps a message while milters check it: the beginning in memory, and the rest in a file. The file is deleted as soon as it is open, but can be used until it
-/// is closed. Nothing remains even if the process crashes. Not thread-safe.
+/// Keeps a message while milters check it: the beginning in memory, and the rest in a file. The file's name is deleted right after opening, but the open file
+/// stays usable. So no file is left behind, even if the process crashes. Not thread-safe.
 /// </summary>
 /// <param name="memory">The maximum number of bytes that are kept in memory.</param>
 /// <param name="folder">The folder for the file, or empty for the system's temporary folder.</param>

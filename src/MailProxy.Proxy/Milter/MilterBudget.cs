@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Milter;
 
 /// <summary>
-/// The time that all milters together have for one message, after the client has sent it completely. Limits for single replies are not enough, because there
-/// may be many milters and replies.
+/// The total time that the milters may take for one message. The time starts when the client has sent the whole message. Time limits for single replies are not
+/// enough, because there may be many milters and replies.
 /// </summary>
 internal sealed class MilterBudget(TimeSpan all, TimeProvider time) : IDisposable
 {

@@ -21,7 +21,7 @@ public sealed class MilterOptions
     /// <summary>How long all milters together may take for a message after its final dot. It must be shorter than Limits:RelayVerdict.</summary>
     /// <remarks>
     /// Clients wait 10 minutes for the answer to the final dot (RFC 5321 4.5.3.2.6), and the proxy answers within 9 minutes (Limits:RelayVerdict). Stores get
-    /// the message only after the milters. A store needs at least 2 minutes: one for a new connection, and one to take the message.
+    /// the message only when the milters have finished. A store needs at least 2 minutes: one for a new connection, and one to take the message.
     /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:07:00", MinimumIsExclusive = true)]
     public TimeSpan MessageTimeout { get; set; } = TimeSpan.FromMinutes(4);

@@ -23,19 +23,20 @@ public sealed class MilterServerOptions
 
     /// <summary>Timeout for connecting to the milter and negotiating the protocol.</summary>
     /// <remarks>
-    /// Milters usually run nearby, so a delay of a few seconds already means a fault. Clients wait only 10 minutes for an answer (RFC 5321 4.5.3.2.6). Each of
-    /// the three timeouts here is therefore at most 4 minutes, which leaves time for the stores.
+    /// Milters usually run nearby, so a delay of a few seconds already means a fault. Clients wait only 10 minutes for an answer (RFC 5321 4.5.3.2.6).
+    /// ConnectTimeout, CommandTimeout and ContentTimeout may therefore be at most 4 minutes each. This leaves time for the stores.
     /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:04:00", MinimumIsExclusive = true)]
     public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Timeout of each answer to a command that comes before the message's header.</summary>
+    /// <summary>How long the proxy waits for each reply of the milter before the message itself is sent, e.g. for the reply to MAIL or RCPT.</summary>
     /// <remarks>The default is the same as for Postfix's milter_command_timeout.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:04:00", MinimumIsExclusive = true)]
     public TimeSpan CommandTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Timeout of each answer to a part of the message, from its header on. The timeout starts again when the milter says that it is still working.
+    /// How long the proxy waits for each reply of the milter while the milter checks the message's header and body. The timeout starts again when the milter
+    /// says that it is still working.
     /// </summary>
     /// <remarks>The default is long, because virus scanners need a while.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:04:00", MinimumIsExclusive = true)]

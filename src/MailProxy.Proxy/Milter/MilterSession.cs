@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Milter;
 
 /// <summary>
-/// The dialogue with one milter about one SMTP transaction. The milter replies to all steps, except those that it has excluded at the beginning. Every error is
-/// thrown as a <see cref="MilterException"/>.
+/// The dialogue with one milter about one SMTP transaction. When the connection opens, the milter names the steps that it will not answer. It must reply to all
+/// other steps. Every error is thrown as a <see cref="MilterException"/>.
 /// </summary>
 internal sealed class MilterSession : IAsyncDisposable
 {
@@ -10,7 +10,8 @@ internal sealed class MilterSession : IAsyncDisposable
         | MilterActions.DeleteRecipients
         | MilterActions.ChangeHeaders | MilterActions.Quarantine | MilterActions.ChangeFrom | MilterActions.AddRecipientsWithParameters;
 
-    // Some milters want to see refused recipients, and fail if the proxy does not offer this. The proxy offers it, but shows only accepted recipients.
+    // The offer includes the option to see refused recipients, because some milters fail without this option. Even so, the proxy shows milters only accepted
+    // recipients.
     private const MilterSteps OfferedSteps = (MilterSteps)0x1F_FFFF;
 
     // A milter may make at most this many changes to one message. The limit stops a milter that sends changes without end.
@@ -142,7 +143,7 @@ internal sealed class MilterSession : IAsyncDisposable
         _steps = wanted.Steps;
     }
 
-    // If the address is null, no macros are sent.
+    // "address" is the sender or recipient for the step's macros. If it is null, no macros are sent.
     private async ValueTask<MilterVerdict> StepAsync(MilterCommand command, MilterSteps unwanted, MilterSteps silent, string? address, Action write)
     {
         if (IsDone || _steps.HasFlag(unwanted))

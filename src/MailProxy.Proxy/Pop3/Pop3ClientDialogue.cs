@@ -119,7 +119,7 @@ internal sealed class Pop3ClientDialogue(ProtocolConnection wire, DialogueSettin
         }
     }
 
-    // APOP is offered only when the client may log in. A greeting before STLS therefore usually has no text for APOP.
+    // APOP is offered only when the client may log in, which usually requires TLS. So a greeting without TLS usually has no APOP challenge.
     private bool OffersApop => _banner.Length > 0 && Settings.MayLogIn;
 
     private async ValueTask<Outcome<LoginAttempt>?> ApopAsync(byte[] argument, CancellationToken cancellationToken)
@@ -129,7 +129,7 @@ internal sealed class Pop3ClientDialogue(ProtocolConnection wire, DialogueSettin
             return await RefuseInClearAsync(cancellationToken);
         }
 
-        // The client's digest refers to a text in the greeting, so APOP is refused if the greeting had no such text.
+        // The client computes its digest from a challenge in the greeting. So APOP is refused if the greeting had no challenge.
         return CramResponse.TryParse(argument, out var response) == ReadStatus.Done && _isBannerSent
             ? (Outcome<LoginAttempt>)new LoginAttempt(response!.UserName, "", new Secret([]), SaslMechanisms.Apop)
             {

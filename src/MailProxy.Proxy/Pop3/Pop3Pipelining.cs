@@ -1,13 +1,14 @@
 namespace MailProxy.Proxy.Pop3;
 
 /// <summary>
-/// Remembers whether the POP3 server at an address accepts several commands at once (pipelining, RFC 2449 6.6). Pipelining saves a round trip in each login,
-/// but asking for it with CAPA needs a round trip. CAPA is therefore sent only if logins are frequent. From time to time CAPA is sent again, because the server
-/// may have changed.
+/// Remembers whether the POP3 server at an address accepts several commands at once (pipelining, RFC 2449 6.6). Pipelining saves a round trip in each login.
+/// But the proxy must first ask the server with CAPA, which costs a round trip. CAPA is therefore sent only if logins are frequent. From time to time CAPA is
+/// sent again, because the server may have changed.
 /// </summary>
 internal sealed class Pop3Pipelining
 {
-    // CAPA is sent at the tenth login at an address, and then at every thousandth login. So at a rarely used store, the first logins need no extra round trip.
+    // The proxy counts the logins at each server address, and sends CAPA in login 10, 1,010, 2,010 and so on. So the first logins at a rarely used store need
+    // no extra round trip.
     private const int AskEvery = 1_000;
     private const int AskFirst = 10;
 

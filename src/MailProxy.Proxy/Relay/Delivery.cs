@@ -17,10 +17,10 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     /// <summary>The transaction with the store, or null if the store was not asked yet.</summary>
     public StoreTransaction? Transaction { get; set; }
 
-    /// <summary>The reply to the client that results from the store's answer to RCPT, or null if the store was not asked yet.</summary>
+    /// <summary>The reply that the client gets to RCPT, based on the store's answer. Null if the store was not asked yet.</summary>
     public RelayReply? Reply { get; set; }
 
-    /// <summary>The reply to the client that results from the store's answer to the message, or null if there is no answer yet.</summary>
+    /// <summary>The reply that the client gets after the message, based on the store's answer. Null if the store has not answered yet.</summary>
     public RelayReply? Verdict { get; private set; }
 
     public DeliveryOutcome Outcome { get; private set; }
@@ -32,9 +32,10 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     public bool IsAccepted { get; set; }
 
     /// <summary>
-    /// The name of the mailbox's group (see <see cref="PartialDeliveries.GroupOf"/>). After a message has reached only some of its recipients, the sender
-    /// retries it for all of them. Mailboxes form a group if they already have the same partly delivered messages from this sender. Each group has a separate
-    /// transaction, which the proxy skips if the group already has the message. The name is empty if the mailbox has no partly delivered message.
+    /// The name of the mailbox's group (see <see cref="PartialDeliveries.GroupOf"/>). Groups prevent duplicates. If a message reaches only some recipients, the
+    /// sender sends it again to all of them. The proxy therefore remembers which mailboxes already have such a message. Mailboxes that have the same such
+    /// messages from this sender form a group. Each group gets its own transaction, so the proxy can skip a group that already has the message. The name is
+    /// empty if the mailbox has no such message.
     /// </summary>
     public string Group { get; init; } = "";
 
@@ -46,8 +47,8 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
 
     /// <summary>
     /// Refuses a non-ASCII mailbox name, because the store does not offer SMTPUTF8. If only the domain is non-ASCII, the refusal is temporary: the operator can
-    /// correct the directory, so the mail must not bounce. The proxy cannot convert the domain to ASCII itself. Logins use the name as it is in the directory,
-    /// so the store would keep two mailboxes for the user.
+    /// correct the directory, so the mail must not bounce. The proxy must not convert the domain to ASCII itself. If it did, mail would go to the converted
+    /// name, while logins use the directory's name. The store would then keep two mailboxes for the user.
     /// </summary>
     public void RefuseUtf8()
     {

@@ -4,7 +4,8 @@ namespace MailProxy.Proxy.Relay;
 /// <param name="options">The extensions that clients are offered. Parameters of other extensions are refused.</param>
 /// <param name="isSubmission">True if the sender is a user who has logged in.</param>
 /// <param name="hostName">
-/// This node's host name, which becomes the domain of a sender without a domain. Devices often send their reports from such an address, e.g. <c>root</c>.
+/// This node's host name. If a sender address has no domain, the host name is added as its domain. Devices often send their reports from such an address, e.g.
+/// <c>root</c>.
 /// </param>
 internal sealed class EnvelopeParser(long sizeLimit, RelayOptions options, bool isSubmission, string hostName)
 {
@@ -115,7 +116,9 @@ internal sealed record RelayEnvelope(string Sender, bool IsEightBit, bool IsInte
     /// <summary>True if the client gave BODY=BINARYMIME (RFC 3030 3). The message may then contain any bytes, and only BDAT can carry it.</summary>
     public bool IsBinary { get; init; }
 
-    /// <summary>This node's id for the message in the log, in the message's <c>Received:</c> field and in the command XREPEAT.</summary>
+    /// <summary>
+    /// The id that this node gives the message. The id appears in the log, in the message's <c>Received:</c> field and in the command XREPEAT.
+    /// </summary>
     public string Attempt { get; init; } = "";
 
     /// <summary>The checked value of RET= (RFC 3461 4.3), or null if the client did not give it.</summary>

@@ -13,13 +13,15 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
     /// <summary>The extensions that the store offers, or null if it was not asked yet.</summary>
     public SmtpExtensions? Offers { get; set; }
 
-    /// <summary>True if the connection was idle after an earlier transaction. The store may have closed it in the meantime.</summary>
+    /// <summary>True if the connection is being reused after an earlier transaction. The store may have closed the connection while it was idle.</summary>
     public bool WasUsed { get; set; }
 
     /// <summary>The time at which the connection became idle, as a timestamp of <see cref="TimeProvider"/>.</summary>
     public long IdleSince { get; set; }
 
-    /// <summary>The reply to the client if the connection is broken, or null if it works. A broken connection is not used for another transaction.</summary>
+    /// <summary>
+    /// The reply that the client gets because this connection is broken. Null if the connection works. A broken connection is not used for another transaction.
+    /// </summary>
     public RelayReply? Fault { get; private set; }
 
     /// <summary>The reason why the connection broke, for the log, or null if the connection works. The reason includes the store's name and address.</summary>

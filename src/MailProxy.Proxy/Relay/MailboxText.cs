@@ -71,7 +71,7 @@ internal static class MailboxText
         return text.Append(mailbox.AsSpan(end)).ToString();
     }
 
-    /// <summary>Returns an address from the directory for the log, shortened and without control characters.</summary>
+    /// <summary>Makes a mail address from the directory safe for the log: shortens it and replaces control characters.</summary>
     public static string ForLog(string address) =>
         string.Concat(address.Take(LogLimit).Select(static character => char.IsControl(character) ? '?' : character));
 

@@ -13,7 +13,7 @@ internal static class BearerExchange
     /// Returns the credentials in the client's message, or null if the message is invalid. With OAUTHBEARER the user name may be empty, because the token names
     /// the user.
     /// </summary>
-    /// <param name="message">The client's message after base64 decoding, which this method overwrites with zeros.</param>
+    /// <param name="message">The client's message, decoded from base64. This method overwrites the message with zeros.</param>
     public static LoginAttempt? Read(string mechanism, byte[] message, SaslExchange exchange)
     {
         var (name, token) = mechanism == "XOAUTH2" ? ReadXOAuth2(message) : ReadOAuthBearer(message);

@@ -34,7 +34,7 @@ internal static class ClientTls
         return failure;
     }
 
-    /// <summary>The log text for a client that starts TLS where the server expects a command.</summary>
+    /// <summary>The log text for a client that sends a TLS handshake when the server expects a command.</summary>
     public static string TooEarly(ListenerOptions listener) => listener.Tls == ListenerTlsMode.StartTls
         ? "it started TLS at once, but on this port TLS starts with STARTTLS"
         : "it started TLS, but this port has no TLS";

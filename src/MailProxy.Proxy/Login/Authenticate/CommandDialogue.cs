@@ -101,7 +101,7 @@ internal abstract class CommandDialogue<TCommand>(ProtocolConnection wire, Dialo
     protected abstract void Clear(TCommand command);
 
     /// <summary>Formats the reply to a refused login, without CRLF.</summary>
-    /// <param name="userText">The directory's or the store's own text with its response code, or null to use the usual text for the failure.</param>
+    /// <param name="userText">A text from the directory or the store, including its response code. Null to use the usual text for the failure.</param>
     protected abstract string Refusal(FailureRow row, string? userText);
 
     /// <summary>Formats the reply to an invalid command.</summary>
@@ -136,7 +136,7 @@ internal abstract class CommandDialogue<TCommand>(ProtocolConnection wire, Dialo
         return null;
     }
 
-    /// <summary>Saves the client's real address in the session, and sends the reply. A trusted proxy has sent this address.</summary>
+    /// <summary>Call this when a trusted proxy has sent the client's real address. Saves the address in the session, and sends the reply.</summary>
     protected ValueTask<Outcome<LoginAttempt>?> AcceptClientAsync(Xclient client, string reply, CancellationToken cancellationToken) =>
         ClientIdentity.Accept(settings, client) is { } failure
             ? new(Outcome<LoginAttempt>.Failed(failure, settings.Session.FailureDetail)) : ReplyAsync(reply, cancellationToken);

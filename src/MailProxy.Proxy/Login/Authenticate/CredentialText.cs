@@ -24,7 +24,7 @@ internal static class CredentialText
     /// <summary>True for a password of 1 to 8,192 bytes of UTF-8 without control characters.</summary>
     public static bool IsPassword(ReadOnlySpan<byte> octets) => octets.Length is > 0 and <= PasswordLimit && IsClean(octets);
 
-    // This check misses C1 control characters, which have two bytes in UTF-8. TryName finds C1 control characters in the decoded text.
+    // This check misses C1 control characters, which have two bytes in UTF-8. For user names, TryName finds them later in the decoded text.
     private static bool IsClean(ReadOnlySpan<byte> octets) =>
         octets.IndexOfAnyInRange((byte)0, (byte)0x1F) < 0 && !octets.Contains((byte)0x7F) && Utf8.IsValid(octets);
 }

@@ -41,7 +41,8 @@ internal sealed class DialogueSettings(
         | (session.Tls is { VerifiedPeerCertificate: not null } ? OfferState.HasCertificate : OfferState.None);
 
     /// <summary>
-    /// Logs a login that was refused because it came without TLS. The user name is not logged, because a command with an unencrypted password is not parsed.
+    /// Logs a login that was refused because it came without TLS. The user name is not logged, because the proxy refuses such a login command without parsing
+    /// it.
     /// </summary>
     public void LogRefusedInClear()
     {
@@ -68,6 +69,6 @@ public enum ClearTextPolicy
     /// <summary>Only clients on this machine may send a password without TLS.</summary>
     Loopback,
 
-    /// <summary>All clients may send a password without TLS, which is safe only if something in front of the proxy encrypts the connections.</summary>
+    /// <summary>All clients may send a password without TLS. This is safe only if something in front of the proxy encrypts the connections.</summary>
     Always,
 }

@@ -65,8 +65,8 @@ internal static class GssapiExchange
             return Refused(principal, $"{principal} is no person of a realm in Authentication:Kerberos:Realms");
         }
 
-        // Mail programs send their account name as the authorization identity. If this name is the principal, with or without its realm, the client is not
-        // asking to act as another user.
+        // Mail programs send their account name as the authorization identity. This name may be just the Kerberos principal, e.g. alice@EXAMPLE.ORG or alice.
+        // In that case the client is not asking to act as another user.
         var isOwn = wanted.Equals(principal, StringComparison.OrdinalIgnoreCase) || wanted.Equals(principal.Split('@')[0], StringComparison.OrdinalIgnoreCase);
         return new LoginAttempt(user, isOwn ? "" : wanted, new Secret([]), Mechanism) { Proof = new VerifiedProof("Kerberos ticket") };
     }

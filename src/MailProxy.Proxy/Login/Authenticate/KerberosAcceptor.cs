@@ -4,7 +4,8 @@ namespace MailProxy.Proxy.Login.Authenticate;
 
 /// <summary>Sets the keytab with which clients' Kerberos tickets are checked, and maps Kerberos principals to user names.</summary>
 /// <param name="realms">
-/// The accepted realms. Each entry is <c>REALM</c>, or <c>REALM=domain</c> if the users' mail domain is not the realm in lower case.
+/// The accepted realms. Each entry is <c>REALM=domain</c>, which names the mail domain of the realm's users, or only <c>REALM</c>. Without a domain, the realm
+/// in lower case is the mail domain.
 /// </param>
 public sealed class KerberosAcceptor(IEnumerable<string> realms)
 {

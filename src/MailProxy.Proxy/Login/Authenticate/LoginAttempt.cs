@@ -4,7 +4,7 @@ namespace MailProxy.Proxy.Login.Authenticate;
 /// The name of the user who logs in: up to 255 bytes of UTF-8 without control characters. The name may be empty only with OAUTHBEARER, where the token names
 /// the user.
 /// </param>
-/// <param name="AuthorizationId">The user that the client wants to act as, or empty if it is the user who logs in.</param>
+/// <param name="AuthorizationId">The user that the client wants to act as. Empty if the client does not ask to act as another user.</param>
 /// <param name="Secret">The password or token, which is cleared after the login. The secret is empty if the client sent a <see cref="Proof"/>.</param>
 /// <param name="Mechanism">The SASL mechanism in upper case, such as <c>PLAIN</c>. <c>USER</c> stands for the commands USER and PASS of POP3.</param>
 internal sealed record LoginAttempt(string AuthenticationId, string AuthorizationId, Secret Secret, string Mechanism) : IDisposable

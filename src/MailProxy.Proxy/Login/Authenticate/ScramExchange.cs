@@ -3,8 +3,8 @@ using System.Security.Cryptography;
 namespace MailProxy.Proxy.Login.Authenticate;
 
 /// <summary>
-/// The server side of SCRAM (RFC 5802, RFC 7677). The directory checks the client's proof. The client gets a salt even for an unknown user, so that it cannot
-/// find out which users exist.
+/// The server side of SCRAM (RFC 5802, RFC 7677). The directory checks the client's proof. The client gets a salt even for an unknown user, so the client
+/// cannot find out which users exist.
 /// </summary>
 internal sealed class ScramExchange(SaslExchange exchange, DialogueSettings settings, string mechanism)
 {

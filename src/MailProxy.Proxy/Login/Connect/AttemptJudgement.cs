@@ -3,7 +3,8 @@ namespace MailProxy.Proxy.Login.Connect;
 internal static class AttemptJudgement
 {
     /// <summary>
-    /// Judges a store's address by the result of a login. Returns true if the address works, false if it does not, and null if the result does not show it.
+    /// Judges a store's address by the result of a login. Returns true if the address works, false if it does not, and null if the result says nothing about
+    /// the address.
     /// </summary>
     public static bool? IsWell(ProxyFailure? failure, bool isGreeted) => failure switch
     {

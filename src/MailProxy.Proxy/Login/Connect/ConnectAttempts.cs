@@ -4,7 +4,7 @@ namespace MailProxy.Proxy.Login.Connect;
 /// The addresses of a store, in the order in which one session tries them. Each address gets a part of the time in <c>Limits:StoreConnect</c>, so that an
 /// address that never answers leaves time for the others.
 /// </summary>
-/// <param name="candidates">The addresses to try, the best first, or none if all are down.</param>
+/// <param name="candidates">The addresses to try, with the best one first. The list is empty if all addresses are down.</param>
 /// <param name="key">
 /// The user's name, or the session's id if the session serves several users. The health monitor uses this key to recognise logins of the same user.
 /// </param>
@@ -14,10 +14,12 @@ internal sealed class ConnectAttempts(
     StoreHealthMonitor? health)
     : ISlowPhaseWatcher
 {
-    // The minimum time for one address of a store. A round trip around the world takes 0.3 s, and a lost first packet is sent again after 1 s (RFC 6298 2).
+    // An attempt to connect to one address of a store gets at least this much time. A round trip around the world takes 0.3 s, and a lost first packet is sent
+    // again after 1 s (RFC 6298 2).
     private static readonly TimeSpan LeastShare = TimeSpan.FromSeconds(1.5);
 
-    // If a server sends no greeting within this time, the proxy tests it. If the test fails, another server with the same mailboxes soon serves the users.
+    // If a server sends no greeting within this time, the proxy tests the server. If the test fails, the server's users soon go to another server with the same
+    // mailboxes.
     private static readonly TimeSpan SilentServer = TimeSpan.FromSeconds(1);
 
     private readonly long _begun = time.GetTimestamp();
@@ -43,7 +45,7 @@ internal sealed class ConnectAttempts(
     /// <summary>The action to run when the server sends no greeting for a second, or null if the store has no other server.</summary>
     public Action? ServerIsSlow { get; set; }
 
-    /// <summary>The time limit for the greeting, which is shorter if there are more addresses to try.</summary>
+    /// <summary>The time limit for the store's greeting. The limit is shorter while other addresses remain to be tried.</summary>
     public TimeSpan GreetingLimit => HasMore ? Share(1, time.GetTimestamp()) : limits.StoreGreeting;
 
     /// <summary>Returns the next address to try, or null if there are no more.</summary>
@@ -53,7 +55,9 @@ internal sealed class ConnectAttempts(
         return Endpoint = HasMore ? candidates[_next++].For(port.Service) : null;
     }
 
-    /// <summary>Starts the time limit of the next step at this address, e.g. of connecting. Each step gets a part of <c>Limits:StoreConnect</c>.</summary>
+    /// <summary>
+    /// Starts the timer for the next step at this address, e.g. for connecting. Each step gets a part of the time in <c>Limits:StoreConnect</c>.
+    /// </summary>
     /// <param name="steps">The number of steps that are left at this address, including the next one.</param>
     public PhaseLimit Limit(int steps, out TimeSpan share)
     {

@@ -6,7 +6,7 @@ internal sealed record StoreConnection(ConnectionContext Connection, TlsClientSe
 {
     /// <summary>
     /// Adds the store's name and address to a failure, and the TLS error if there is one. A TLS error can also come after the handshake, because some stores
-    /// reject the proxy's certificate only then.
+    /// first complete the handshake and then reject the proxy's certificate.
     /// </summary>
     public FailureReport Blame(StoreNode node, FailureReport report) => report with
     {

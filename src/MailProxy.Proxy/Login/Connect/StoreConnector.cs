@@ -3,7 +3,7 @@ using MailProxy.Transport;
 namespace MailProxy.Proxy.Login.Connect;
 
 /// <summary>Connects to a store: tries the store's addresses in turn, and tells the health monitor which of them fail.</summary>
-/// <param name="own">The addresses that this node listens on, which must not be used as a store.</param>
+/// <param name="own">The addresses that this node listens on. The node must never connect to one of them as if it were a store.</param>
 /// <param name="health">The health monitor. If it is null, failures are not reported, and every address counts as working.</param>
 internal sealed class StoreConnector(
     IMailTransport transport, StoreTlsIdentity tls, OwnListeners own, LimitOptions limits, StoreHealthMonitor? health, TimeProvider time)
@@ -12,7 +12,7 @@ internal sealed class StoreConnector(
     public StoreHealthMonitor? Health => health;
 
     /// <summary>Returns the addresses of a store in the order in which to try them. Fails when the store has no port for the protocol.</summary>
-    /// <param name="key">The user's name or the session's id, which determines the address to try first (see <see cref="CandidateOrder"/>).</param>
+    /// <param name="key">The user's name or the session's id. This key determines which address is tried first (see <see cref="CandidateOrder"/>).</param>
     public Outcome<ConnectAttempts> Begin(StoreNode node, MailProtocol protocol, string key, SessionDeadline deadline) =>
         TryFindPort(node, protocol, out var port, out _)
         ? new ConnectAttempts(node, port, CandidateOrder.ForLogin(node, port.Service, key), key, limits, deadline, time, health)
@@ -30,7 +30,7 @@ internal sealed class StoreConnector(
             _ => (StoreService.Lmtp, StoreService.Lmtp),
         };
 
-        // If the store uses TLS, a port with implicit TLS saves two round trips.
+        // If the store uses TLS, prefer a port with implicit TLS. It needs two round trips fewer than STARTTLS.
         if (node.Tls != StoreTlsMode.None && secure != plain && node.Ports.TryGetValue(secure, out number))
         {
             port = new(secure, true);
@@ -62,7 +62,8 @@ internal sealed class StoreConnector(
             {
                 if (own.Contains(resolved.Value[i]))
                 {
-                    // This error comes from the configuration. The address is not marked as down, because no probe could ever mark it as working again.
+                    // The store's address is one of this node's own, which is an error in the configuration. The address is not marked as down, because no
+                    // health probe could ever clear that mark.
                     outcome = Failed<StoreConnection>(attempts, ProxyFailure.StoreUnreachable, resolved.Value[i], "this node listens on that address itself");
                     isItsFault = false;
                     break;

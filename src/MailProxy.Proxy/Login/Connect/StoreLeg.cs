@@ -5,8 +5,8 @@ namespace MailProxy.Proxy.Login.Connect;
 /// <param name="UpgradeWith">The TLS settings if the session must start with STARTTLS or STLS, otherwise null.</param>
 /// <param name="Client">The client's address, which the store learns only over TLS.</param>
 /// <param name="ProxyTtl">
-/// A time to live that stops forwarding loops. Each proxy that forwards the session lowers it by 1, and refuses the session if it is below 2. The number is 5
-/// if no proxy is in front of this node.
+/// A time to live that stops forwarding loops. Each proxy that forwards the session lowers the number by 1. A proxy that receives a number below 2 refuses the
+/// session. The number is 5 if no proxy is in front of this node.
 /// </param>
 /// <param name="Attempts">Tracks the connection attempts. Call its method <c>Greeted</c> when the store has sent its greeting. Null in health probes.</param>
 internal sealed record StoreLeg(

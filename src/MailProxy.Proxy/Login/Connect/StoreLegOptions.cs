@@ -3,14 +3,15 @@ namespace MailProxy.Proxy.Login.Connect;
 public class StoreLegOptions
 {
     /// <summary>
-    /// How the proxy logs in at a store. The meta key login of the store's Consul service has precedence. external: with its client certificate (SASL
-    /// EXTERNAL). token: with a token that it signs for this login (OAUTHBEARER). master: with its own account (SASL PLAIN). password: with the client's
-    /// password. bearer: with the client's OAuth token.
+    /// How the proxy logs in at a store. external: with the proxy's client certificate (SASL EXTERNAL). token: with a token that the proxy signs for this login
+    /// (OAUTHBEARER). master: with the proxy's own account (SASL PLAIN). password: with the client's password. bearer: with the client's OAuth token. A store
+    /// can override this setting in its Consul service, with the meta key named login.
     /// </summary>
     public StoreLoginMethod Login { get; set; } = StoreLoginMethod.External;
 
     /// <summary>
-    /// Encryption of the connection if the directory names a user's store by an address that belongs to no known store: none, starttls or implicit.
+    /// The directory may send a user to an address that belongs to no known store. This setting says how connections to such an address are encrypted: none,
+    /// starttls or implicit.
     /// </summary>
     public StoreTlsMode AddressTls { get; set; } = StoreTlsMode.StartTls;
 
@@ -32,13 +33,14 @@ public class StoreLegOptions
     public string TokenIssuer { get; set; } = "mailproxy";
 
     /// <summary>
-    /// Tell stores the client's address and the session id by IMAP ID or XCLIENT, if the stores accept them. They are sent only over TLS, except in a PROXY
-    /// header.
+    /// Tell stores the client's address and the session id by IMAP ID or XCLIENT, if the store accepts the command. These commands are sent only over TLS. A
+    /// PROXY header carries the client's address even without TLS.
     /// </summary>
     public bool TellClientAddress { get; set; } = true;
 
     /// <summary>
-    /// Sieve extensions that ManageSieve clients see before login, separated by spaces. When a store has listed its own extensions, clients see those.
+    /// Sieve extensions that ManageSieve clients see before login, separated by spaces. Once a store has told the proxy its extensions, clients see the store's
+    /// list instead.
     /// </summary>
     /// <remarks>
     /// Some mail programs cannot edit Sieve scripts if the server lists no extensions. By default, clients see the extensions that both Dovecot and Cyrus know.

@@ -17,7 +17,8 @@ public sealed class StoreTlsIdentity(X509Certificate2Collection? authorities, X5
     public X509Certificate2? ClientCertificate => _files.ClientCertificate;
 
     /// <summary>
-    /// Returns the TLS settings for a host. The object is cached until the certificates change, because the transport keeps one TLS context for each object.
+    /// Returns the TLS settings for a host. The same settings object is returned until the certificates change, because the transport keeps a separate TLS
+    /// context for each settings object.
     /// </summary>
     public TlsClientSettings SettingsFor(string host)
     {

@@ -75,6 +75,6 @@ public static class RouteInspection
 
 /// <param name="Address">The host and port.</param>
 /// <param name="Weight">The address's share of the store's users, or 0 if the address is used only when no other address works.</param>
-/// <param name="IsOut">True if sessions must not use the address, because its checks are critical or it is in maintenance.</param>
+/// <param name="IsOut">True if sessions must not use the address, because its health checks in Consul are critical or it is in maintenance.</param>
 /// <param name="Detail">The problem of the address, or empty if there is none.</param>
 public sealed record AddressLook(string Address, int Weight, bool IsOut, string Detail);

@@ -9,23 +9,23 @@ namespace MailProxy.Proxy.Login.Route;
 /// <param name="Tls">TLS to the store: <c>none</c>, <c>starttls</c> or <c>implicit</c>.</param>
 /// <param name="Login">The method by which the proxy logs in at the store, or <c>lmtp</c> if it delivers mail there.</param>
 /// <param name="Addresses">
-/// All addresses of the store, as Consul and the configuration know them. The list begins with the address that the user's session would try first. The list
-/// does not show problems that only one node has found: see /readyz?verbose of that node.
+/// All addresses of the store, as Consul and the configuration know them. The list begins with the address that the user's session would try first. A problem
+/// that only one proxy node has found is not in the list. That node shows the problem at /readyz?verbose.
 /// </param>
 /// <param name="Problem">One sentence about why the user cannot be served, or null if there is no problem.</param>
 public sealed record RouteReport(
     string User, string Protocol, string? Home, IReadOnlyList<RuleLook> Rules, RouteOutcome Outcome, string Detail,
     string? Store, string? State, string? Dial, string? Tls, string? Login, IReadOnlyList<AddressLook> Addresses, string? Problem)
 {
-    /// <summary>The one server of the store that serves the user, or null if all of the store's servers can serve the user.</summary>
+    /// <summary>The server to which the user is assigned within the store. Null if any of the store's servers may serve the user.</summary>
     public string? Server { get; init; }
 
     /// <summary>The id of the move that keeps the user on hold, or null if there is none.</summary>
     public string? Move { get; init; }
 
     /// <summary>
-    /// The user's "place". A store's users are divided into 4,096 groups, called places, and the place determines the user's server. Null if any server may
-    /// serve the user.
+    /// A store's users are divided into 4,096 groups, called places. This is the number of the user's place, which determines the user's server. Null if any
+    /// server may serve the user.
     /// </summary>
     public int? Place { get; init; }
 }

@@ -25,7 +25,8 @@ internal sealed class StoreAddressing(IRouter router, StoreLegOptions options)
     }
 
     /// <summary>
-    /// If the route leads to an address that belongs to no known store, adds a store with this address to the route. Returns other routes unchanged.
+    /// A route may lead to an address that belongs to no known store. This method then treats the address as a separate store, and returns a route to it. Other
+    /// routes are returned unchanged.
     /// </summary>
     public RouteDecision Complete(RouteDecision decision, DirectoryUser user, string? home, MailProtocol protocol) =>
         decision is { Outcome: RouteOutcome.NoRoute, Reason: RouteReason.DirectoryHome } && decision.StoreId == home
@@ -59,8 +60,8 @@ internal sealed class StoreAddressing(IRouter router, StoreLegOptions options)
             (address, tls: options.AddressTls));
     }
 
-    // Finds the store for incoming mail. Only the host is compared, because the directory names the port for SMTP, and stores receive mail by LMTP on another
-    // port. Returns null if no store has this host, or if several have it.
+    // Finds the store for incoming mail. The ports are not compared: the directory names an SMTP port, but stores receive mail on their LMTP port. Returns null
+    // if no store has this host, or if several have it.
     private static string? HostOnly(IReadOnlyCollection<StoreNode> stores, StoreAddress address) =>
         stores.Where(store => store.Candidates.Any(candidate => candidate.Address.Equals(address.Host, StringComparison.OrdinalIgnoreCase))).Take(2)
             .ToArray() is [var only] ? only.Id : null;

@@ -32,5 +32,7 @@ internal static class StoreInspection
 /// <param name="DownSince">
 /// The time at which this node found the address to be down, or null if it is not down. Sessions do not use an address that is down.
 /// </param>
-/// <param name="IsOut">True if sessions must not use the address, because its checks are critical or an operator has taken it out.</param>
+/// <param name="IsOut">
+/// True if sessions must not use the address, because its health checks in Consul are critical or an operator has taken it out of service.
+/// </param>
 public sealed record StoreAddressLook(string Address, string? Problem, DateTimeOffset? DownSince, bool IsOut);

@@ -7,7 +7,7 @@ internal sealed class StoreCredential : IDisposable
 
     private StoreCredential(StoreLoginMethod method, Secret secret, Secret? own) => (Method, Secret, _own) = (method, secret, own);
 
-    /// <summary>The login method, which is never <see cref="StoreLoginMethod.Password"/> if the secret is a token.</summary>
+    /// <summary>The login method. If the secret is a token, the method is never <see cref="StoreLoginMethod.Password"/>.</summary>
     public StoreLoginMethod Method { get; }
 
     public Secret Secret { get; }
@@ -16,7 +16,7 @@ internal sealed class StoreCredential : IDisposable
     /// Chooses the login method and secret for a store. Fails if the store's Consul service names an unknown method, or if neither the proxy nor the client has
     /// a secret for the method. After a failure, the client is told to try again later, and the log tells operators what to configure.
     /// </summary>
-    /// <param name="master">The master user whose password the client sent, or null if the client sent the user's own password.</param>
+    /// <param name="master">The master user (an administrator who logs in as the user). Null if the client sent the user's own password.</param>
     public static Outcome<StoreCredential> For(
         StoreNode node, DirectoryUser user, string? master, LoginAttempt attempt, ProxySettings settings, string protocol, ulong sessionNumber)
     {
@@ -46,8 +46,8 @@ internal sealed class StoreCredential : IDisposable
     private static Outcome<StoreCredential> OfClient(
         StoreNode node, StoreLoginMethod method, DirectoryUser user, string? master, LoginAttempt attempt)
     {
-        // The directory can supply a secret for the store that replaces the client's password or token. For the method Bearer, this secret must be a valid
-        // token.
+        // The directory can supply a secret for the login at the store. The proxy then sends this secret in place of the client's password or token. For the
+        // method Bearer, this secret must be a valid token.
         if (user.Login?.Secret is { } rewritten)
         {
             var own = rewritten.Open(attempt.Secret);

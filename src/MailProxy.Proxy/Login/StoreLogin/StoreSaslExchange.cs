@@ -35,7 +35,9 @@ internal sealed class StoreSaslExchange
     /// <summary>The status from the store's JSON error as a text for the log, e.g. " (invalid_token)", or empty if there is no error.</summary>
     public string Error { get; private set; } = "";
 
-    /// <summary>Returns the SASL mechanism for a login method, or null if the store offers no mechanism for the client's token.</summary>
+    /// <summary>
+    /// Returns the SASL mechanism for a login method. Returns null if the method is Bearer, but the store offers neither OAUTHBEARER nor XOAUTH2.
+    /// </summary>
     public static string? MechanismOf(StoreLoginMethod method, Func<string, bool> isOffered) => method switch
     {
         StoreLoginMethod.External => "EXTERNAL",
@@ -70,7 +72,8 @@ internal sealed class StoreSaslExchange
     };
 
     /// <summary>
-    /// Writes the answer to the store's challenge, without CRLF. The answer is the next message, or the text that ends the exchange if all messages were sent.
+    /// Writes the answer to the store's challenge, without CRLF. The answer is the proxy's next SASL message. If no message is left, the answer is the text
+    /// that ends the exchange.
     /// </summary>
     public ProtocolConnection Answer(ProtocolConnection store, string challenge)
     {
@@ -151,7 +154,7 @@ internal sealed class StoreSaslExchange
         }
         catch (JsonException)
         {
-            // A challenge that is not JSON does no harm, because the store's final answer decides.
+            // A challenge that is not JSON can be ignored. The store's final answer says whether the login succeeded.
         }
     }
 }
