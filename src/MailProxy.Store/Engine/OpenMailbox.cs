@@ -156,7 +156,7 @@ internal sealed class OpenMailbox : IMailbox
         }
     }
 
-    // Submits a change. The user stays in memory until the change is done, even if the session closes the mailbox earlier.
+    // Submits a change. The user's state stays in memory until the change is done, even if the session closes the mailbox earlier.
     private async Task<T> SubmitAsync<T>(Func<CommitGroup, T> change, CancellationToken cancellationToken, List<MessageDraft>? drafts = null)
     {
         ObjectDisposedException.ThrowIf(_disposed != 0, this);

@@ -89,7 +89,8 @@ internal sealed class StoreBase : IDisposable
 
     private StoreDatabase OpenDatabase()
     {
-        // A store with mail but without a database must not start. The recovery would compare the mail with a new, empty database, and delete all of it.
+        // A store with mail but without a database must not start. The crash recovery would find none of the messages in the new, empty database, and would
+        // delete them all.
         if (Engine is EngineKind.Hashed or EngineKind.Maildir && !RocksDatabase.Exists(Folders.Database)
             && Directory.EnumerateFileSystemEntries(Folders.Messages).Any())
         {

@@ -1,6 +1,8 @@
 namespace MailProxy.Store.Engine;
 
-/// <summary>Statistics of an engine since it was opened. The counters are read one after the other, so they do not always match exactly.</summary>
+/// <summary>
+/// Statistics of an engine since it was opened. The counters are read one after the other, so two of them may be from slightly different moments.
+/// </summary>
 public sealed class StoreCounters
 {
     private long _changes;

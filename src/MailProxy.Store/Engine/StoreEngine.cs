@@ -58,7 +58,7 @@ public sealed class StoreEngine : IStoreEngine
 
     public UserSessions Sessions => _parts.Sessions;
 
-    /// <summary>Completes when the store accepts no more changes, and a restart can help.</summary>
+    /// <summary>Completes when the store has stopped accepting changes because of a failure that a restart can fix.</summary>
     public Task MustRestart => field ??= Task.WhenAny(_parts.Committer.MustRestart, ReportLossAsync());
 
     internal UserMoves Moves { get; }
@@ -84,7 +84,7 @@ public sealed class StoreEngine : IStoreEngine
     /// </summary>
     public string? Examine()
     {
-        // A store that gets no changes would not notice by itself that the disk has room again.
+        // The store notices free disk space when it tries to write a change. This call covers the case in which no changes arrive.
         _parts.Committer.CheckRoom();
         try
         {

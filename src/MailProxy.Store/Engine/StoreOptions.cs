@@ -15,19 +15,20 @@ public sealed class StoreOptions
     public string Data { get; set; } = "";
 
     /// <summary>
-    /// How a new data folder keeps mail. heap: appended to large files. hashed: a file for each message. database: in PostgreSQL. maildir: like hashed, and as
-    /// Maildirs that Dovecot can read. auto: heap. A folder with mail keeps its engine until `mailproxy store convert` changes it.
+    /// Storage format for a new data folder. heap: messages are appended to large files. hashed: each message has its own file. database: messages are in
+    /// PostgreSQL. maildir: like hashed, but the mail also appears in Maildirs that Dovecot can read. auto: the same as heap. A folder that already has mail
+    /// keeps its engine until `mailproxy store convert` changes it.
     /// </summary>
     public EngineKind Engine { get; set; }
 
     /// <summary>
-    /// What messages share on the disk. delivery: a message with several recipients, and its copies, are stored once. content: equal bodies of different
+    /// Which duplicate data are stored only once. delivery: a message is stored once for all its recipients and copies. content: equal bodies of different
     /// deliveries are also stored once. parts: equal attachments are also stored once, and everything is decoded and compressed. The values content and parts
     /// need the engine heap or database.
     /// </summary>
     public SingleInstance SingleInstance { get; set; }
 
-    /// <summary>When the engine heap reclaims the disk space of deleted mail.</summary>
+    /// <summary>Settings that decide when the disk space of deleted mail is reclaimed. They apply if Engine is heap.</summary>
     public HeapOptions Heap { get; set; } = new();
 
     /// <summary>Connection to PostgreSQL for the engine database.</summary>
@@ -67,7 +68,7 @@ public sealed class StoreOptions
     [Range(1, 256)]
     public int SyncThreads { get; set; } = 16;
 
-    /// <summary>Maximum number of messages whose data stay in memory although nobody has their mailbox open. Each message takes about 100 bytes.</summary>
+    /// <summary>Maximum number of messages whose metadata stay cached in memory after their mailboxes are closed. Each message takes about 100 bytes.</summary>
     [Range(0, double.PositiveInfinity)]
     public int MaxIdleEntries { get; set; } = 500_000;
 
@@ -119,7 +120,10 @@ public sealed class StoreOptions
         return copy;
     }
 
-    /// <summary>Returns a text that names a setting which the engine does not support, and how to fix it. Returns null if there is no such setting.</summary>
+    /// <summary>
+    /// Checks that the engine supports all settings. Returns null if it does. Otherwise, returns a text that names the unsupported setting and says how to fix
+    /// it.
+    /// </summary>
     internal string? ProblemWith(EngineKind engine) => engine switch
     {
         EngineKind.Database when Database.FindProblem() is { } problem => $"{nameof(Database)}:{problem}",
@@ -129,7 +133,7 @@ public sealed class StoreOptions
     };
 }
 
-/// <summary>What messages share on the disk. Each setting includes the ones before it.</summary>
+/// <summary>Which duplicate data are stored only once. Each value includes the ones before it.</summary>
 public enum SingleInstance
 {
     /// <summary>A message is stored once for all recipients of a delivery, and for all its copies.</summary>

@@ -89,7 +89,8 @@ internal sealed class StoreParts : IDisposable
             }
         }
 
-        // The message is looked up again after its content was opened. If it still exists, the background cleanup will not remove the content while it is open.
+        // The message may have been expunged while its content was being opened, so it is looked up again. If the message still exists, the stream is safe to
+        // use: the background cleanup does not remove content that is open.
         if (mailbox.Find(uid, Database) is not null)
         {
             return content ?? throw new StoreFaultException("The store failed while opening a message: its content is missing.");
@@ -99,7 +100,7 @@ internal sealed class StoreParts : IDisposable
         return null;
     }
 
-    /// <summary>Submits a change of a user, and keeps the user in memory until the change is done.</summary>
+    /// <summary>Submits a change to a user's data, and keeps the user's state in memory until the change is done.</summary>
     /// <exception cref="StoreFaultException">The change failed and left nothing behind.</exception>
     public async Task<T> ChangeUserAsync<T>(string user, Func<CommitGroup, UserState, T> change, CancellationToken cancellationToken)
     {

@@ -73,7 +73,7 @@ internal sealed class UserMail(StoreParts parts, string user) : IUserMail
     public IMailbox? OpenForAppend(string name) => Open(name, parts.Loaded.Hold);
 
     // Some mailboxes of a new user have a special use, such as Sent. If the user deletes Sent and creates it again, the new mailbox gets the same special use,
-    // unless another mailbox has it.
+    // unless another mailbox has taken that special use.
     private static SpecialUse UseOf(string name, MailboxNode node, HashSet<SpecialUse> given) =>
         node.SpecialUse == SpecialUse.None && node.Mailbox is not null && ChangeNames.InitialUseOf(name) is var use && !given.Contains(use)
             ? use : node.SpecialUse;

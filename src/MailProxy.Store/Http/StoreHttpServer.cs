@@ -32,8 +32,8 @@ public sealed class StoreHttpServer : IAsyncDisposable
 
     /// <param name="endPoint">The address to listen on. Port 0 means any free port.</param>
     /// <param name="storeId">This store's id, which responses contain.</param>
-    /// <param name="tls">The store's certificate and the proxies' CAs, or null for clear text, which <see cref="StoreAccess"/> must allow.</param>
-    /// <param name="moves">Moves between stores, or null if this store takes no part in moves. The server does not dispose this object.</param>
+    /// <param name="tls">The store's certificate and the proxies' CAs. Null means clear text, which works only if <see cref="StoreAccess"/> allows it.</param>
+    /// <param name="moves">Runs the moves of users between stores. Null if this store takes no part in moves. The server does not dispose this object.</param>
     public StoreHttpServer(
         IPEndPoint endPoint, string storeId, IStoreEngine engine, StoreAccess access, ServerTls? tls, ILoggerFactory loggers, StoreMoves? moves = null)
     {

@@ -52,7 +52,7 @@ public sealed class ImapServer(IStoreEngine engine, StoreAccess access, ImapServ
         }
     }
 
-    // Sends a BYE. In the middle of a literal, the client would take the BYE for content, so the connection is closed without a BYE.
+    // Sends a BYE, unless a literal is only partly sent. The client would then take the BYE for part of the literal, so the connection is just closed.
     private static async ValueTask SayGoodbyeAsync(ImapConnection client, string text)
     {
         if (client.IsMidLiteral || client.Disconnected.IsCancellationRequested)

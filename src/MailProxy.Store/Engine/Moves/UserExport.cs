@@ -3,7 +3,7 @@ namespace MailProxy.Store.Engine.Moves;
 /// <summary>Reads a user's mail for another store, even while this store does not serve the user.</summary>
 internal sealed class UserExport(StoreParts parts, string user)
 {
-    /// <summary>The maximum number of messages in a page. A page does not have the messages' content, and takes a few hundred kilobytes.</summary>
+    /// <summary>The maximum number of messages in a page. A page takes a few hundred kilobytes, because it leaves out the messages' content.</summary>
     public const int PageMessages = 256;
 
     // The maximum number of entries in a page of recent deliveries. Each entry takes about 70 octets in JSON.
@@ -12,8 +12,8 @@ internal sealed class UserExport(StoreParts parts, string user)
     /// <summary>Reads the user's mailbox names and their counters.</summary>
     public ExportHead Head(string move, string store)
     {
-        // The hold (a pause in serving the user) is read before the names. If the same hold is still valid later, the names cannot have changed since they were
-        // read.
+        // A hold is a pause in serving the user. The hold's id is read before the mailbox names. If the same hold is still valid later, the caller knows that
+        // the names have not changed in between.
         var hold = parts.Gate.Hold(user) is { } held && held.Move == move ? held.Id
             : parts.Gate.Record(user).Fence is { } fence && fence.Move == move ? fence.Hold : null;
         return parts.Users.Read(user, state => new ExportHead(
@@ -58,10 +58,10 @@ internal sealed class UserExport(StoreParts parts, string user)
 
     /// <summary>Reads a page of the user's recent deliveries, which help the other store to recognize repeated messages.</summary>
     /// <param name="after">The last digest of the previous page, or an empty array for the first page.</param>
-    /// <param name="since">The earliest time of an entry, in seconds since 1970 by this store's clock.</param>
+    /// <param name="since">Deliveries before this time are left out. The unit is seconds since 1970, by this store's clock.</param>
     public ExportDeliveries Deliveries(byte[] after, long since)
     {
-        // The current time is read before the entries, so that a later request for newer entries misses none.
+        // The next request asks for the entries since "now". The clock is read before the entries, so that the two requests leave no gap.
         var now = parts.Deliveries.Now;
         (var copies, var isLast) = parts.Deliveries.Read(user, after, PageCopies, since);
         return new(copies, isLast, now);

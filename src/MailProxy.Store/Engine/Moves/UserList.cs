@@ -8,7 +8,8 @@ namespace MailProxy.Store.Engine.Moves;
 /// </summary>
 internal sealed class UserList(StoreParts parts)
 {
-    // If the caller wants sizes, a page ends after this many messages, so that a request takes at most about a second.
+    // If the caller wants the size of each user's mail, a page of users ends once this many messages have been counted. A request then takes at most about a
+    // second.
     private const long MessagesOfPage = 500_000;
 
     // The list begins at this key, to skip special user names that begin with U+0001. The store keeps mail under such names while the mail is being copied

@@ -3,8 +3,8 @@ using MailProxy.Store.Moves.Api;
 namespace MailProxy.Store.Engine.Moves;
 
 /// <summary>
-/// The steps of users' moves to and from this store. A refused step throws <see cref="StoreFaultException"/> of kind MoveConflict. A step is durable when its
-/// task completes. The only exception is a hold (a pause in serving the user), which ends with the process.
+/// Runs the steps that move a user to or from this store. A refused step throws <see cref="StoreFaultException"/> of kind MoveConflict. A step is durable when
+/// its task completes. Only a hold (a pause in serving the user) is not durable: it ends when the process ends.
 /// </summary>
 internal sealed class UserMoves(StoreParts parts)
 {
@@ -51,7 +51,9 @@ internal sealed class UserMoves(StoreParts parts)
     public Task DropStageAsync(string user, string move, CancellationToken cancellationToken) => parts.ChangeUserAsync(
         StagedCopy.StagedUserOf(user), (group, staged) => ChangeMoves.DropStage(group, user, staged, move), cancellationToken);
 
-    /// <summary>Deletes the copy of a user's mail. If the record of the copy has changed since the caller read it, returns false and deletes nothing.</summary>
+    /// <summary>
+    /// Deletes the mail that a move has copied here. Returns false and deletes nothing if <paramref name="stage"/> is no longer the copy's current record.
+    /// </summary>
     public Task<bool> DropStageAsync(string user, StageRecord stage, CancellationToken cancellationToken) => parts.ChangeUserAsync(
         StagedCopy.StagedUserOf(user),
         (group, staged) => group.MoveOf(user).Stage == stage && ChangeMoves.DropStage(group, user, staged, stage.Move),
@@ -70,7 +72,8 @@ internal sealed class UserMoves(StoreParts parts)
                 user,
                 (group, state) =>
                 {
-                    // Reads the mailbox names, which were written to the database when the copy became complete. If there are none, the copy is incomplete.
+                    // The mailbox names are written to the database only when the copy of the user's mail is complete. So null means that the copy is
+                    // incomplete.
                     var names = group.Database.Get(StoreTable.Staged, Encoding.UTF8.GetBytes(user)) is { } value
                         ? JsonSerializer.Deserialize(value, MoveRecordJson.Default.StagedNames) : null;
                     return ChangeMoves.Activate(group, state, staged, names, move, hold);

@@ -5,7 +5,7 @@ namespace MailProxy.Store.Engine.Postgres;
 /// <summary>Turns a batch into a single SQL statement. Several statements would be slower, because Npgsql sends them from other threads.</summary>
 internal static class BatchStatement
 {
-    /// <summary>The statement refers to the batch's memory, so the batch must not change until the statement is sent.</summary>
+    /// <summary>Builds the statement. The statement points into the batch's memory, so do not change the batch until the statement is sent.</summary>
     /// <param name="names">The tables' names, in the order of <see cref="StoreTable"/>.</param>
     public static NpgsqlBatchCommand Of(StoreBatch batch, string[] names, GreatestKeys greatest, DefaultRows defaults)
     {

@@ -6,8 +6,8 @@ namespace MailProxy.Store.Engine.Postgres;
 /// </summary>
 internal sealed class DefaultRows
 {
-    // These keys are never written to PostgreSQL. "last-group" is needed only by RocksDB after a full disk, and "open-link" only by engines with a file for
-    // each message.
+    // These keys are never written to PostgreSQL. Only RocksDB needs "last-group", after a full disk. Only engines with a file for each message need
+    // "open-link".
     private static readonly byte[][] Unused = [StoreKeys.LastGroup, StoreKeys.OpenLink];
 
     // The values that this connection has written. They always match the server's values, because the connection is not used after a failed write.

@@ -1,7 +1,8 @@
 namespace MailProxy.Store.Engine.Postgres;
 
 /// <summary>
-/// Tracks the greatest key of each table whose keys are increasing numbers. A row with a greater key must be new, because only this store writes to the tables.
+/// In some tables, the keys are increasing numbers. This class tracks the greatest key of each such table. A row with a greater key must be new, because only
+/// this store writes to the tables.
 /// </summary>
 internal sealed class GreatestKeys
 {

@@ -6,7 +6,7 @@ namespace MailProxy.Store.Engine.Postgres;
 /// <summary>Keeps each blob as a row of the table <c>octets</c>. The rows are written in the transaction of their commit group.</summary>
 internal sealed class PostgresBlobs(PostgresDatabase database) : IBlobStore, IDisposable
 {
-    // When this many octets are buffered, the rows are sent before the commit group is complete, so that large messages need not fit into memory.
+    // When this many octets are buffered, the rows are sent without waiting for the end of the commit group. So a large message need not fit into memory.
     private const int SendOctets = 4 << 20;
 
     private readonly StoreBatch _rows = new();

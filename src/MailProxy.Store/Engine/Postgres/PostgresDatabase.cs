@@ -9,7 +9,8 @@ internal sealed class PostgresDatabase : StoreDatabase
     private const int FirstPage = 64;
     private const int LastPage = 16_384;
 
-    // An SQL condition that selects the deliveries in the table "taken" that a sender is expected to repeat. RecentDeliveryKeys describes the rows.
+    // An SQL condition for the table "taken", which holds recent deliveries. The condition is true if the sender is expected to send the message again.
+    // RecentDeliveryKeys describes the rows.
     private const string IsAwaited = "substr(v, 9, 1) = decode('01', 'hex')";
 
     private readonly NpgsqlDataSource _source;
@@ -59,11 +60,12 @@ internal sealed class PostgresDatabase : StoreDatabase
     }
 
     /// <summary>
-    /// Makes the calling thread read through the writer's connection. A failed read in the middle of a change then stops the store, as it must.
+    /// Makes the calling thread use the writer's connection for reads too. A read that fails in the middle of a change must stop the store, and any failure on
+    /// that connection does so.
     /// </summary>
     public void BeginGroup() => _committer = Thread.CurrentThread;
 
-    /// <summary>Writes rows that become visible together with the next batch.</summary>
+    /// <summary>Writes rows, but leaves the transaction open. The next call of <c>Write</c> commits them.</summary>
     public void WriteAhead(StoreBatch batch)
     {
         Send(batch, before: _isInTransaction ? null : "BEGIN", after: null);
@@ -118,7 +120,7 @@ internal sealed class PostgresDatabase : StoreDatabase
 
     private void CreateTables(string schema)
     {
-        // Nothing is created if the tables already exist. Creating needs privileges that the role may have had only at the first start.
+        // Nothing is created if the tables already exist. The database role may have lost its privilege to create tables since the store's first start.
         if (Query("SELECT ''::bytea, ''::bytea WHERE to_regclass($1) IS NOT NULL", $"\"{schema}\".awaited").Count > 0)
         {
             return;
@@ -130,8 +132,8 @@ internal sealed class PostgresDatabase : StoreDatabase
             + ((StoreTable)index is StoreTable.Default or StoreTable.Counters ? " WITH (fillfactor = 50)" : ""));
         var hasSchema = Query("SELECT ''::bytea, ''::bytea FROM pg_namespace WHERE nspname = $1", schema).Count > 0;
 
-        // A compressed blob stays in its row if it fits into a page. A server without lz4 stores blobs as they are, because its other compression method (pglz)
-        // is slow.
+        // Blobs are compressed with lz4. A compressed blob that fits into a database page is stored inside its row. If the server lacks lz4, blobs stay
+        // uncompressed, because the other method (pglz) is slow.
         var octets = _tables[(int)StoreTable.Octets];
         _writer.Execute($"""
             {(hasSchema ? "" : $"CREATE SCHEMA \"{schema}\";")} {string.Join(';', tables)};

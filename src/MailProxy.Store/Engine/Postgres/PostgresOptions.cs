@@ -14,7 +14,7 @@ public sealed class PostgresOptions
     /// </summary>
     public string ConnectionString { get; set; } = "";
 
-    /// <summary>File with the password on its first line. It is read at the start.</summary>
+    /// <summary>File with the password on its first line. The file is read when the store starts.</summary>
     public string PasswordFile { get; set; } = "";
 
     /// <summary>Schema of the store's tables. The store creates the schema and the tables. Each store needs its own schema.</summary>
@@ -50,8 +50,8 @@ public sealed class PostgresOptions
         settings.ApplicationName ??= "mailproxy store";
         settings.WriteBufferSize = Math.Max(settings.WriteBufferSize, WriteBufferOctets);
 
-        // Each statement finds its rows by the primary key. Other scans are disabled, because a plan that was cached while a table was small would keep reading
-        // the whole table.
+        // Each statement finds its rows by the primary key. Sequential and bitmap scans are disabled. Otherwise, the server could cache such a plan while a
+        // table is small, and keep reading the whole table after it has grown.
         settings.Options += " -c enable_seqscan=off -c enable_bitmapscan=off -c plan_cache_mode=force_generic_plan -c jit=off";
         if (!settings.ShouldSerialize("GSS Encryption Mode"))
         {

@@ -6,7 +6,8 @@ namespace MailProxy.Store.Engine.Repeats;
 /// </summary>
 internal sealed class AwaitedRepeats
 {
-    // The number of rows of the table "taken" that each delivery loads, until all are loaded. Loading all rows at once could delay startup by seconds.
+    // The table "taken" (recent deliveries) is loaded step by step: each new delivery loads this many more rows. Loading all rows at once could delay startup
+    // by seconds.
     private const int PageRows = 64;
 
     private static readonly byte[] End = StoreKeys.Behind(RecentDeliveryKeys.DeliveryPrefix)!;

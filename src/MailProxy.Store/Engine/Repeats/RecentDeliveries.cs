@@ -2,17 +2,18 @@ namespace MailProxy.Store.Engine.Repeats;
 
 /// <summary>
 /// Remembers recent deliveries, so that a message is stored only once even if its sender got no reply and repeats it. An entry is written in the same batch as
-/// its delivery, so a crash keeps both or neither. Each batch also removes some old entries, so that no single delivery has to remove many. Only the
-/// committer's thread may use this class, except for IsOn, Now, DigestOf and Read. DigestOf and Read see only durable entries.
+/// its delivery, so a crash keeps both or neither. Each batch also removes some old entries, so that no single delivery has to remove many. Any thread may use
+/// IsOn, Now, DigestOf and Read. Only the committer's thread may use the other members. DigestOf and Read see only durable entries.
 /// </summary>
-/// <param name="mayList">True if one row of the index by time may list several deliveries. Store layout 3 has no such rows.</param>
+/// <param name="mayList">True if several deliveries may share one row in the index that sorts deliveries by time. Store layout 3 has no shared rows.</param>
 internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, TimeProvider time, bool mayList)
 {
-    // A batch removes up to 16 old entries, and two more for each new entry, so that the table can shrink even when few messages arrive.
+    // A batch removes up to 16 old entries, plus two old entries for each entry that it adds. So the table can shrink even when few messages arrive.
     private const int RemovedForEachAdded = 2;
     private const int RemovedAtLeast = 16;
 
-    // The maximum number of deliveries in one row of the index by time. The row then stays below 2 kB. PostgreSQL would compress a longer row.
+    // The maximum number of deliveries that share one row in the index that sorts deliveries by time. The row then stays below 2 kB. PostgreSQL would compress
+    // a longer row.
     private const int ListedInRow = 20;
 
     private readonly Dictionary<byte[], RecentDelivery> _pending = new(KeyComparer.Instance);
@@ -54,15 +55,15 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
     public void Add(string user, DeliveryId id) => Add(user, new RecentDelivery(id.Digest, Now, IsAwaited: false, id.Attempt));
 
     /// <summary>
-    /// Records that a sender will repeat a message, so that the next equal message is not stored. Does nothing if a later delivery has already brought the user
-    /// an equal message, because that message may be the repeat.
+    /// Records that a sender will repeat a message, so that the repeat is not stored. Does nothing if the user has received the same message again since this
+    /// delivery, because the repeat may then have arrived already.
     /// </summary>
     public void Await(string user, DeliveryId id)
     {
         if (Find(user, id.Digest) is { } delivery && delivery.Attempt == id.Attempt)
         {
-            // The entry gets the current time. While the user moves to another store, each transfer copies only the entries that are newer than the previous
-            // transfer.
+            // The entry gets the current time, so that a move to another store copies it again. A move copies in several passes, and each pass takes only the
+            // entries that are newer than the previous pass.
             Add(user, delivery with { Seconds = Now, IsAwaited = true });
         }
     }
@@ -99,7 +100,7 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
 
     /// <summary>Returns a page of a user's entries, sorted by digest.</summary>
     /// <param name="after">The last digest of the previous page, or an empty array for the first page.</param>
-    /// <param name="since">The earliest time of an entry, in seconds since 1970.</param>
+    /// <param name="since">Entries before this time are left out. The unit is seconds since 1970.</param>
     public (IReadOnlyList<RecentDelivery> Copies, bool IsLast) Read(string user, byte[] after, int most, long since)
     {
         List<RecentDelivery> copies = [];
@@ -133,7 +134,7 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
             return;
         }
 
-        // Old entries are removed first, because the batch may add one of them again.
+        // Removals come first in the batch. A new entry may have the same key as an old one, and a later removal would delete the new entry.
         RemoveOld(batch, RemovedAtLeast + (RemovedForEachAdded * _pending.Count));
         foreach ((var key, var copy) in _pending)
         {
@@ -191,8 +192,9 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
 
 /// <summary>An entry for a message that a user got recently.</summary>
 /// <param name="Digest">The digest of the message, 32 octets.</param>
-/// <param name="Seconds">The time of the delivery, in seconds since 1970. If the proxy has reported that the sender got no reply, the time of that
-/// report.</param>
+/// <param name="Seconds">
+/// The time of the delivery, in seconds since 1970. If the proxy later reports that the sender got no reply, the time of that report replaces this value.
+/// </param>
 /// <param name="IsAwaited">True if the sender did not get the reply, so that the next equal message is a repeat.</param>
 /// <param name="Attempt">The id that the proxy gave to the delivery (<see cref="DeliveryId.Attempt"/>).</param>
 public sealed record RecentDelivery(byte[] Digest, long Seconds, bool IsAwaited = false, string Attempt = "");

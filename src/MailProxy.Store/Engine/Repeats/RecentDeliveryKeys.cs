@@ -61,7 +61,7 @@ internal static class RecentDeliveryKeys
         return (ByTime([.. OfUser(""), .. BitConverter.GetBytes(Random.Shared.NextInt64())], seconds), value);
     }
 
-    /// <summary>Returns the U keys (user and digest) of the deliveries in a row with a T key.</summary>
+    /// <summary>Takes a row of the time index (a T row). Returns the U key (user and digest) of each delivery that the row lists.</summary>
     public static List<byte[]> OfDeliveries(ReadOnlySpan<byte> byTime, ReadOnlySpan<byte> value)
     {
         List<byte[]> keys = value.IsEmpty ? [[(byte)'U', .. byTime[TimeOctets..]]] : [];

@@ -13,7 +13,7 @@ internal static class MailboxName
 
     /// <summary>
     /// Converts a name to its normal form. A separator at the end is removed: it only says that the client will create child mailboxes (RFC 9051 6.3.4).
-    /// Returns false if the name is invalid: it is empty or too long, or it has an empty level, too many levels, a control character or half a surrogate pair.
+    /// Returns false if the name is empty, too long or has too many levels. An empty level, a control character and half a surrogate pair are invalid too.
     /// </summary>
     public static bool TryNormalize(string name, out string normal)
     {

@@ -18,7 +18,7 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
     private MailboxSnapshot? _snapshot;
     private bool _isDeleted;
 
-    // All messages below this UID have been \Recent in some session. The UID is saved with the next write of the counters.
+    // Each message with a lower UID has already been \Recent in some session. This value is saved the next time the mailbox's counters are written.
     private uint _firstRecent;
 
     // Changes that are not durable yet, by UID. Null means that the message is removed.
@@ -183,10 +183,12 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
     /// <summary>Adds or replaces the message with this UID. Null removes the message. The change is not durable yet.</summary>
     public void SetPending(uint uid, StoredMessage? message) => _pending[uid] = message;
 
-    /// <summary>Adds to the mailbox's pending number of messages and their size. The arguments are negative for removed messages.</summary>
+    /// <summary>Adds to the mailbox's message count and total size. The change is not durable yet. The arguments are negative for removed messages.</summary>
     public void AddPendingUsage(long messages, long octets) => PendingCounters = PendingCounters with { Usage = PendingCounters.Usage?.Plus(messages, octets) };
 
-    /// <summary>Returns the usage with the pending changes. A mailbox that was never counted is counted now.</summary>
+    /// <summary>
+    /// Returns the message count and total size, including changes that are not durable yet. If no totals are stored for the mailbox, they are computed now.
+    /// </summary>
     public Usage CountPending(CommitGroup group)
     {
         if (PendingCounters.Usage is not { } usage)
@@ -225,7 +227,7 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
     {
         WriteCounters(batch);
 
-        // The rows are written even for a deleted mailbox, because they tell the background cleanup (Sweeper) which hard links to remove.
+        // The messages' rows are written even if the mailbox is deleted. The background cleanup (Sweeper) reads these rows to learn which hard links to remove.
         foreach ((var uid, var message) in _pending)
         {
             batch.Set(StoreTable.Messages, StoreKeys.Message(Id, uid), message is { } present ? StoreRecords.Write(present) : null);

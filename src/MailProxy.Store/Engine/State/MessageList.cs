@@ -125,8 +125,9 @@ public sealed class MessageList : IReadOnlyList<MessageEntry>
     }
 
     /// <summary>
-    /// Adds a message whose UID is higher than all others. The message begins a new chunk. Preceding chunks are merged into the new chunk as long as each is no
-    /// longer than the new chunk so far. On average, a delivery then copies 4 messages instead of 128.
+    /// Adds a message whose UID is higher than all others. The message begins a new chunk. The new chunk then absorbs the chunk before it, unless that chunk is
+    /// longer or the result would be too large. This step repeats: chunks of 4, 2 and 1 messages and the new message become one chunk of 8. On average, a
+    /// delivery then copies 4 messages instead of 128.
     /// </summary>
     private MessageList Append(in StoredMessage message)
     {

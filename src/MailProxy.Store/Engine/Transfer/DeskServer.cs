@@ -21,8 +21,8 @@ public sealed class DeskServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Starts the server. Returns null on Windows, or if the socket cannot be created, for example because its path is too long. Operators' commands then work
-    /// only while the store is stopped.
+    /// Starts the server. Returns null on Windows, or if the socket cannot be created, for example because its path is too long. Without this server, export
+    /// and import commands work only while the store is stopped.
     /// </summary>
     public static DeskServer? TryStart(StoreEngine engine)
     {

@@ -5,8 +5,8 @@ using MailProxy.Store.Imap.Commands;
 namespace MailProxy.Store.Engine.Transfer;
 
 /// <summary>
-/// Imports mail into a store, and deletes nothing. A mailbox that has never had a message adopts the imported UIDVALIDITY and UIDs. A message is skipped if its
-/// mailbox already has one with the same date and content, so an import is idempotent.
+/// Imports mail into a store, and deletes nothing. If the target mailbox has never had a message, it adopts the imported UIDVALIDITY and UIDs. A message is
+/// skipped if its mailbox already has one with the same date and content, so an import is idempotent.
 /// </summary>
 internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
 {
@@ -79,8 +79,8 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
     {
         group.MustServe(user.Name);
 
-        // No two mailboxes of a user may have the same UIDVALIDITY, because MAILBOXID is made from it. If another mailbox has the wanted value but has never
-        // had a message, that mailbox gets a new UIDVALIDITY.
+        // No two mailboxes of a user may have the same UIDVALIDITY, because MAILBOXID is made from it. Another mailbox may already have the imported value. If
+        // that mailbox has never had a message, it gives up the value and gets a new one.
         var twins = user.PendingMailboxes.Where(pair => pair.Value.Mailbox?.UidValidity == uidValidity).ToList();
         if (uidValidity == 0 || !IsUnused(user.PendingMailboxes.GetValueOrDefault(name)) || twins.Exists(twin => twin.Key == name || !IsUnused(twin.Value)))
         {
@@ -206,8 +206,8 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
         }
     }
 
-    // Imports Sieve scripts. If the user already has scripts, these scripts and the choice of the active one are kept. Missing scripts are added up to the
-    // limit.
+    // Imports Sieve scripts. The user's existing scripts are kept, and so is the choice of the active one. Scripts that the user lacks are added, until the
+    // user has the maximum number of scripts.
     private async Task AddScriptsAsync(string user, UserScripts saved, CancellationToken stop)
     {
         await engine.OpenUserAsync(user, stop);

@@ -12,7 +12,7 @@ namespace MailProxy.Store.Engine.Transfer;
 [JsonDerivedType(typeof(EndItem), "end")]
 public abstract record MailItem
 {
-    /// <summary>A message's content. It can be read only until the next item is requested.</summary>
+    /// <summary>A message's content. The stream is valid until the next item is requested.</summary>
     [JsonIgnore]
     public Stream? Content { get; set; }
 

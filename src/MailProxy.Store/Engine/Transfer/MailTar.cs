@@ -43,7 +43,7 @@ public static class MailTar
     }
 
     /// <summary>Reads all items except the final <see cref="EndItem"/>.</summary>
-    /// <param name="ended">A callback that receives the writer's counts from the final item.</param>
+    /// <param name="ended">A callback that receives the totals which the file's writer put into the final item.</param>
     /// <param name="maxOctets">The maximum size of a message. A larger message is refused before it is read into memory.</param>
     /// <exception cref="IOException">The stream is damaged or incomplete, or its writer has reported an error.</exception>
     public static async IAsyncEnumerable<MailItem> ReadAsync(

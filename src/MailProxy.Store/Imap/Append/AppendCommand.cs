@@ -14,7 +14,10 @@ namespace MailProxy.Store.Imap.Append;
 /// </summary>
 internal sealed class AppendCommand(ImapSession session, AppendInput input) : IAsyncDisposable
 {
-    /// <summary>The maximum number of messages in a command, and of parts in a message. Each message holds a buffer or a file until the command ends.</summary>
+    /// <summary>
+    /// The maximum number of messages in a command. The same limit applies to the CATENATE parts of one message. Each message holds a buffer or a file until
+    /// the command ends.
+    /// </summary>
     public const int MessageLimit = 256;
 
     private static readonly ImapReply Syntax = ImapReply.Bad("Expected a mailbox name, optional flags and date, and the message as a literal.");

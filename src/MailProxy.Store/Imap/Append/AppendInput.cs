@@ -3,8 +3,8 @@ using MailProxy.Store.Imap.Commands;
 namespace MailProxy.Store.Imap.Append;
 
 /// <summary>
-/// Reads the arguments of APPEND as they arrive. Short literals are included in the buffered command text. The buffered text ends after the size of a long
-/// literal. That unread literal is in <see cref="ImapSession.Literal"/>.
+/// Reads the arguments of APPEND as they arrive. The command text is buffered, together with its short literals. A long literal is not buffered: the text stops
+/// after its size, such as <c>{90000}</c>. The unread literal is then in <see cref="ImapSession.Literal"/>.
 /// </summary>
 internal sealed class AppendInput(ImapSession session, ReadOnlyMemory<byte> arguments)
 {
@@ -12,7 +12,10 @@ internal sealed class AppendInput(ImapSession session, ReadOnlyMemory<byte> argu
 
     public bool AtEnd => _rest.IsEmpty;
 
-    /// <summary>Reads the text after a long literal. Returns null if it is malformed. If the next command cannot be found, the session ends.</summary>
+    /// <summary>
+    /// Reads the text after a long literal. Returns null if the text is malformed. If the text is too long or incomplete, the session ends, because the start
+    /// of the next command is unknown.
+    /// </summary>
     public static async ValueTask<ReadOnlyMemory<byte>?> ReadRestAsync(ImapSession session)
     {
         var rest = await session.Client.ReadRestAsync();
@@ -35,7 +38,7 @@ internal sealed class AppendInput(ImapSession session, ReadOnlyMemory<byte> argu
         return isNext;
     }
 
-    /// <summary>Reads the number of one message and the space after it.</summary>
+    /// <summary>Reads a single sequence number or UID, and the space after it.</summary>
     public bool TryReadOneMessage(out ImapSequenceSet? set)
     {
         var reader = new ImapArgumentReader(_rest.Span);

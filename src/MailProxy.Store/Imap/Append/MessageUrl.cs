@@ -4,8 +4,8 @@ using MailProxy.Store.Imap.Fetch;
 namespace MailProxy.Store.Imap.Append;
 
 /// <summary>
-/// The part of a user's mail to which an IMAP URL without a host refers (RFC 5092): <c>/Drafts;UIDVALIDITY=7/;UID=20/;SECTION=1.2/;PARTIAL=0.100</c>. A URL
-/// without a mailbox refers to the selected mailbox.
+/// The message, or part of a message, that an IMAP URL names (RFC 5092). The URL has no host, for example
+/// <c>/Drafts;UIDVALIDITY=7/;UID=20/;SECTION=1.2/;PARTIAL=0.100</c>. A URL without a mailbox refers to the selected mailbox.
 /// </summary>
 internal sealed partial class MessageUrl(Stream content, List<OctetRange> ranges) : IAsyncDisposable
 {

@@ -47,7 +47,7 @@ internal static class ListCommands
 
         var subscribed = (await session.Mail!.ListSubscriptionsAsync(session.Client.Disconnected)).ToHashSet(StringComparer.Ordinal);
 
-        // If "%" matches only a parent of a subscribed name, LSUB lists the parent as \Noselect (RFC 3501 6.3.9).
+        // Example: only "a/b" is subscribed, and the pattern "%" matches just its parent "a". LSUB then lists "a" as \Noselect (RFC 3501 6.3.9).
         var levels = subscribed.Where(name => !IsMatch(request, name)).SelectMany(Parents);
         foreach (var name in subscribed.Concat(levels).Distinct().Order(StringComparer.Ordinal).Where(name => IsMatch(request, name)))
         {
@@ -57,7 +57,7 @@ internal static class ListCommands
         return ImapReply.Ok("LSUB completed.");
     }
 
-    // LIST (SUBSCRIBED) also lists subscribed names without a mailbox (RFC 9051 6.3.7).
+    // LIST (SUBSCRIBED) also lists subscribed names whose mailbox does not exist (RFC 9051 6.3.7).
     private static IEnumerable<MailboxInfo> WithNonexistent(ListRequest request, IReadOnlyList<MailboxInfo> mailboxes, HashSet<string> subscribed) =>
         (request.Select.Contains("SUBSCRIBED")
             ? mailboxes.Concat(

@@ -12,7 +12,7 @@ internal sealed class ListPattern(string pattern)
     /// </summary>
     public bool Matches(string name)
     {
-        // reach[i] is true if the part of the pattern that was read so far can match name[..i].
+        // reach[i] is true if the pattern characters read so far can match the first i characters of the name.
         var reach = new bool[name.Length + 1];
         reach[0] = true;
         foreach (var c in _pattern)

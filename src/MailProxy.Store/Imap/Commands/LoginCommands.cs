@@ -5,8 +5,8 @@ namespace MailProxy.Store.Imap.Commands;
 /// <summary>STARTTLS, AUTHENTICATE (with SASL-IR, RFC 4959) and LOGIN (RFC 9051 6.2).</summary>
 internal static class LoginCommands
 {
-    // The maximum lengths in octets of a response line, and of the message that the line contains in base64. A PLAIN message may have two names of 255 octets
-    // and a password of 8,192 octets (SaslPlain).
+    // ResponseLineLimit is the maximum length of the client's base64 line. ResponseLimit is the maximum length after decoding. Both are in octets. A PLAIN
+    // message may have two names of 255 octets and a password of 8,192 octets (SaslPlain).
     private const int ResponseLineLimit = 12_288;
     private const int ResponseLimit = 9_216;
 
@@ -68,7 +68,7 @@ internal static class LoginCommands
         Array.Clear(message);
         if (TokenRefusal.Applies(mechanism, result))
         {
-            // The client answers the error with a line that has no meaning (RFC 7628 3.2.3).
+            // The reason for refusing the token is sent as a challenge. The client must answer with a dummy line, which is ignored (RFC 7628 3.2.3).
             await session.Client.WriteAndFlushAsync($"+ {TokenRefusal.Challenge}\r\n");
             await session.Client.ReadLineAsync(ResponseLineLimit, session.Options.BeforeLoginLimit);
         }

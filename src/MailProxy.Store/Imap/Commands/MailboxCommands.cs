@@ -67,7 +67,7 @@ internal static class MailboxCommands
             && arguments.AtEnd;
     }
 
-    // If the client asks for an unknown special use, or for several, the special use is null.
+    // Sets "use" to null if the client asks for an unknown special use, or for more than one.
     private static bool TryReadCreate(MailboxArgument names, ImapCommand command, out string name, out SpecialUse? use)
     {
         use = SpecialUse.None;

@@ -30,8 +30,8 @@ internal sealed record Resync(uint UidValidity, ulong ModSeq, ImapSequenceSet? U
     }
 
     /// <summary>
-    /// Writes VANISHED (EARLIER). The store does not remember when it expunged a message. So if anything has changed since the mod-sequence, the response lists
-    /// every missing UID (RFC 7162 5.1).
+    /// Writes VANISHED (EARLIER). The store does not remember when it expunged a message. So if the mailbox has changed at all since the client's mod-sequence,
+    /// the response also lists UIDs that were expunged earlier (RFC 7162 5.1).
     /// </summary>
     public static void WriteVanished(ImapSession session, ImapSequenceSet? uids, ulong since)
     {

@@ -20,7 +20,9 @@ internal static class StatusCommand
     }
 
     /// <summary>Writes the untagged STATUS response. Returns false if there is no such mailbox.</summary>
-    /// <param name="isAsked">True if the client asked for the items. Items that the server chose do not enable CONDSTORE.</param>
+    /// <param name="isAsked">
+    /// True if the client asked for the items, false if the server chose them. HIGHESTMODSEQ enables CONDSTORE only if the client asked for it.
+    /// </param>
     public static async ValueTask<bool> WriteAsync(ImapSession session, string name, IReadOnlyList<string> items, bool isAsked = true)
     {
         await using var mailbox = await session.Mail!.OpenAsync(name, session.Client.Disconnected);

@@ -45,7 +45,7 @@ internal static class StoreCommand
     }
 
     // Sends FETCH responses with the new flags. With .SILENT, responses are needed only for messages that another session has changed as well. A client that
-    // uses CONDSTORE gets a response for every message, because of the new mod-sequence (RFC 7162 3.1.3). Returns true if a message was expunged.
+    // uses CONDSTORE gets a response for every message, because of the new mod-sequence (RFC 7162 3.1.3). Returns true if one of the messages no longer exists.
     private static async ValueTask<bool> AnswerAsync(
         ImapSession session, Request request, List<int> indexes, List<MessageEntry> before, HashSet<uint> unchanged, bool byUid)
     {

@@ -13,8 +13,8 @@ internal sealed class FetchWriter(ImapSession session, IReadOnlyList<FetchItem> 
     public bool HasUnknownEncoding { get; private set; }
 
     /// <summary>
-    /// Writes the response for one message. If <paramref name="changed"/> is true, the message's flags have just changed, and the response includes them.
-    /// Returns false if the message is gone, so that nothing was written.
+    /// Writes the response for one message. If <paramref name="changed"/> is true, the message's flags have just changed, and the response includes them. If
+    /// the message is gone, writes nothing and returns false.
     /// </summary>
     public async ValueTask<bool> WriteAsync(int index, bool changed)
     {

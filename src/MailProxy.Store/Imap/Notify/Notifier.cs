@@ -37,12 +37,12 @@ internal sealed class Notifier : IDisposable
         await LookAsync();
         foreach (var (name, marks) in wantsStatus ? _marks : FrozenDictionary<string, MailboxMarks>.Empty)
         {
-            // The first STATUS has HIGHESTMODSEQ even for a client without CONDSTORE (RFC 5465 3.1).
+            // If the client asks for FlagChange events, the first STATUS includes HIGHESTMODSEQ, even if the client has not enabled CONDSTORE (RFC 5465 3.1).
             await WriteStatusAsync(name, marks, EventsOf(name), _session.IsCondstore || EventsOf(name).HasFlag(NotifyEvents.FlagChange));
         }
     }
 
-    /// <param name="changes">The changes of the selected mailbox that the client has just been told of.</param>
+    /// <param name="changes">The changes in the selected mailbox. The client has just been told about them.</param>
     public async ValueTask WriteAsync(IReadOnlyList<MessageChange> changes)
     {
         foreach (var change in _selected is { Items.Count: > 0 } ? changes.Where(change => change.Before < 0) : [])
@@ -79,7 +79,8 @@ internal sealed class Notifier : IDisposable
         _subscribed = (await _session.Mail.ListSubscriptionsAsync(_session.Client.Disconnected)).ToHashSet(StringComparer.Ordinal);
     }
 
-    // Returns the events that the client wants for a mailbox. A group that names the mailbox with NONE overrides all other groups that cover it.
+    // Returns the events that the client wants for a mailbox. If one event group names the mailbox and asks for NONE, the other groups are ignored for this
+    // mailbox.
     private NotifyEvents EventsOf(string name, bool wasSubscribed = false)
     {
         var groups = _groups.FindAll(group => group.Covers(name, wasSubscribed || _subscribed.Contains(name)));

@@ -8,8 +8,8 @@ internal sealed class EnvelopeKey
     private readonly EnvelopeField _field;
     private readonly string _wanted;
 
-    // A quick pre-filter: the three longest runs of ASCII letters and digits in the search text. A field without encoded text can match only if it contains all
-    // of them.
+    // A quick pre-filter: the three longest runs of ASCII letters and digits in the search text. A field that lacks one of these runs cannot match, unless the
+    // field has encoded text.
     private readonly SearchValues<string>[] _words;
 
     public EnvelopeKey(EnvelopeField field, string wanted)
@@ -20,7 +20,8 @@ internal sealed class EnvelopeKey
     }
 
     /// <summary>
-    /// Returns the ENVELOPE field for a header field's name. Returns null if ENVELOPE lacks the field, or may show it differently from the header.
+    /// Returns the ENVELOPE field for a header field's name. Returns null if ENVELOPE has no such field, or if the value in ENVELOPE may differ from the value
+    /// in the header.
     /// </summary>
     public static EnvelopeField? FieldOf(string name) => name.ToUpperInvariant() switch
     {
@@ -37,7 +38,7 @@ internal sealed class EnvelopeKey
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool Matches(ReadOnlySpan<byte> envelope)
     {
-        // For fields after From, the pre-filter first checks the whole envelope, because that is faster than locating the field.
+        // Locating a field that comes after From in the envelope is slow. So the pre-filter first looks for the search words in the whole envelope.
         if ((_field > EnvelopeField.From && Lacks(envelope)) || Lacks(Envelope.Raw(envelope, _field)))
         {
             return false;

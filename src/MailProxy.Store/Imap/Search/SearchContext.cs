@@ -1,7 +1,7 @@
 namespace MailProxy.Store.Imap.Search;
 
 /// <summary>A search whose result the server keeps up to date with ADDTO and REMOVEFROM (RFC 5267 4.3).</summary>
-/// <param name="matching">The UIDs in the result as the client knows it.</param>
+/// <param name="matching">The UIDs of the matching messages, as last reported to the client.</param>
 internal sealed class SearchContext(string tag, SearchKey key, HashSet<uint> matching, bool byUid)
 {
     // The maximum number of these searches in a session. Every change of the mailbox must be tested against each of them.

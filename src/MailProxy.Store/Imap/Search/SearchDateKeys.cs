@@ -2,7 +2,10 @@ using MimeKit.Utils;
 
 namespace MailProxy.Store.Imap.Search;
 
-/// <summary>The search keys BEFORE, ON and SINCE, also with SENT or SAVED in front. Only the dates count, without time and zone (RFC 9051 6.4.4).</summary>
+/// <summary>
+/// The search keys BEFORE, ON and SINCE, and their variants such as SENTBEFORE and SAVEDBEFORE. Only the day is compared: time of day and zone are ignored
+/// (RFC 9051 6.4.4).
+/// </summary>
 internal static class SearchDateKeys
 {
     public static SearchKey Of(string name, DateOnly date)

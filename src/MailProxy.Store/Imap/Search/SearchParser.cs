@@ -58,7 +58,8 @@ internal sealed class SearchParser(SelectedMailbox selected)
         return !_isUnknownCharset;
     }
 
-    // Sequence numbers are converted to UIDs when the command is parsed (RFC 5267 4.3). So only a UID set can match messages that arrive later.
+    // Sequence numbers are converted to UIDs when the command is parsed (RFC 5267 4.3). So a set of sequence numbers never matches a message that arrives
+    // later. A set of UIDs can match such a message.
     private SearchKey InSet(ImapSequenceSet set, bool byUid)
     {
         List<(uint, uint)> present = [.. selected.IndexRanges(set, byUid).Select(range => (selected[range.First].Uid, selected[range.End - 1].Uid))];

@@ -35,7 +35,7 @@ internal sealed class SearchWindow(SelectedMailbox selected, int[] indexes)
         return [.. found.SelectMany(part => part)];
     }
 
-    /// <summary>Returns those of the given indexes whose messages match.</summary>
+    /// <summary>Tests only the messages at the given indexes. Returns the indexes of the messages that match.</summary>
     public static async ValueTask<List<int>> FindAsync(ImapSession session, SearchKey key, IEnumerable<int> indexes)
     {
         List<int> found = [];

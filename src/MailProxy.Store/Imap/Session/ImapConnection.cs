@@ -9,8 +9,8 @@ namespace MailProxy.Store.Imap.Session;
 /// </summary>
 internal sealed class ImapConnection : IDisposable
 {
-    // RFC 7162 4 recommends 8,192 octets for a line, but mbsync and phones send lists of UIDs that are ten times as long. Literals hold names and search
-    // strings. The message of an APPEND may be longer, because it is not buffered.
+    // RFC 7162 4 recommends 8,192 octets for a line, but mbsync and phones send lists of UIDs that are ten times as long. The limit for literals is small,
+    // because they hold only names and search strings. The message of an APPEND may exceed this limit, because it is not buffered.
     private static readonly ImapReadLimits Limits = new(Line: 65_536, Literal: 8_192, Total: 131_072, Literals: 64);
 
     // Buffered output is sent when it has this many octets: half of what a pipe holds before it blocks the writer.
@@ -45,17 +45,19 @@ internal sealed class ImapConnection : IDisposable
     /// <summary>A token that is cancelled when the client is gone.</summary>
     public CancellationToken Disconnected => _write.Token;
 
-    /// <summary>True while only a part of a literal has been sent, so that nothing else can be sent.</summary>
+    /// <summary>True while a literal is only partly sent. Nothing else may be sent during this time.</summary>
     public bool IsMidLiteral { get; private set; }
 
     private PipeReader Input => (_deflate ?? _connection.Transport).Input;
 
     public void Compress() => _deflate = new(_connection.Transport);
 
-    /// <summary>Reads the next command and asks the client for its literals.</summary>
+    /// <summary>Reads the next command. Sends "+" whenever the client waits for permission to send a literal.</summary>
     public ValueTask<ImapInput> ReadCommandAsync(TimeSpan limit) => ReadFrameAsync(limit, isRest: false);
 
-    /// <summary>Reads what follows a long literal, up to the command's end or the next long literal. The text is in the command's arguments.</summary>
+    /// <summary>
+    /// Reads what follows a long literal, up to the command's end or the next long literal. The text is returned in <c>Command.Arguments</c> of the result.
+    /// </summary>
     public ValueTask<ImapInput> ReadRestAsync() => ReadFrameAsync(_stallLimit, isRest: true);
 
     /// <summary>Reads a line without its CRLF. Returns null if the line is malformed or too long, or if the client closed the connection.</summary>

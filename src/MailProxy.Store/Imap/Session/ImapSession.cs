@@ -1,7 +1,7 @@
 namespace MailProxy.Store.Imap.Session;
 
 /// <summary>The state of an IMAP connection, which all commands share. Commands run one at a time.</summary>
-/// <param name="end">Ends the session when a move of the user begins.</param>
+/// <param name="end">Ends the session. It is called when the user begins to move to another store.</param>
 internal sealed class ImapSession(
     ImapConnection client, IStoreEngine engine, StoreAccess access, ImapServerOptions options, ILogger logger, TimeProvider time, Action end)
 {
@@ -34,7 +34,10 @@ internal sealed class ImapSession(
     /// <summary>The user's mail, or null before login.</summary>
     public IUserMail? Mail { get; set; }
 
-    /// <summary>This session's entry in the engine's list of sessions, or null before login. A move of the user ends the session through this entry.</summary>
+    /// <summary>
+    /// This session's entry in the engine's list of sessions, or null before login. When the user moves to another store, the engine uses this entry to end the
+    /// session.
+    /// </summary>
     public UserSession? Visit { get; private set; }
 
     public SelectedMailbox? Selected { get; set; }
@@ -45,7 +48,7 @@ internal sealed class ImapSession(
     /// <summary>True after ENABLE QRESYNC (RFC 7162 3.2.3), so that VANISHED takes the place of EXPUNGE.</summary>
     public bool IsQresync { get; set; }
 
-    /// <summary>The way in which this client writes mailbox names.</summary>
+    /// <summary>The encoding of mailbox names for this client: modified UTF-7 or UTF-8.</summary>
     public MailboxArgument Names { get; set; } = MailboxArgument.Utf7;
 
     /// <summary>Sends the events that the client has asked for with NOTIFY. Null if it has asked for none.</summary>
@@ -95,8 +98,8 @@ internal sealed class ImapSession(
 
     /// <summary>
     /// Writes all changes as untagged responses. Returns the mod-sequence that must be sent as HIGHESTMODSEQ, or null. A client with QRESYNC needs
-    /// HIGHESTMODSEQ after VANISHED, and also while a VANISHED is delayed. Otherwise, the client would remember a higher value and miss the delayed expunge
-    /// (RFC 7162 3.2.7 and 6).
+    /// HIGHESTMODSEQ after VANISHED, and also while a VANISHED is delayed. Without HIGHESTMODSEQ, the client would remember a mod-sequence that is higher than
+    /// that of the delayed expunge. After reconnecting, it would never learn of that expunge (RFC 7162 3.2.7 and 6).
     /// </summary>
     public async ValueTask<ulong?> WriteChangesAsync(bool mayExpunge)
     {

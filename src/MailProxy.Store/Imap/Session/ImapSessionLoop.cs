@@ -66,8 +66,8 @@ internal sealed class ImapSessionLoop(ImapSession session)
             await SkipAsync(unread, skipped);
         }
 
-        // No changes are sent with the response to SELECT or EXAMINE, which must describe a single moment. A client with QRESYNC could not tell new changes
-        // from those that it missed while it was offline.
+        // The response to SELECT or EXAMINE must describe the mailbox at a single moment, so newer changes are not appended. Otherwise, a client with QRESYNC
+        // could not tell these changes from those that it missed while offline.
         await AnswerAsync(reply, entry is not { DelaysExpunge: true }, withChanges: command.Verb is not ("SELECT" or "EXAMINE"));
     }
 

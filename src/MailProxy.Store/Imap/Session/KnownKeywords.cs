@@ -22,7 +22,10 @@ internal sealed class KnownKeywords(ListedKeywords ofMailbox)
         }
     }
 
-    /// <summary>Adds keywords that no message has any more. A client may still have them in its cache, so FLAGS must list them.</summary>
+    /// <summary>
+    /// Adds the keywords that were once used in this mailbox, but are no longer on any message. A client may still have them in its cache, so FLAGS must list
+    /// them.
+    /// </summary>
     public void AddEarlier()
     {
         // Unused keywords may fill only half of the FLAGS list, so that there is room for new ones.

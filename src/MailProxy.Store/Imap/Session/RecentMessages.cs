@@ -8,7 +8,7 @@ internal sealed class RecentMessages
 
     public IReadOnlyList<(uint First, uint End)> Ranges => _ranges;
 
-    /// <summary>Adds a range of UIDs. The new range must not begin before the last one, but may overlap it.</summary>
+    /// <summary>Adds a range of UIDs. The new range may overlap the range that was added last, but must not begin before that range.</summary>
     public void Add(uint first, uint end)
     {
         var last = _ranges is [.., var before] ? before : default;
