@@ -31,9 +31,9 @@ internal sealed class LmtpMessage(LineConnection peer, IStoreEngine engine, Lmtp
     {
         var message = new LmtpMessage(peer, engine, envelope, sizeLimit, await engine.BeginMessageAsync(CancellationToken.None));
 
-        // The server that makes the final delivery adds Return-Path (RFC 5321 4.4). An address cannot inject header fields, because its grammar excludes line
-        // ends. Delivered-To (as in Postfix and Dovecot) is added only if there is a single recipient. Several recipients share the file, and must not see each
-        // other.
+        // The server that makes the final delivery adds Return-Path (RFC 5321 4.4). A mail address cannot contain line ends, so it cannot inject header fields.
+        // Delivered-To (as in Postfix and Dovecot) is added only if there is a single recipient. Several recipients share one stored message, and must not see
+        // each other's addresses.
         var deliveredTo = envelope.Recipients.TrueForAll(other => other == envelope.Recipients[0]) ? $"Delivered-To: {envelope.Recipients[0]}\r\n" : "";
         await message.WriteThroughAsync(Encoding.UTF8.GetBytes($"Return-Path: <{envelope.Sender}>\r\n{deliveredTo}"));
         return message;
@@ -130,7 +130,7 @@ internal sealed class LmtpMessage(LineConnection peer, IStoreEngine engine, Lmtp
             }
             catch (StoreFaultException fault) when (fault.Kind is StoreFaultKind.UserHeld or StoreFaultKind.UserMoved && recipients.Remove(fault.User))
             {
-                // A recipient who is being moved gets a temporary reply. After a 550, the message would bounce, although the next attempt can deliver it.
+                // A recipient who is being moved gets a temporary reply. A 550 would bounce a message that the sender's next attempt could deliver.
                 Excluded[fault.User] = Describe(fault) is { Code: < 500 } temporary
                     ? temporary : new(450, "4.2.1 This user is being moved, please try again in a moment.");
             }

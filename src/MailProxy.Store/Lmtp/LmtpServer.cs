@@ -9,7 +9,7 @@ public sealed class LmtpServer(IStoreEngine engine, StoreAccess access, LmtpServ
 {
     /// <summary>
     /// Serves one connection until it ends. For implicit TLS, the handshake must be done before the call. If the token is cancelled, the session ends after the
-    /// current command. For DATA, this means after the whole message.
+    /// current command. If that command is DATA, the whole message is received first.
     /// </summary>
     public async Task ServeAsync(ConnectionContext connection, CancellationToken stop)
     {

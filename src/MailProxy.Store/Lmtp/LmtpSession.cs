@@ -49,7 +49,7 @@ internal sealed class LmtpSession(
     public TimeProvider Time => time;
 
     /// <summary>
-    /// The client whose mail a proxy forwards, in the form that log lines show. If no proxy has named a client, the value is ForwardedClient.None.
+    /// The original client for which the proxy delivers (XCLIENT), as text for log lines. If no proxy has named a client, the value is ForwardedClient.None.
     /// </summary>
     public string Origin { get; private set; } = ForwardedClient.None;
 

@@ -115,8 +115,8 @@ internal sealed class LmtpTransaction(LmtpSession session)
         }
     }
 
-    // The quota is checked only at RCPT, so the message that fills a mailbox may exceed the quota. A check after DATA would be too late, because SMTP does not
-    // let an MX refuse a single recipient then.
+    // The quota is checked only at RCPT, so one last message may take a user over the quota. A check after DATA would be too late: at that point, SMTP does not
+    // let the MX in front of this store refuse a single recipient.
     private async ValueTask CheckQuotaAsync(LmtpEnvelope envelope, LmtpReply reply)
     {
         var user = envelope.Recipients[^1];

@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Lmtp;
 
-/// <summary>XREPEAT: a proxy announces that it will repeat a message that some recipients already have.</summary>
+/// <summary>XREPEAT: a proxy announces that a message will arrive a second time, although some recipients already have it.</summary>
 internal static class RepeatCommand
 {
     public static async ValueTask<LmtpReply> RunAsync(LmtpSession session, ReadOnlySequence<byte> argument)

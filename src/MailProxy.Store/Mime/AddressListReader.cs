@@ -20,8 +20,8 @@ internal sealed class AddressListReader
 
     private readonly string _text;
 
-    // The positions of the last quote, the last closing parenthesis and the last closing bracket. Whatever opens after these positions is never closed, so it
-    // is ignored.
+    // The positions of the last quote, the last closing parenthesis and the last closing bracket. An opening quote, parenthesis or bracket after the matching
+    // position is never closed, so it is ignored.
     private readonly int _lastQuote;
     private readonly int _lastParenthesis;
     private readonly int _lastBracket;
@@ -126,7 +126,7 @@ internal sealed class AddressListReader
 
     private int Find(string any) => _text.AsSpan(_at).IndexOfAny(any) is >= 0 and var distance ? _at + distance : -1;
 
-    // Adds addresses without angle brackets. The name of an address is the text before it, or else the comment after it.
+    // Adds addresses without angle brackets. The display name is the text before the address. If there is no such text, the comment after the address is used.
     private void AddBare(List<Word> words, string phrase, bool isAlone)
     {
         var begin = 0;
@@ -140,8 +140,8 @@ internal sealed class AddressListReader
             }
         }
 
-        // If no address was found, a single word is taken for a local mailbox, and several words for a person's name. If an address was found, text after it is
-        // dropped.
+        // Handles text without any address. A single word, such as "root", is taken for a local mailbox. Several words are taken for a person's name. If the
+        // loop above found an address, the words after the last address are dropped.
         if (begin == 0 && isAlone && words.Count > 0)
         {
             var isName = phrase.Contains(' ', StringComparison.Ordinal);
@@ -155,8 +155,8 @@ internal sealed class AddressListReader
         word.IsAddress ? word.Text[..word.AtSign] : word.Text,
         word.IsAddress ? word.Text[(word.AtSign + 1)..] : ""));
 
-    // Splits text into words at white space and comments, except beside "@". Also returns the whole text as one string, the phrase.
-    // The list is valid until the next call.
+    // Splits text into words at white space and comments, but does not split next to "@". Also returns the whole text in "phrase". The list is valid until the
+    // next call.
     private List<Word> ReadWords(string stops, out string phrase)
     {
         var words = _words;
@@ -237,7 +237,7 @@ internal sealed class AddressListReader
         }
     }
 
-    // Skips white space and comments (CFWS, RFC 5322 3.2.2). Keeps the last comment, because it is the name of an address that has no phrase.
+    // Skips white space and comments (CFWS, RFC 5322 3.2.2). Keeps the last comment, because it serves as the display name if the address has none.
     private void SkipSpace()
     {
         for (; _at < _text.Length && _text[_at] is ' ' or '\t' or '('; _at++)

@@ -68,8 +68,8 @@ internal static class BodyWriter
         }
         else if (node.Type.IsMimeType("multipart", "*") || node.Type.IsMimeType("message", "rfc822") || node.Type.IsMimeType("message", "global"))
         {
-            // The parts inside this part were not read. Either this part is nested too deeply, or it is encoded, which RFC 2046 5.2.1 forbids. A multipart or
-            // message type would promise inner parts, so another type is written.
+            // This part is a multipart or an embedded message, but its inner parts were not read. It is nested too deeply, or it has a transfer encoding that
+            // RFC 2046 5.2.1 forbids. With the real type, the client would expect inner parts, so application/octet-stream is written.
             WriteType(writer, new("application", "octet-stream"), []);
         }
         else
@@ -155,7 +155,8 @@ internal static class BodyWriter
 
     private static void WriteLanguages(IBufferWriter<byte> writer, Header? field)
     {
-        // Language tags may have comments (RFC 3282 2). Some senders wrongly add parameters, as in Accept-Language. Both are left out.
+        // Language tags may have comments (RFC 3282 2). Some senders wrongly add parameters, as in Accept-Language. The comments and the parameters are left
+        // out.
         var tags = field is null
             ? [] : NStringWriter.Unfold(field).Split(',').Select(tag => MimeParameterReader.Read(tag).Value).Where(tag => tag.Length > 0).ToArray();
         if (tags.Length == 0)

@@ -27,7 +27,7 @@ internal static class DecodedPart
         return decoded;
     }
 
-    /// <summary>Reads and drops octets. Returns how many there were, and whether one of them was NUL.</summary>
+    /// <summary>Reads and discards up to <paramref name="most"/> octets. Returns how many there were, and whether one of them was NUL.</summary>
     public static (long Length, bool HasNul) Skip(Stream decoded, long most)
     {
         Span<byte> buffer = stackalloc byte[8_192];

@@ -9,7 +9,7 @@ namespace MailProxy.Store.Mime;
 /// </summary>
 internal static class HeaderFieldScanner
 {
-    // At most this many octets of a header are read, and the rest is ignored. The limit is ten times what Postfix accepts (102,400).
+    // At most this many octets of a header are read, and the rest is ignored. The limit is about ten times the 102,400 octets that Postfix accepts.
     private const int HeaderLimit = 1_048_576;
 
     /// <summary>

@@ -28,7 +28,7 @@ internal static class MimeCharsets
             ?? Encoding.GetEncodings().FirstOrDefault(one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase))?.GetEncoding();
     }
 
-    /// <summary>Decodes text. If the name of the character set is missing, unknown or ASCII, valid UTF-8 is read as UTF-8.</summary>
+    /// <summary>Decodes text. If the character set is missing, unknown or ASCII, UTF-8 is tried first.</summary>
     public static string Decode(ReadOnlySpan<byte> octets, string? name)
     {
         var encoding = name is null ? null : Find(name);

@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Mime;
 
 /// <summary>
-/// Joins long parameters that were split (RFC 2231 3): <c>name*0=a; name*1=b</c> becomes <c>name=ab</c>. The joined name is <c>name*</c> if a part names a
-/// character set or is encoded (RFC 2231 4.1). If a part is missing, the other parts stay as they are.
+/// Joins long parameters that were split (RFC 2231 3): <c>name*0=a; name*1=b</c> becomes <c>name=ab</c>. If a piece names a character set or is encoded, the
+/// result is <c>name*=...</c> (RFC 2231 4.1). If a numbered piece is missing, the other pieces are not joined.
 /// </summary>
 internal static class MimeContinuations
 {

@@ -50,7 +50,7 @@ internal sealed class MimeParameterReader
         var value = new StringBuilder();
         for (SkipSpace(); _at < _text.Length && _text[_at] != ';'; SkipSpace())
         {
-            // "text / plain" is one value. Text after a complete value is a parameter, even if the semicolon between them is missing.
+            // "text / plain" is one value. Once the value is complete, any further text counts as a parameter, even without a semicolon before it.
             var isWhole = value.Length > 0 && value[^1] != '/' && _text[_at] != '/';
             if (isWhole || IsParameter())
             {
@@ -114,7 +114,8 @@ internal sealed class MimeParameterReader
 
     private string ReadUnquoted(string name)
     {
-        // A file name may have parentheses: "report (final).pdf" has no comment, but "us-ascii (plain text)" has one.
+        // In a file name such as "report (final).pdf", parentheses are part of the value. In other values, such as "us-ascii (plain text)", they enclose a
+        // comment.
         var isFile = name.Contains("name", StringComparison.OrdinalIgnoreCase);
         var begin = _at;
         while (_at < _text.Length && _text[_at] != ';' && (isFile || _text[_at] != '('))

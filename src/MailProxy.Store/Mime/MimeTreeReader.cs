@@ -177,7 +177,7 @@ internal sealed class MimeTreeReader : MimeReader
     private sealed class TooManyPartsException : Exception;
 }
 
-/// <summary>The kinds of parts. For each kind, IMAP has its own description and its own numbers for the parts inside (RFC 9051 6.4.5.1).</summary>
+/// <summary>The kinds of parts. The kind decides how IMAP describes a part, and how IMAP numbers the parts inside it (RFC 9051 6.4.5.1).</summary>
 internal enum MimeNodeKind
 {
     /// <summary>An entity without parts.</summary>

@@ -20,7 +20,7 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
     // The maximum number of users in an answer. The JSON for this many users takes at most a few hundred kilobytes.
     private const int MaxPage = 1_000;
 
-    // The index of the user's name if the path /moves/users/{user}/... is split at each slash.
+    // When the path /moves/users/{user}/... is split at each slash, the user's name is at this index.
     private const int UserSegment = 3;
 
     private delegate Task<IResult> Step(HttpContext context, string user, CancellationToken cancellationToken);
@@ -79,8 +79,8 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
     private static async Task<T> ReadAsync<T>(HttpContext context, JsonTypeInfo<T> type, CancellationToken cancellationToken) =>
         await JsonSerializer.DeserializeAsync(context.Request.Body, type, cancellationToken) ?? throw new BadHttpRequestException("The request has no body.");
 
-    // Reads the user's name from the raw request target. ASP.NET's routing is not used, because it decodes %25 but not %2F, so that %2F and %252F would look
-    // the same.
+    // Reads the user's name from the raw request target. ASP.NET's routing is not used, because it decodes %25 but not %2F. It would turn both %2F and %252F
+    // into %2F.
     private static string? UserOf(HttpContext context)
     {
         var target = context.Features.Get<IHttpRequestFeature>()!.RawTarget.Split('?')[0].Split('/');
@@ -163,7 +163,8 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
     {
         var request = await ReadAsync(context, MoveJson.Default.PullRequest, cancellationToken);
 
-        // The client chooses the host to which this store connects, so only TLS with the configured CAs is allowed.
+        // The request names the host to which this store will connect. So the connection must use TLS with the configured CAs. Plain HTTP is allowed only on
+        // loopback, and only if the settings permit clear text.
         if (!Uri.TryCreate(request.From, UriKind.Absolute, out var from) || from.UserInfo.Length > 0 || from.PathAndQuery != "/" || from.Fragment.Length > 0
             || !(from.Scheme == Uri.UriSchemeHttps || (from is { Scheme: "http", IsLoopback: true } && access.AllowsClear(context.Connection.RemoteIpAddress))))
         {

@@ -10,8 +10,8 @@ public static class PullClients
 {
     private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(10);
 
-    // The maximum time to wait for an answer. It is long, because the other store may have to read 256 files to compute the digests of the messages that it
-    // lists. Fetching a message has its own limit (UserPull.Stall).
+    // The maximum time to wait for an answer. The time is long, because one answer can list 256 messages, and the other store may have to read each one to
+    // compute its digest. Fetching a message has its own limit (UserPull.Stall).
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromMinutes(5);
 
     /// <param name="certificate">This store's certificate with its key, or null if the client shows no certificate to other stores.</param>

@@ -10,7 +10,7 @@ internal sealed class PullCounts
 
     public int MailboxesTotal { get; set; }
 
-    /// <summary>The number of messages that were not fetched, because another mailbox that was already copied has their content.</summary>
+    /// <summary>The number of messages that were not fetched, because their content had already been copied with another mailbox.</summary>
     public long Reused { get; set; }
 
     public long Changed { get; set; }

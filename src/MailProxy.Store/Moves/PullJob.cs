@@ -12,7 +12,9 @@ internal sealed class PullJob(string move, TimeProvider time, CancellationToken 
 
     public string Move => move;
 
-    /// <summary>The move's next pull copies only deliveries from this time on, in seconds since 1970. The time is 0 if no pull has succeeded yet.</summary>
+    /// <summary>
+    /// The time from which the move's next pull copies the records of recent deliveries, in seconds since 1970. The time is 0 if no pull has succeeded yet.
+    /// </summary>
     public long DeliveriesSince { get; set; }
 
     public PullCounts Counts { get; } = new();

@@ -32,7 +32,7 @@ internal sealed class PullSource(HttpClient http, Uri from, string user, string 
     /// not remember deliveries.
     /// </summary>
     /// <param name="after">The last digest of the previous page, or an empty array for the first page.</param>
-    /// <param name="since">The earliest time of a delivery, in seconds since 1970 by the other store's clock.</param>
+    /// <param name="since">Deliveries before this time are left out. The unit is seconds since 1970, by the other store's clock.</param>
     public Task<ExportDeliveries?> DeliveriesAsync(byte[] after, long since, CancellationToken cancellationToken) =>
         GetAsync(
             "/taken",

@@ -1,9 +1,9 @@
 namespace MailProxy.Store.Moves;
 
 /// <summary>
-/// Deletes copied mail of moves that were undone while this store could not be reached. Before a copy is deleted, the source store is asked for the user's
-/// state. If the source store still refuses the user because of the move, the copy is kept, because the move may be resumed. If the source store does not
-/// answer, the copy is kept as well.
+/// Deletes abandoned copies of users' mail. A copy is left here if its move is undone while this store cannot be reached. Before a copy is deleted, the source
+/// store is asked for the user's state. If the source store still refuses the user because of the move, the copy is kept, because the move may be resumed. If
+/// the source store does not answer, the copy is kept as well.
 /// </summary>
 /// <param name="options">Contains the time for which an interrupted copy is kept.</param>
 /// <param name="isPulling">Returns true if this user's mail is being copied here.</param>

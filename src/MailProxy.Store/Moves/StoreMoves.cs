@@ -14,8 +14,8 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
     // The maximum number of pulls that are remembered, so that their progress can be read after they have ended.
     private const int MostJobs = 1_000;
 
-    // When the store asks a session to end, it waits for this time. If the session still runs, the store closes the connection and waits for the same time
-    // again. If the session runs even then, the step of the move fails.
+    // How long the store waits for a session to end. The store first asks the session to end, and waits. If the session still runs, the store closes the
+    // connection and waits once more. If the session runs even then, the step of the move fails.
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate = new();
@@ -155,7 +155,7 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
         return job.Progress;
     }
 
-    /// <summary>Returns the progress of copying a user's mail. If the mail is being copied, waits for the end, but not longer than the given time.</summary>
+    /// <summary>Returns the progress of copying a user's mail. First waits up to <paramref name="wait"/> for the copying to end.</summary>
     public async Task<PullProgress> GetPullAsync(string user, string move, TimeSpan wait, CancellationToken cancellationToken)
     {
         if (Find(user, move) is not { } job)

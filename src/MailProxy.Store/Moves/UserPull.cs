@@ -4,32 +4,33 @@ namespace MailProxy.Store.Moves;
 
 /// <summary>
 /// One pull, which brings the copy of a user's mail up to date with the source store. Only missing mail is fetched, so another pull can continue after a crash,
-/// or fetch the last changes. A pull reads names and counters, and then the changes of each mailbox. Names and counters are then read again, to see whether the
-/// mail may have changed during the pull. At the end, one durable change records what the copy contains.
+/// or fetch the last changes. A pull reads the mailbox names and their counters (such as UIDNEXT), and then the changes of each mailbox. It then reads the
+/// names and counters again, to see whether the mail may have changed during the pull. At the end, one durable change records what the copy contains.
 /// </summary>
 /// <param name="source">The store from which the mail is copied.</param>
 /// <param name="staged">The copy of the user's mail in this store.</param>
 /// <param name="connections">The number of messages that are fetched at the same time.</param>
-/// <param name="deliveriesSince">Only deliveries from this time on are copied: the value of <see cref="DeliveriesSince"/> after the previous pull, or 0 for the
-/// first pull.</param>
+/// <param name="deliveriesSince">
+/// Records of deliveries before this time are not copied. Pass the previous pull's <see cref="DeliveriesSince"/>, or 0 for the first pull.
+/// </param>
 internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy staged, PullCounts counts, int connections, long deliveriesSince)
 {
     // The number of attempts to fetch a message. A second attempt helps after a broken connection or a single read error.
     private const int Attempts = 2;
 
-    // Limits for the data that a faulty source store may send: the length of its id, and the number of a user's mailbox names. MaxNames is ten times the
-    // default of StoreOptions.MaxMailboxes.
+    // These limits protect against a faulty source store. MaxStoreId limits the length of that store's id. MaxNames limits the number of a user's mailbox
+    // names, and is ten times the default of StoreOptions.MaxMailboxes.
     private const int MaxStoreId = 255;
     private const int MaxNames = 100_000;
 
-    // The maximum number of recent deliveries that are copied. The limit is enough for two deliveries a second for a day. If a delivery is not copied and the
-    // sender repeats the message after the move, the message is stored twice.
+    // The maximum number of delivery records that are copied, which is enough for two deliveries a second for a day. These records let the store recognize a
+    // repeated message. If a record is not copied and the sender repeats the message after the move, the message is stored twice.
     private const int MaxDeliveries = 200_000;
 
     private static readonly TimeSpan Stall = TimeSpan.FromSeconds(60);
 
-    // Each pull asks again for the deliveries of the last 60 s before the previous pull. Some of them may have been stored just after the previous answer, or
-    // the source store's clock may have been set back.
+    // When a pull asks for recent deliveries, it overlaps the previous pull by this many seconds. The overlap catches deliveries that were stored just after
+    // the previous answer. It also helps if the source store's clock was set back.
     private const long ClockMargin = 60;
 
     private bool _hasChanged;

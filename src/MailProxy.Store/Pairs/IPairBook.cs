@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Pairs;
 
 /// <summary>
-/// Stores the pair's record, which says which node serves and which node is its standby. The serving node acknowledges a change only after the recorded standby
-/// has it, and only that standby may take over. Writes are compare-and-swap, so if both nodes try to continue alone, only one succeeds.
+/// Stores the pair's record, which says which node serves and which node is its standby. The serving node acknowledges a change only after the standby named in
+/// the record has the change too. Only that standby may take over. Writes are compare-and-swap, so if both nodes try to continue alone, only one succeeds.
 /// </summary>
 public interface IPairBook
 {
@@ -11,7 +11,8 @@ public interface IPairBook
     Task<PairRecord?> ReadAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Writes a record if the stored record still has the same <see cref="PairRecord.Version"/>. With version 0, writes only if there is no record yet.
+    /// Replaces the stored record, but only if its <see cref="PairRecord.Version"/> equals the version in <paramref name="record"/>. With version 0, the write
+    /// succeeds only if there is no record yet.
     /// </summary>
     /// <exception cref="IOException">The service that stores the record did not answer. The write may have succeeded, or may still succeed later.</exception>
     Task<bool> TryWriteAsync(PairRecord record, CancellationToken cancellationToken);

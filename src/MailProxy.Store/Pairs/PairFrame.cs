@@ -11,16 +11,22 @@ internal enum PairFrame : byte
     /// <summary>The first frame. The standby sends the protocol version and its name. The serving node sends the protocol version and the store's id.</summary>
     Hello,
 
-    /// <summary>A message's content: its link number, its length, and its octets. The standby stores it with the next Group or Contents frame.</summary>
+    /// <summary>
+    /// A message's content. The frame has the link number (the content's id in the store), the length and the octets. The standby stores the content when the
+    /// next Group or Contents frame arrives.
+    /// </summary>
     Content,
 
-    /// <summary>A link that shares the content of another link: the two link numbers. The standby stores it with the next Group or Contents frame.</summary>
+    /// <summary>
+    /// A message that shares another message's content. The frame has the link numbers (content ids) of both. The standby stores the copy when the next Group
+    /// or Contents frame arrives.
+    /// </summary>
     Copy,
 
     /// <summary>The number of a commit group, and its rows.</summary>
     Group,
 
-    /// <summary>Ends a series of Content and Copy frames that the standby has asked for with Wanted.</summary>
+    /// <summary>Ends a series of Content and Copy frames. The serving node sends such a series in answer to a Wanted frame.</summary>
     Contents,
 
     /// <summary>A range of database rows: the table, the start key, the end key (empty at the table's end), and the rows.</summary>
@@ -32,7 +38,7 @@ internal enum PairFrame : byte
     /// <summary>From the standby: the number of a commit group that is durable on the standby.</summary>
     Written,
 
-    /// <summary>From the standby: a count, followed by that many numbers of links whose content the standby needs.</summary>
+    /// <summary>From the standby: a request for missing message content. The frame has a count, followed by that many link numbers (content ids).</summary>
     Wanted,
 
     /// <summary>From the standby: 1 if it has caught up completely, otherwise 0.</summary>

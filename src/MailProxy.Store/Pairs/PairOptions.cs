@@ -6,8 +6,8 @@ namespace MailProxy.Store.Pairs;
 public sealed class PairOptions
 {
     /// <summary>
-    /// This node's role. none: the store has only this node. first: the node that has the mail, and serves at the beginning. second: the node that begins as
-    /// the standby. Both nodes have the same Node:Name. Do not change the roles after a takeover.
+    /// This node's role. none: the store has only this node. first: this node has the existing mail, and starts as the serving node. second: this node starts
+    /// as the standby. Both nodes have the same Node:Name. Do not change the roles after a takeover.
     /// </summary>
     public PairRole Role { get; set; }
 

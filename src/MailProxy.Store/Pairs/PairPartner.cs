@@ -1,9 +1,9 @@
 namespace MailProxy.Store.Pairs;
 
 /// <summary>
-/// This node's identity in a pair, and its access to the pair's record (<see cref="IPairBook"/>). The node's name has a random part that is kept in the data
-/// folder, so a node with a new disk is not mistaken for the node that had the mail. The name also contains the node's address, so a copy of the folder on
-/// another machine counts as another node.
+/// This node's identity in a pair, and its access to the pair's record (<see cref="IPairBook"/>). The node's name has a random part, which is kept in the data
+/// folder. So a node with a new disk gets a new name, and is not mistaken for the node that had the mail. The name also contains the node's address, so a copy
+/// of the folder on another machine counts as another node.
 /// </summary>
 internal sealed class PairPartner
 {
@@ -34,7 +34,7 @@ internal sealed class PairPartner
 
     public string Name => string.Create(CultureInfo.InvariantCulture, $"{Network.Host}:{Network.Port}/{_id}");
 
-    /// <summary>True if this node's last role was to serve. Only such a node may begin to serve when the pair has no record.</summary>
+    /// <summary>True if this node was last the serving node, and not the standby. Only such a node may begin to serve when the pair has no record.</summary>
     public bool HasServedLast { get; private set; }
 
     private string PairFile => Path.Combine(_folders.Data, "pair");

@@ -4,8 +4,9 @@ using System.Net.Sockets;
 namespace MailProxy.Store.Pairs;
 
 /// <summary>
-/// The connection between the nodes of a pair. It carries frames: an octet for the kind, then numbers (8 octets, little-endian) and byte strings (a length,
-/// then the octets). One thread reads, and any thread may send. All calls block. Each side sends a frame at least every second.
+/// The connection between the nodes of a pair. It carries frames. A frame begins with one octet for its kind, followed by numbers and byte strings. A number
+/// has 8 octets, little-endian. A byte string has a length and then its octets. One thread reads, and any thread may send. All calls block. Each side sends a
+/// frame at least every second.
 /// </summary>
 internal sealed class PairWire : IDisposable
 {

@@ -153,8 +153,8 @@ public sealed class ServingNode : IAsyncDisposable
         _oneStandby.Release();
     }
 
-    // Records the standby's name. Returns false if the other node has taken over. The record is written even if the name is unchanged, so that an earlier write
-    // that is still in flight fails its version check.
+    // Records the standby's name. Returns false if the other node has taken over. The record is written even if the name is unchanged. This changes the
+    // record's version, so that an earlier write that is still in flight cannot succeed later.
     private async Task<bool> SetStandbyAsync(string? name)
     {
         while (await ReadOwnAsync() is { } record)

@@ -4,13 +4,14 @@ using MailProxy.Store.Engine.Copies;
 namespace MailProxy.Store.Pairs;
 
 /// <summary>
-/// Brings a standby up to date while the store serves users. The standby gets all database rows, and the message content that it lacks. Pages of rows are read
-/// on the committer's thread, so they are ordered correctly with the commit groups that <see cref="StandbyFeed"/> sends.
+/// Brings a standby up to date while the store serves users. The standby gets all database rows, and the message content that it lacks. Meanwhile,
+/// <see cref="StandbyFeed"/> sends new changes. The rows are read page by page on the committer's thread, so that pages and new changes reach the standby in
+/// the right order.
 /// </summary>
 internal sealed class StandbyCatchUp(StoreParts parts, StandbyFeed feed, PairWire wire)
 {
-    // Limits for one batch of message content, which the standby writes with one sync: the number of links, and the approximate size in octets. The serving
-    // node's own changes wait while a batch is sent.
+    // Message content is sent in batches, and the standby writes each batch with one sync. These constants limit a batch's number of messages and its
+    // approximate size in octets. The serving node's own changes wait while a batch is sent.
     private const int LinksTogether = 64;
     private const int OctetsTogether = 1 << 20;
 
@@ -49,7 +50,8 @@ internal sealed class StandbyCatchUp(StoreParts parts, StandbyFeed feed, PairWir
     }
 
     /// <summary>
-    /// Runs the catch-up. Returns true when the standby has everything, and every later commit waits for it. Returns false if the connection has ended.
+    /// Runs the catch-up. Returns true when the standby has everything. From then on, every commit waits for the standby. Returns false if the connection has
+    /// ended.
     /// </summary>
     /// <exception cref="IOException">A message cannot be read, or the connection has ended.</exception>
     /// <exception cref="StoreFaultException">The store accepts no changes.</exception>

@@ -61,7 +61,7 @@ internal sealed class StandbyFeed(TimeProvider time) : ICommitWatcher
             (wire, number) = (_wire, ++_sent);
         }
 
-        // The group's links and rows are written in one Send call, so that content that the standby has asked for cannot come between them.
+        // One Send call writes both the group's messages and its rows. Otherwise, content for the standby's catch-up could be sent between them.
         wire?.Send(PairFrame.Heartbeat, writer =>
         {
             Dictionary<MessageDraft, ulong> drafts = [];
@@ -111,7 +111,8 @@ internal sealed class StandbyFeed(TimeProvider time) : ICommitWatcher
     }
 
     /// <summary>
-    /// Writes a Content frame with a link's content. If there is no content, writes a Copy frame that refers to the link <paramref name="source"/>.
+    /// Writes one message as a Content frame. If <paramref name="content"/> is null, writes a Copy frame instead: the message then shares the content that has
+    /// the link number <paramref name="source"/>.
     /// </summary>
     public static void WriteLink(BinaryWriter writer, ulong link, Stream? content, ulong source)
     {

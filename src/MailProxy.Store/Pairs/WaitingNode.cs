@@ -3,8 +3,8 @@ namespace MailProxy.Store.Pairs;
 /// <summary>A node of a pair that does not serve yet. While it waits, it is the standby of the serving node (docs/store-standby.md).</summary>
 public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork network, IPairBook book, ILogger logger, TimeProvider time)
 {
-    // The number of link numbers that a node skips when it begins to serve. After a crash, the other node may have links that this node has never stored, and
-    // their numbers must not be reused.
+    // Each stored message has a link number, which identifies its content. A node skips this many numbers when it begins to serve. Before a crash, the other
+    // node may have used numbers that this node never saw, and they must not be reused.
     private const ulong LinkGap = 1 << 22;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
@@ -15,7 +15,7 @@ public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork
     /// <summary>A text for operators that says what the node is doing.</summary>
     public string Status { get; private set; } = "Starting";
 
-    /// <summary>How long the serving node waits after a restart before it serves again, so that its standby can take over.</summary>
+    /// <summary>After a restart, the node that was serving waits this long before it serves again. The wait gives its standby time to take over.</summary>
     internal TimeSpan HandOver { get; init; } = TimeSpan.FromSeconds(6);
 
     /// <summary>Completes when this node begins to serve. The waits use the system clock, because they depend on other processes.</summary>
@@ -28,7 +28,7 @@ public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork
             return await WaitForTablesAsync(stop);
         }
 
-        // The port and the folder are tried first. A node that cannot use them must not take over.
+        // The node first checks that it can listen on its port and open its data folder. A node that cannot use them must not take over.
         network.Listen().Dispose();
         var copyOptions = options.With(options.Data, options.Engine);
         _copy = await Task.Run(() => StoreEngine.Open(copyOptions, _analyzer, isCopy: true, logger, time), stop);
@@ -116,7 +116,8 @@ public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork
             {
                 await FollowAsync(partner, record, stop);
 
-                // After the first failure to reach a serving node, the pair's record is read again without a pause, so that a standby can take over at once.
+                // The serving node no longer answers. If this is the first failure, the loop continues without a pause, so that this standby can take over at
+                // once. The pause is also skipped if the pair's record has changed.
                 (var earlier, hasFailedIn) = (hasFailedIn, record);
                 if (earlier != record || await partner.ReadAsync(stop) != record)
                 {

@@ -10,7 +10,8 @@ internal sealed class Maildrop : IAsyncDisposable
     private readonly HashSet<int> _deleted = [];
     private readonly HashSet<int> _retrieved = [];
 
-    // A login within the login delay uses a cached snapshot, and opens the INBOX only when it needs a message.
+    // Null until the INBOX is opened. If a user logs in again before LoginDelay has passed, the session uses a cached snapshot. It opens the INBOX only when it
+    // needs a message.
     private IMailbox? _inbox;
     private bool _isReleased;
 
@@ -97,8 +98,8 @@ internal sealed class Maildrop : IAsyncDisposable
     }
 
     /// <summary>
-    /// Does the work of the UPDATE state (RFC 1939 6): deletes the marked messages and flags retrieved messages as seen. Returns the number of deleted messages
-    /// when the changes are durable.
+    /// Does the work of the UPDATE state (RFC 1939 6): deletes the marked messages and flags retrieved messages as seen. Waits until the changes are durable,
+    /// and returns the number of deleted messages.
     /// </summary>
     public async ValueTask<int> UpdateAsync(CancellationToken cancellationToken)
     {

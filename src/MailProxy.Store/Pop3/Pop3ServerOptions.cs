@@ -26,8 +26,8 @@ public sealed record Pop3ServerOptions
     public TimeSpan HandshakeLimit { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// A session ends after this many lines with commands that are unknown or not allowed at that moment. Good clients may try a few unknown commands, and only
-    /// broken programs send many.
+    /// A session ends after this many bad commands. A command is bad if it is unknown, or not allowed in the session's state. Good clients may try a few
+    /// unknown commands, and only broken programs send many.
     /// </summary>
     public int JunkLimit { get; init; } = 20;
 

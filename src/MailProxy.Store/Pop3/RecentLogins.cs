@@ -8,7 +8,7 @@ internal sealed class RecentLogins(Pop3Options options, TimeProvider time)
     private readonly Dictionary<string, MailboxSnapshot?> _known = new(StringComparer.Ordinal);
     private readonly Queue<(string User, long Time)> _byAge = [];
 
-    /// <summary>True if the login delay has not passed since the user's last login.</summary>
+    /// <summary>True if this login comes too soon: less than LoginDelay after the user's last login.</summary>
     /// <param name="known">The cached snapshot that the new login sees, or null if the login must be refused.</param>
     public bool IsEarly(string user, out MailboxSnapshot? known)
     {
@@ -35,7 +35,7 @@ internal sealed class RecentLogins(Pop3Options options, TimeProvider time)
         }
     }
 
-    /// <summary>Removes messages that a session has deleted from the user's cached snapshot.</summary>
+    /// <summary>Updates the user's cached snapshot after a session has deleted these messages.</summary>
     public void Remove(string user, IReadOnlySet<uint> uids)
     {
         lock (_known)

@@ -66,7 +66,7 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
         {
             while (true)
             {
-                // Commands that are waiting are served before the replies to earlier commands are sent.
+                // If another command is already waiting, it is served first. The replies to earlier commands stay in the buffer.
                 var isThere = Input.TryRead(out var result);
                 if (isThere && Output.UnflushedBytes > UnsentLimit)
                 {
@@ -186,7 +186,7 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
             return null;
         }
 
-        // The connection is closed without a reply, because an attacker could have injected clear text after STARTTLS.
+        // TLS did not start. The connection is closed without a reply, because an attacker could have injected clear text after STARTTLS.
         connection.Abort();
         return $"TLS {outcome}";
     }

@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Serving;
 
-/// <summary>Makes referrals, which tell clients to which store a user has moved.</summary>
+/// <summary>Makes referrals, which give clients the new store of a user who has moved.</summary>
 internal static class Referrals
 {
     /// <summary>

@@ -2,7 +2,7 @@ namespace MailProxy.Store.Serving;
 
 /// <summary>
 /// Logs the beginning and the end of each session that serves a user, at level Debug. All stores on one machine use the same clock, so their logs show whether
-/// two stores ever served a user at the same time. A move that waits for the end of a session continues only after the end is logged.
+/// two stores ever served a user at the same time. When a move ends a session, the end is logged before the move continues.
 /// </summary>
 internal static class ServedInterval
 {

@@ -122,7 +122,7 @@ internal sealed class SieveChecker(bool maySend)
         }
     }
 
-    // Checks each string of an argument. A string with variables is accepted, because it can be checked only when the script runs.
+    // Checks each string of an argument. Strings with variables are skipped, because their values are not known until the script runs.
     private void MustAll(SieveNode node, SieveWord? word, Func<string, bool> isValid, string wanted)
     {
         foreach (var text in word?.Texts ?? [])

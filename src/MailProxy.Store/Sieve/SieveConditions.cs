@@ -5,7 +5,7 @@ namespace MailProxy.Store.Sieve;
 /// <summary>Evaluates the tests in one run of a Sieve script.</summary>
 internal sealed class SieveConditions(SieveDelivery delivery, SieveMatcher matcher, SieveVariables variables)
 {
-    // The cost of parsing one octet of a header field, in the steps with which SieveMatcher limits a script's work.
+    // SieveMatcher limits a script's work by counting steps. Parsing one octet of a header field counts as this many steps.
     private const int StepsOfAnOctet = 20;
 
     private SieveMessage Message => delivery.Message;

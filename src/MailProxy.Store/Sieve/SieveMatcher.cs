@@ -13,7 +13,10 @@ internal sealed class SieveMatcher
 
     private long _steps;
 
-    /// <summary>The text that the last successful <c>:matches</c> matched, followed by the text that each wildcard matched (RFC 5229 3.2).</summary>
+    /// <summary>
+    /// The results of the last successful <c>:matches</c>. Item 0 is the whole matched text. Each further item is the text that one wildcard matched
+    /// (RFC 5229 3.2).
+    /// </summary>
     public IReadOnlyList<string> Groups { get; private set; } = [];
 
     /// <exception cref="SieveException">The run has used up its steps.</exception>

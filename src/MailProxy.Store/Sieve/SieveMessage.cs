@@ -1,10 +1,10 @@
 namespace MailProxy.Store.Sieve;
 
-/// <summary>A message as scripts see it. Its parts are read when a script first asks for them. The class is not thread-safe.</summary>
+/// <summary>A message as scripts see it. The header and the body are read when a script first asks for them. The class is not thread-safe.</summary>
 /// <param name="sender">The envelope's sender, which is empty for delivery reports.</param>
 internal sealed class SieveMessage(string sender, long size, Func<Stream> open)
 {
-    // The maximum number of octets that scripts see of the header, and of the whole message.
+    // Scripts see at most the first HeaderLimit octets of the header, and at most the first MessageLimit octets of the whole message.
     private const int HeaderLimit = 256 * 1024;
     private const int MessageLimit = 1024 * 1024;
 
@@ -29,7 +29,7 @@ internal sealed class SieveMessage(string sender, long size, Func<Stream> open)
     /// <summary>The number of octets in the fields with this name.</summary>
     public int LengthOf(string name) => Headers[name].Sum(header => header.RawValue.Length);
 
-    /// <summary>Returns the addresses in the fields with this name, without names and groups.</summary>
+    /// <summary>Returns the mail addresses in the header fields with this name. Display names and group names are left out.</summary>
     public IEnumerable<string> Addresses(string name) => Headers[name].SelectMany(
         header => InternetAddressList.TryParse(header.RawValue, out var list) ? list.Mailboxes.Select(mailbox => mailbox.Address) : []);
 

@@ -23,7 +23,7 @@ internal sealed record Filing(string Mailbox, IReadOnlyList<string> Flags, bool 
 }
 
 /// <summary>The arguments of the command <c>vacation</c> (RFC 5230 4).</summary>
-/// <param name="Handle">Replies with the same handle count as the same reply.</param>
+/// <param name="Handle">Identifies the reply. A sender gets only one reply with this handle within <paramref name="Days"/> days.</param>
 internal sealed record Vacation(string Reason, int Days, string? Subject, string? From, IReadOnlyList<string> Addresses, bool IsMime, string Handle);
 
 /// <summary>The delivery for which a script runs.</summary>

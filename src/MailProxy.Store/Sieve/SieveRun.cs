@@ -124,7 +124,8 @@ internal sealed class SieveRun
 
     private Vacation VacationOf(SieveNode command)
     {
-        // The handle identifies a vacation reply. Without :handle, it is built from the arguments before variables are expanded (RFC 5230 4.2).
+        // The handle identifies a vacation reply. If the script gives no :handle, the handle is built from the command's arguments as written, with variables
+        // not expanded (RFC 5230 4.2).
         var handle = Text("handle")
             ?? string.Join('\0', command.ValueOf("subject")?.Text, command.ValueOf("from")?.Text, command.Tag("mime"), command.Arguments[0].Text);
         return new(

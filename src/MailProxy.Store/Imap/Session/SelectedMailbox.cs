@@ -9,7 +9,7 @@ internal sealed class SelectedMailbox : IAsyncDisposable
     private readonly RecentMessages _recent = new();
     private readonly KnownKeywords _keywords;
 
-    // The messages whose flags the current command has sent, by index. These entries are newer than the entries in Messages.
+    // Messages that the current command has read again to send their flags. The key is the message's index. These entries are newer than those in Messages.
     private Dictionary<int, StoredMessage>? _refreshed;
     private MailboxSnapshot _seen;
 
@@ -86,7 +86,7 @@ internal sealed class SelectedMailbox : IAsyncDisposable
     /// <summary>Returns the index of the message with this UID, or -1 if there is none.</summary>
     public int IndexOf(uint uid) => Messages.IndexOf(uid);
 
-    /// <summary>Takes one message's current data from the engine, without sending the change to the client. Returns false if the message is gone.</summary>
+    /// <summary>Updates this session's view of one message from the engine. Sends nothing to the client. Returns false if the message is gone.</summary>
     public bool Refresh(int index)
     {
         var messages = Mailbox.Snapshot.Messages;
@@ -112,7 +112,7 @@ internal sealed class SelectedMailbox : IAsyncDisposable
         }
     }
 
-    /// <summary>Writes untagged responses for all changes, and returns the changes. A message whose EXPUNGE must wait is not among them.</summary>
+    /// <summary>Writes untagged responses for all changes, and returns the changes. An expunge that cannot be reported yet is left out of both.</summary>
     /// <param name="mayExpunge">False for FETCH, STORE and SEARCH, during which sequence numbers must not change.</param>
     public IReadOnlyList<MessageChange> WriteChanges(ImapSession session, bool mayExpunge)
     {

@@ -3,8 +3,8 @@ namespace MailProxy.Store.Imap.Sort;
 /// <summary>The threading algorithm REFERENCES. The step numbers in the comments are those of RFC 5256 3.</summary>
 internal sealed class ReferenceThreads
 {
-    // The maximum number of ancestors that are checked for a loop. Beyond this limit, the child is not linked to its parent. Without the limit, unusual
-    // references could make threading take hours.
+    // Before a child is linked to a parent, the parent's ancestors are checked for a loop. If the check passes this many levels, it stops and the link is not
+    // made. Without the limit, unusual references could make threading take hours.
     private const int DepthLimit = 1_000;
 
     private readonly Dictionary<string, Place> _places = new(StringComparer.Ordinal);
@@ -55,8 +55,8 @@ internal sealed class ReferenceThreads
         return JoinSubjects([.. threads.Select(top => top is { IsMissing: true, Children: [var only] } ? only : top).OrderBy(top => top.Order)]);
     }
 
-    // Returns the nearest ancestor that has a message, or else the root. The nodes on the way are linked directly to the result (path compression), so that no
-    // path is walked twice.
+    // Returns the nearest ancestor that is a real message and not a placeholder. If there is none, returns the root. The nodes on the way are linked directly
+    // to the result (path compression), so that no path is walked twice.
     private static Place? Anchor(Place place)
     {
         var anchor = place.Parent;

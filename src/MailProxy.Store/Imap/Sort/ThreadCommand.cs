@@ -7,7 +7,7 @@ namespace MailProxy.Store.Imap.Sort;
 /// <summary>THREAD and UID THREAD (RFC 5256): <c>THREAD algorithm SP charset 1*(SP search-key)</c>.</summary>
 internal static class ThreadCommand
 {
-    // Only this many ids at the end of a References field are used. Mail programs shorten the field to about twenty ids.
+    // If a References field has more ids than this, the earlier ids are ignored. Mail programs shorten the field to about twenty ids.
     private const int ReferenceLimit = 100;
 
     public static async ValueTask<ImapReply> RunAsync(ImapSession session, ImapCommand command)

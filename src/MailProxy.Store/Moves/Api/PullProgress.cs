@@ -2,8 +2,10 @@ namespace MailProxy.Store.Moves.Api;
 
 /// <summary>The answer to <c>POST</c> and <c>GET /moves/users/{user}/pull</c>: the progress of a pull, which copies a user's mail from another store.</summary>
 /// <param name="Phase">The state of the pull: none, running, done or failed.</param>
-/// <param name="Hold">The id of the hold (a pause in serving the user) during which the copy was completed. While the pull runs, the id is null. If the mail
-/// may have changed during the pull, the id stays null, and another pull must follow.</param>
+/// <param name="Hold">
+/// The id of the hold during which the copy was completed. A hold is a pause in serving the user. The id is null while the pull runs. It stays null if the mail
+/// may have changed during the pull, and another pull must then follow.
+/// </param>
 /// <param name="Mailboxes">The number of mailboxes that the pull has finished.</param>
 /// <param name="MailboxesTotal">The number of the user's mailboxes at the source store.</param>
 /// <param name="Messages">The number of messages that were fetched.</param>
@@ -29,7 +31,7 @@ public sealed record PullProgress(
 
 public enum PullPhase
 {
-    /// <summary>No pull of this move has begun since the store was started. Messages that were copied earlier are still there.</summary>
+    /// <summary>This move has not begun a pull since the store last started. Messages that were copied before that start are still there.</summary>
     [JsonStringEnumMemberName("none")]
     None,
 

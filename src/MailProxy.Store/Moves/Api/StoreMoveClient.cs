@@ -35,8 +35,8 @@ public sealed class StoreMoveClient(HttpClient http)
         SendAsync<PullProgress>(HttpMethod.Post, Path(user, "/pull"), request, cancellationToken);
 
     /// <summary>
-    /// Returns the progress of the move's latest pull (transfer of mail). The store waits up to <paramref name="waitSeconds"/> (30 at most) for the pull to
-    /// end.
+    /// Returns the progress of the move's latest pull, which copies the user's mail. The store waits up to <paramref name="waitSeconds"/> (30 at most) for the
+    /// pull to end.
     /// </summary>
     public Task<PullProgress> GetPullAsync(string user, string move, int waitSeconds, CancellationToken cancellationToken) =>
         SendAsync<PullProgress>(
@@ -74,7 +74,9 @@ public sealed class StoreMoveClient(HttpClient http)
             null,
             cancellationToken);
 
-    /// <summary>Makes the store refuse new users for a while. When the task completes, the store's list of users is complete.</summary>
+    /// <summary>
+    /// Makes the store refuse new users for a while. After the call, the store's list of users includes everyone whom the store has accepted.
+    /// </summary>
     public Task<NewcomersState> CloseToNewcomersAsync(NewcomersRequest request, CancellationToken cancellationToken) =>
         SendAsync<NewcomersState>(HttpMethod.Put, Newcomers, request, cancellationToken);
 
@@ -154,7 +156,7 @@ public sealed record FenceRequest(string Move, string Hold, FenceTarget To);
 public sealed record FenceTarget(string Store, string Host, int? ImapPort, int? Pop3Port, int? LmtpPort);
 
 /// <summary>The body of <c>POST /moves/users/{user}/activate</c>, which turns the copied mail into the user's mailboxes.</summary>
-/// <param name="Hold">The same id as in <see cref="FenceRequest"/>. The source store must already refuse the user.</param>
+/// <param name="Hold">The id of the hold, as sent in <see cref="FenceRequest"/>. That request must have succeeded at the source store first.</param>
 public sealed record ActivateRequest(string Move, string Hold);
 
 /// <summary>The body of <c>PUT /moves/newcomers</c>, which makes the store refuse new users for a while, with a temporary error.</summary>
@@ -166,8 +168,10 @@ public sealed record NewcomersRequest(string Move, int LeaseSeconds);
 /// The answer to <c>GET /moves/users?after=NAME&amp;limit=N&amp;sizes=true</c>: users whom the store serves, sorted by the octets of their names.
 /// </summary>
 /// <param name="Store">The id of the store that answers.</param>
-/// <param name="Users">The users whose names come after the name in the request, at most as many as the request allows. The list is shorter if it takes too
-/// long to add up the sizes of the users' mail.</param>
+/// <param name="Users">
+/// The next users in sorted order, beginning after the name in the query's "after". The list has at most "limit" users. It has fewer if adding up the sizes of
+/// their mail takes too long.
+/// </param>
 /// <param name="IsLast">True if this is the last page.</param>
 /// <param name="MaxPulls">The maximum number of users whose mail this store copies at the same time.</param>
 public sealed record StoreUserPage(string Store, IReadOnlyList<StoreUser> Users, bool IsLast, int MaxPulls);

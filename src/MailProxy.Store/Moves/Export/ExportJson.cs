@@ -12,8 +12,10 @@ internal sealed partial class ExportJson : JsonSerializerContext;
 
 /// <summary>The answer to <c>GET /moves/users/{user}/export</c>: the user's mailbox names and counters at one moment.</summary>
 /// <param name="Store">The source store's id.</param>
-/// <param name="Hold">The id of the hold: the move makes the source store stop serving the user, so that the mail does not change. The id stays the same after
-/// the user has moved away. Null while the store still serves the user.</param>
+/// <param name="Hold">
+/// The id of the move's hold, or null while the source store still serves the user. A hold is a pause in serving the user, during which the mail does not
+/// change. After the user has moved away, the store still sends the same id.
+/// </param>
 /// <param name="LastUidValidity">The greatest UIDVALIDITY that the source store has used for any user.</param>
 /// <param name="Scripts">The user's Sieve scripts, or null if there are none.</param>
 /// <param name="Answered">The senders who got a vacation reply (format: docs/store-layout.md), or null if there are none.</param>
@@ -28,12 +30,14 @@ public sealed record ExportHead(
 /// <param name="UidValidity">The mailbox's UIDVALIDITY (RFC 9051 2.3.1.1), or 0 for a \Noselect name.</param>
 /// <param name="UidNext">The mailbox's next UID, or 0 for a \Noselect name.</param>
 /// <param name="HighestModSeq">The mailbox's highest mod-sequence (RFC 7162), or 0 for a \Noselect name.</param>
-/// <param name="FirstRecent">The lowest UID that no session has seen as \Recent yet (RFC 3501 2.3.2). If this UID is 0, no message counts as \Recent.</param>
+/// <param name="FirstRecent">
+/// The first UID whose message has not yet been \Recent in any session (RFC 3501 2.3.2). If this UID is 0, no message counts as \Recent.
+/// </param>
 public sealed record ExportedName(string Name, byte SpecialUse, ulong Mailbox, uint UidValidity, uint UidNext, ulong HighestModSeq, uint FirstRecent = 0);
 
 /// <summary>
-/// The answer to <c>GET /moves/users/{user}/export/{mailbox}?since=&amp;after=</c>: a page of the mailbox's messages. The query has two numbers: "since" is a
-/// mod-sequence, and "after" is a UID. The page has only messages that are above both.
+/// The answer to <c>GET /moves/users/{user}/export/{mailbox}?since=&amp;after=</c>: a page of the mailbox's messages. A message is listed only if its
+/// mod-sequence is greater than "since" and its UID is greater than "after".
 /// </summary>
 /// <param name="Messages">The messages, sorted by UID.</param>
 /// <param name="IsLast">True if this is the last page.</param>
@@ -50,12 +54,13 @@ public sealed record ExportedMessage(
     uint Uid, ulong ModSeq, ushort Flags, IReadOnlyList<string> Keywords, DateTimeOffset InternalDate, long Size, byte[] Digest, uint Saved = 0);
 
 /// <summary>
-/// The answer to <c>GET /moves/users/{user}/export/taken?after=&amp;since=</c>: a page of recent deliveries to the user. The query has two values: "after" is
-/// the last digest of the previous page in hexadecimal, and "since" is the earliest time of a delivery. If "since" is missing, the answer has deliveries of any
-/// age.
+/// The answer to <c>GET /moves/users/{user}/export/taken?after=&amp;since=</c>: a page of recent deliveries to the user. In the query, "after" is the last
+/// digest of the previous page, in hexadecimal. Deliveries before the time "since" are left out. Without "since", the answer has deliveries of any age.
 /// </summary>
 /// <param name="Copies">The deliveries, sorted by digest.</param>
 /// <param name="IsLast">True if this is the last page.</param>
-/// <param name="Now">The current time by the source store's clock, in seconds since 1970. Older versions ignore the value "since" of the query, and send null
-/// here.</param>
+/// <param name="Now">
+/// The current time by the source store's clock, in seconds since 1970. Null if the source store runs an older version, which also ignores "since" in the
+/// query.
+/// </param>
 public sealed record ExportDeliveries(IReadOnlyList<RecentDelivery> Copies, bool IsLast, long? Now = null);

@@ -4,7 +4,10 @@ namespace MailProxy.Store.Moves.Export;
 /// The answer to <c>GET /moves/users/{user}/export/{mailbox}/uids</c>: all UIDs of a mailbox. The target store compares them with its copy, to find messages
 /// that were expunged.
 /// </summary>
-/// <param name="Ranges">The UIDs as ranges without gaps, in ascending order. Each range is given by its first and its last UID.</param>
+/// <param name="Ranges">
+/// Ranges of consecutive UIDs, in ascending order. Each range takes two numbers: its first and its last UID. For example, [1, 3, 7, 7] means the UIDs 1, 2, 3
+/// and 7.
+/// </param>
 public sealed record ExportUids(IReadOnlyList<uint> Ranges)
 {
     /// <summary>Makes the answer from a list of UIDs, which must be in ascending order.</summary>
@@ -26,7 +29,7 @@ public sealed record ExportUids(IReadOnlyList<uint> Ranges)
         return new(ranges);
     }
 
-    /// <summary>Returns the given UIDs that no range contains. The UIDs must be in ascending order.</summary>
+    /// <summary>Returns those of the given UIDs that are missing from this answer. The given UIDs must be in ascending order.</summary>
     /// <exception cref="InvalidDataException">The list of ranges is invalid.</exception>
     public IReadOnlyList<uint> Missing(IEnumerable<uint> uids)
     {
