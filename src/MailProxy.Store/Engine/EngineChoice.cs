@@ -23,7 +23,7 @@ internal static class EngineChoice
                 : $"{folders.EngineFile} names an engine that this program does not know; use the program that wrote it.");
     }
 
-    /// <summary>Returns the engine of a locked folder. A new folder gets the configured engine.</summary>
+    /// <summary>Returns the engine of a folder that the caller has locked. A new folder gets the configured engine.</summary>
     public static EngineKind Make(StoreFolders folders, StoreOptions options, ILogger logger)
     {
         var present = Read(folders);

@@ -19,8 +19,9 @@ public interface IMailbox : IAsyncDisposable
     uint FirstRecent { get; }
 
     /// <summary>
-    /// Makes the new messages below <paramref name="uidNext"/> \Recent for the calling session, and for no other. Returns the UID of the first \Recent message,
-    /// or a UID of at least <paramref name="uidNext"/> if no message is \Recent. After a crash, some messages may be \Recent for a second session.
+    /// Claims the \Recent flag for the calling session, so that no other session gets it. This covers all unclaimed messages whose UID is below
+    /// <paramref name="uidNext"/>. Returns the first claimed UID. If there was nothing to claim, the result is <paramref name="uidNext"/> or higher. After a
+    /// crash, some messages may be \Recent for a second session.
     /// </summary>
     uint TakeRecent(uint uidNext);
 
@@ -56,8 +57,8 @@ public interface IMailbox : IAsyncDisposable
     ValueTask<MessageStructure?> ReadStructureAsync(uint uid, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Calls a function with the ENVELOPE of each wanted message and its position in <paramref name="indexes"/>, in any order. Messages that are gone are left
-    /// out. The function must not use the store.
+    /// Calls a function for each wanted message, in any order. The function gets the message's position in <paramref name="indexes"/>, and its ENVELOPE.
+    /// Messages that are gone are left out. The function must not use the store.
     /// </summary>
     /// <returns>The number of calls.</returns>
     int ReadEnvelopes(MessageList messages, IReadOnlyList<int> indexes, Action<int, ReadOnlySpan<byte>> each);
@@ -76,7 +77,7 @@ public interface IMailbox : IAsyncDisposable
 public sealed record MailboxSnapshot(uint UidValidity, uint UidNext, ulong HighestModSeq, MessageList Messages);
 
 /// <summary>The data of a message, without its content. An entry is immutable, so a change of flags makes a new entry.</summary>
-/// <param name="Keywords">The flags that are not system flags. Each keyword keeps its first spelling.</param>
+/// <param name="Keywords">The flags that are not system flags. Each keyword keeps the upper and lower case with which it was first set.</param>
 /// <param name="InternalDate">The time at which the message arrived, or the date that the client gave with APPEND.</param>
 /// <param name="Size">RFC822.SIZE in octets.</param>
 /// <param name="Saved">

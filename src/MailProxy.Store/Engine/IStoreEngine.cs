@@ -13,8 +13,8 @@ public interface IStoreEngine : IAsyncDisposable
     bool KnowsRepeats { get; }
 
     /// <summary>
-    /// Delivers a completed draft to the INBOX of every given user, or to none. If <see cref="AwaitRepeatAsync"/> has announced that the message will come
-    /// again, users who already have it do not get a second copy. Returns these users.
+    /// Delivers a completed draft to the INBOX of each given user. The delivery succeeds for all users or for none. If <see cref="AwaitRepeatAsync"/> has
+    /// announced this message as a repeat, users who already have it are skipped. Returns the skipped users.
     /// </summary>
     /// <param name="id">Identifies the message. If <paramref name="id"/> is null, every user gets the message, even if it is a repeat.</param>
     ValueTask<IReadOnlyList<string>> DeliverAsync(IMessageDraft draft, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken);
@@ -26,7 +26,7 @@ public interface IStoreEngine : IAsyncDisposable
 
     /// <summary>
     /// Announces that a sender will deliver a message again, because the sender did not get the reply. The store then ignores the next equal message for the
-    /// given users. The call has no effect for users who did not get the message, or who have received an equal message since then.
+    /// given users. The call affects only users who got the message in that attempt, and have not received an equal message since then.
     /// </summary>
     /// <param name="attempt">The id that the proxy gave to the first delivery (<see cref="DeliveryId.Attempt"/>).</param>
     /// <exception cref="StoreFaultException">A user is being moved or has moved away. Nothing was recorded for any user.</exception>

@@ -26,7 +26,7 @@ internal sealed class Committer : IDisposable
     private volatile StoreFaultException? _broken;
     private volatile bool _isWithoutRoom;
 
-    // An estimate of the number of active callers: the number of changes in the last group, plus those that were queued when it ended.
+    // An estimate of how many callers are active. It counts the changes in the last group, and the changes that were waiting when that group ended.
     private int _callers;
 
     public Committer(Func<CommitGroup> newGroup, StoreCounters counters, Sweeper sweeper, FullDiskRecovery fullDisk, ILogger logger)
@@ -109,8 +109,8 @@ internal sealed class Committer : IDisposable
                 changes.ForEach(change => change.Fail(fault));
             }
 
-            // Each group costs one sync, however small it is. So a busy store waits a moment, until 40% of its active callers have submitted a change. It does
-            // not wait for all callers, because then the sessions would have nothing to do during the sync.
+            // Each group costs one sync, however small it is. So a busy store waits a moment, until 40% of its active callers have submitted a change. The
+            // store does not wait for all callers, because all sessions would then be idle during the sync.
             if (_callers * 2 / 5 is > 1 and var wanted)
             {
                 _queue.Gather(wanted, MaxGatherTime);
@@ -205,7 +205,7 @@ internal sealed class Committer : IDisposable
         }
     }
 
-    // Undoes a group that could not be written. The next group records the failed group's links for removal.
+    // Undoes a group that could not be written. Any links that it has created are left to the next group, which marks them for removal.
     private void Undo(CommitGroup group)
     {
         group.Rollback();

@@ -13,7 +13,9 @@ internal sealed class FullDiskRecovery(StoreDatabase database, StoreSequences se
     private bool _isFull;
     private long? _triedAt;
 
-    /// <summary>Call this method after a failed write. If the disk was full, returns true, and the database will be opened again later.</summary>
+    /// <summary>
+    /// Call this method after a failed write. Returns true if the write failed because the disk was full. The database will then be opened again later.
+    /// </summary>
     public bool TryBegin(Exception error)
     {
         if (error is not DatabaseException { Fault: DatabaseFault.DiskFull })
@@ -29,7 +31,9 @@ internal sealed class FullDiskRecovery(StoreDatabase database, StoreSequences se
     /// <summary>Discards the cached free space. Call this method if a write outside the database has failed on a full disk.</summary>
     public void LookAgain() => room.LookAgain();
 
-    /// <summary>Returns true if changes can be written. If a write has failed and the disk has room, this method first opens the database again.</summary>
+    /// <summary>
+    /// Returns true if changes can be written. After a failed write, this method also opens the database again, as soon as the disk has room.
+    /// </summary>
     /// <exception cref="StoreFaultException">The store must be restarted, because its state in memory may differ from the disk.</exception>
     public bool CanWrite()
     {

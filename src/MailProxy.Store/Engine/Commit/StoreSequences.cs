@@ -32,7 +32,10 @@ internal sealed class StoreSequences(StoreDatabase database, TimeProvider time, 
     /// <summary>The greatest UIDVALIDITY of all mailboxes, including those of users who moved here from another store.</summary>
     public ulong LastUidValidity => Interlocked.Read(ref _lastUidValidity);
 
-    /// <summary>Makes all new UIDVALIDITY values greater than the given one. Another store has used the given value for a user who moves here.</summary>
+    /// <summary>
+    /// Makes all new UIDVALIDITY values greater than the given one. Call this when mail is moved or imported here, with a value that the mail's previous server
+    /// has used.
+    /// </summary>
     public void RaiseUidValidity(uint value) => Interlocked.Exchange(ref _lastUidValidity, Math.Max(_lastUidValidity, value));
 
     /// <summary>Adds the current numbers and the next group number to a batch.</summary>

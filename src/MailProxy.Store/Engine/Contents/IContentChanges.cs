@@ -15,8 +15,8 @@ internal interface IContentChanges
     /// <summary>Called after the <see cref="Sweeper"/> has removed the link.</summary>
     void Forget(ulong link);
 
-    /// <summary>Makes the message content and the database batch durable. The batch never survives a crash without the content.</summary>
-    /// <param name="durable">False if the batch may be lost in a crash. Such a group changes no message content.</param>
+    /// <summary>Makes the message content and the database batch durable. If the batch is on the disk after a crash, the content is there too.</summary>
+    /// <param name="durable">False if it is acceptable to lose the batch in a crash. A commit group that passes false changes no message content.</param>
     /// <exception cref="IOException">Nothing was written, and the next group may succeed.</exception>
     /// <exception cref="DatabaseException">The database failed.</exception>
     void Write(StoreBatch batch, bool durable);

@@ -7,7 +7,7 @@ namespace MailProxy.Store.Engine.Contents;
 internal interface IMessageContents : IDisposable
 {
     /// <summary>
-    /// The sweeper collects up to this many deleted links before it calls <see cref="SyncRemovals"/>. If the number is 0, the sweeper does not wait for more.
+    /// The sweeper collects up to this many deleted links before it calls <see cref="SyncRemovals"/>. With 0, the sweeper syncs as soon as its queue is empty.
     /// </summary>
     int RemovalsToCollect { get; }
 

@@ -35,7 +35,7 @@ internal sealed class LinkReaders(IMessageContents contents)
         }
     }
 
-    /// <summary>If the link is being read, returns true, and runs an action when the last reader has finished.</summary>
+    /// <summary>Returns true if the link is being read. The given action then runs when the last reader has finished.</summary>
     public bool TryWait(ulong link, Action then)
     {
         lock (_read)

@@ -131,11 +131,11 @@ internal class MessageDraft(StoreFolders folders, IMessageAnalyzer analyzer, lon
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // The next start of the store removes the files: it empties tmp and deletes links that the database does not know.
+            // The error is ignored, because the store cleans up at its next start. It then empties tmp and deletes links that the database does not know.
         }
     }
 
-    /// <summary>Removes the files to which the database does not refer.</summary>
+    /// <summary>Removes this draft's files, unless the database refers to them.</summary>
     protected virtual void RemoveFiles()
     {
         if (Spilled is { } spilled)

@@ -21,7 +21,8 @@ internal sealed class Sweeper(StoreDatabase database, IMessageContents contents,
 
     /// <summary>Starts the sweeper's thread, and queues the removals that were unfinished when the store last stopped.</summary>
     /// <param name="removesMailboxes">
-    /// False if this store is a copy of another store. The other store then empties deleted mailboxes, and sends the resulting changes.
+    /// False if this store is a copy of another store. A copy does not empty deleted mailboxes itself: the other store does that, and sends the resulting
+    /// changes.
     /// </param>
     public void Start(Committer committer, bool removesMailboxes)
     {

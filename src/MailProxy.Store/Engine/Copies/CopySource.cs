@@ -5,8 +5,8 @@ internal sealed class CopySource(StoreParts parts)
 {
     private const int RowsPerPage = 1_000;
 
-    // The maximum number of cached digests of recently sent content. With them, links that share content here also share it in the copy. Recent digests are
-    // enough, because links to the same content usually have numbers that are close together.
+    // The maximum number of digests in the cache of recently sent content. The cache finds links that have the same content, so that the copy stores that
+    // content only once. Remembering recent content is enough, because such links usually have numbers that are close together.
     private const int RememberedContents = 200_000;
 
     private readonly Dictionary<byte[], ulong> _sent = new(KeyComparer.Instance);
@@ -53,7 +53,7 @@ internal sealed class CopySource(StoreParts parts)
         return null;
     }
 
-    /// <summary>Returns a link with the same content that was sent earlier, or null. Rewinds the stream to its start.</summary>
+    /// <summary>Looks for a link that was already sent and has the same content. Returns that link, or null. Rewinds the stream to its start.</summary>
     public ulong? FindEqual(ulong link, Stream content)
     {
         var digest = SHA256.HashData(content);
@@ -68,8 +68,8 @@ internal sealed class CopySource(StoreParts parts)
             return null;
         }
 
-        // If the copy no longer has the earlier link, it asks for this link again. Only links with lower numbers are returned, so this cannot loop: the lowest
-        // link is sent with its content.
+        // The copy may no longer have the earlier link, and then asks for this link again. This cannot go on for ever, because this method returns only links
+        // with lower numbers. The link with the lowest number is sent with its content.
         (var earlier, _sent[digest]) = (_sent[digest], link);
         return earlier < link ? earlier : null;
     }

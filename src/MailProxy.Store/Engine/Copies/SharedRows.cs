@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Engine.Copies;
 
 /// <summary>
-/// Defines the database rows that are replicated from a store to its copies, even if their engines differ. All other rows are local to one engine on one
-/// machine.
+/// Defines which database rows are replicated from a store to its copies. A copy gets these rows even if it uses another storage engine. All other rows are
+/// local to one engine on one machine.
 /// </summary>
 internal static class SharedRows
 {

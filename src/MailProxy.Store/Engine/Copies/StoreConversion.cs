@@ -19,7 +19,7 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
     private readonly StoreFolders _folders = new(options.Data);
     private readonly StoreFolders _new = new(Path.Combine(options.Data, "converting"));
 
-    /// <summary>The data folder that keeps the original mail, with the old engine, after the conversion.</summary>
+    /// <summary>After the conversion, this folder holds the original mail in the old engine's format.</summary>
     public string Before => Path.Combine(_folders.Data, "before-conversion");
 
     /// <summary>The old engine. Read this property only after the conversion.</summary>
@@ -76,7 +76,7 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
             Compare(source.Parts, target.Parts, stop);
         }
 
-        // The store is opened once, because the engine "maildir" writes its Maildirs when it is opened.
+        // The new store is opened and closed again, because that makes the engine "maildir" write its Maildirs.
         StoreEngine.Open(targetOptions, analyzer, isCopy: false, logger, time).Close();
         foreach (var part in Parts)
         {

@@ -14,7 +14,7 @@ internal sealed class StoreCopy(StoreParts parts)
     private readonly HashSet<ulong> _added = [];
     private List<ulong> _wanted = [];
 
-    // Links below this number have been compared with the source. A local link with a higher number may have different content at the source.
+    // Links below this number have been compared with the source. A higher number may stand for different content here and at the source.
     private ulong _compared;
 
     /// <summary>The links whose content the copy needs.</summary>
@@ -52,7 +52,7 @@ internal sealed class StoreCopy(StoreParts parts)
                 + "another store. Nothing was changed. A copy needs an empty place.");
         }
 
-        // Pending removals must finish first, because the source may send links again that this store has deleted.
+        // Pending removals must finish first, because the source may send a link that this store is still removing.
         parts.Sweeper.Drain();
         Commit(group =>
         {
@@ -108,8 +108,8 @@ internal sealed class StoreCopy(StoreParts parts)
     });
 
     /// <summary>
-    /// Adds message content that the copy has asked for. Returns the links that must be requested again, because the link whose content they were to share is
-    /// gone.
+    /// Adds message content that the copy has asked for. Instead of content, the source may name another link that has the same content. If that other link is
+    /// gone here, the content is still missing. Returns the links for which this happened, so that they can be requested again.
     /// </summary>
     public List<ulong> Add(IReadOnlyList<NewLink> links) => Commit(group =>
     {
@@ -148,7 +148,8 @@ internal sealed class StoreCopy(StoreParts parts)
 
     private void Add(CommitGroup group, NewLink link)
     {
-        // Any old link with this number is removed first. It may have different content, or be a file from a crash that the database has not recorded.
+        // Any old link with this number is removed first. The old link may have different content. It may also be a file that a crash left behind, unknown to
+        // the database.
         parts.Contents.Remove(link.Number);
         group.Contents.Forget(link.Number);
         group.AddLink(link);

@@ -13,8 +13,8 @@ internal static class MailboxRows
 
     private const int MostThreads = 4;
 
-    // Message structures are read with a range scan if at least one in eight links of the range is wanted. Scanning a row costs about an eighth of a lookup by
-    // key.
+    // A range scan reads a row about eight times as fast as a lookup by key. So message structures are read with a scan if at least every eighth link in the
+    // range is wanted.
     private const ulong ScanStride = 8;
 
     /// <summary>Reads the messages whose UID is below the given one. Later messages may already be in the database, but must not be visible yet.</summary>
@@ -54,7 +54,7 @@ internal static class MailboxRows
     }
 
     /// <summary>
-    /// Calls a function for each link, in any order, with the link's index in the array and its message's envelope. Removed links are skipped.
+    /// Calls a function for each link, in any order. The function gets the link's index in the array, and the message's envelope. Removed links are skipped.
     /// </summary>
     /// <returns>The number of calls.</returns>
     public static int ReadEnvelopes(StoreDatabase database, ulong[] links, Action<int, ReadOnlySpan<byte>> each)

@@ -3,7 +3,7 @@ namespace MailProxy.Store.Engine.Database;
 /// <summary>Tables of rows that are sorted by key. Reads are thread-safe, and throw ObjectDisposedException after the database is disposed.</summary>
 internal abstract class StoreDatabase : IDisposable
 {
-    /// <summary>Completes with the reason when this process cannot write any more.</summary>
+    /// <summary>Completes when this process cannot write any more. The task's result is the reason.</summary>
     public virtual Task<string> Lost { get; } = new TaskCompletionSource<string>().Task;
 
     /// <summary>Returns the keys of the deliveries that a sender is expected to repeat. Returns null if the database has no index of such deliveries.</summary>
@@ -22,7 +22,7 @@ internal abstract class StoreDatabase : IDisposable
     /// Calls a function for each row from <paramref name="start"/> on, in key order, until the function returns false. The function must not read from this
     /// database.
     /// </summary>
-    /// <param name="end">The first key that is not wanted. Null: all rows to the table's end.</param>
+    /// <param name="end">The scan stops before this key. If it is null, the scan goes on to the table's end.</param>
     public abstract void Scan(StoreTable table, byte[] start, byte[]? end, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> each);
 
     /// <summary>

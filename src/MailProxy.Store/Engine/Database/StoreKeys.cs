@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Engine.Database;
 
 /// <summary>
-/// Makes and reads database keys. Numbers in keys are big-endian, so that keys sort by number. Each field of this class is a key whose value is a number: a
-/// uint32 for the layout's version, and a uint64 for all others.
+/// Makes and reads database keys. Numbers in keys are big-endian, so that keys sort by number. Each field of this class is the key of one row that holds a
+/// number. The layout's version is a uint32, and all other numbers are uint64.
 /// </summary>
 internal static class StoreKeys
 {
@@ -13,8 +13,8 @@ internal static class StoreKeys
     public static readonly byte[] NextLink = "next-link"u8.ToArray();
 
     /// <summary>
-    /// The key of the link number at which crash recovery begins to search for links that the database has not recorded. If the database lacks this key, use
-    /// the value of <see cref="NextLink"/>.
+    /// The key of a link number. After a crash, the store searches from this number on for links that the database has not recorded. If the database lacks this
+    /// key, use the value of <see cref="NextLink"/>.
     /// </summary>
     public static readonly byte[] OpenLink = "open-link"u8.ToArray();
 
@@ -33,16 +33,21 @@ internal static class StoreKeys
     /// <summary>The key of a <see cref="Heap.HeapPlace"/>. All batches before this position in the heap have been applied to the database.</summary>
     public static readonly byte[] HeapEnd = "heap-end"u8.ToArray();
 
-    /// <summary>This key exists if each user has a Maildir or is listed in the table <c>unwritten</c>.</summary>
+    /// <summary>
+    /// This key exists after the store's first attempt to write all Maildirs. From then on, every user without a Maildir is listed in the table
+    /// <c>unwritten</c>.
+    /// </summary>
     public static readonly byte[] HasMaildirs = "has-maildirs"u8.ToArray();
 
     /// <summary>The key of the store's id: a random number that is created when the store is first copied. All copies of the store have the same id.</summary>
     public static readonly byte[] StoreId = "store-id"u8.ToArray();
 
-    /// <summary>This key exists while the database is a copy of another store that still lacks some of its mail.</summary>
+    /// <summary>This key exists while this store is being filled as a copy of another store, and some mail has not arrived yet.</summary>
     public static readonly byte[] Incomplete = "incomplete"u8.ToArray();
 
-    /// <summary>The key of a counter that increases each time one of a pair's two nodes takes over the tables in PostgreSQL.</summary>
+    /// <summary>
+    /// The key of a counter for two store nodes that share tables in PostgreSQL. The counter increases each time a node takes over the tables.
+    /// </summary>
     public static readonly byte[] Term = "term"u8.ToArray();
 
     /// <summary>

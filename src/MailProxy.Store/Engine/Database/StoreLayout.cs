@@ -6,15 +6,15 @@ internal static class StoreLayout
     /// <summary>The newest layout that this program knows.</summary>
     public const uint Version = 5;
 
-    /// <summary>The layout of the engine <c>hashed</c>. Older versions of the store, which have only this engine, can still open it.</summary>
+    /// <summary>The layout of the engine <c>hashed</c>. Older versions of the store know only this engine, and can still open data in this layout.</summary>
     public const uint Hashed = 3;
 
-    // The oldest layout that can be used. Layout 1 had no moves, and layout 2 had no rows for unsynced messages. Data in layouts 1 and 2 can be used as they
-    // are. The version was raised to keep older programs out: they would serve users who have moved away, or lose unsynced messages after a crash.
-    // Data in layout 4 can be used as it is, too. The version was raised to 5, because older programs cannot read blobs that are compressed with LZ4.
+    // The oldest layout that can be used. Data in layouts 1, 2 and 4 needs no conversion. The layouts after them only keep older programs out. A program for
+    // layout 1 knows no moves, so it would serve users who have moved away. A program for layout 2 knows no rows for unsynced messages, so it would lose these
+    // messages after a crash. A program for layout 4 cannot read blobs that are compressed with LZ4.
     private const uint Oldest = 1;
 
-    /// <summary>Checks the version in a database. A new database, or one with an older layout, gets the engine's version.</summary>
+    /// <summary>Checks a database's layout version. If the database is new or has an older version, writes the current version for the engine.</summary>
     /// <exception cref="StoreUnusableException">The database has a newer layout.</exception>
     public static void Check(StoreDatabase database, EngineKind engine, string data)
     {

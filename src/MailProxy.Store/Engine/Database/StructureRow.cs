@@ -1,9 +1,8 @@
 namespace MailProxy.Store.Engine.Database;
 
 /// <summary>
-/// Values of <see cref="StoreTable.Structures"/>. A stored body structure ends with the format's version number, which <see cref="Read"/> removes. If an
-/// operator goes back to an older version of the store, that version sends the number to clients. This is harmless, because clients must accept unknown body
-/// extensions (RFC 3501 9).
+/// Values of <see cref="StoreTable.Structures"/>. A stored BODYSTRUCTURE ends with a format number, which <see cref="Read"/> removes. Older releases of the
+/// store do not remove the number, so after a downgrade clients see it. This is harmless, because clients must accept unknown body extensions (RFC 3501 9).
 /// </summary>
 internal static class StructureRow
 {

@@ -6,16 +6,18 @@ namespace MailProxy.Store.Engine.Disk;
 /// </summary>
 internal sealed class DiskRoom
 {
-    /// <summary>The database is written only if this many octets are free. A failed write is costly, because the database must be opened again.</summary>
+    /// <summary>
+    /// The database is written only if at least this many octets are free. A failed write is costly, because the database must be opened again.
+    /// </summary>
     private const long ToWrite = 1L << 20;
 
-    /// <summary>The number of free octets that are needed to open the database, in addition to the size of its log.</summary>
+    /// <summary>Opening the database needs as much free space as the size of its log, plus this many octets.</summary>
     private const long ToOpen = 2L << 20;
 
     /// <summary>The size of the reserve file, which is enough for about 100,000 deletions.</summary>
     private const long ReserveOctets = 16L << 20;
 
-    // How long the free space is cached. Reading it for every message would cost too much.
+    // How long the measured amount of free space is cached. Measuring it for every message would cost too much.
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();

@@ -1,9 +1,9 @@
 namespace MailProxy.Store.Engine.Disk;
 
 /// <summary>
-/// File names of hard links. A name is the link's number in eight base-32 digits (RFC 4648 base32hex in lower case), so that names sort by number. The first
-/// three pairs of digits are also the names of the folders: <c>00/00/1k/00001kv3</c>. A folder has at most 1,024 links. Links are numbered in order, so
-/// messages that arrive together share a folder and its fsync.
+/// File names of hard links. A name is the link's number in eight base-32 digits (RFC 4648 base32hex in lower case), so that names sort by number. The file
+/// lies three folders deep, and the first three pairs of digits name these folders: <c>00/00/1k/00001kv3</c>. A folder has at most 1,024 links. Links are
+/// numbered in order, so messages that arrive together share a folder and its fsync.
 /// </summary>
 internal static class LinkName
 {

@@ -74,7 +74,7 @@ internal static class NativeFiles
         }
     }
 
-    /// <summary>Makes a file's content and length durable. On Linux this is fdatasync(2), which does not wait for the file's times.</summary>
+    /// <summary>Makes a file's content and length durable. On Linux this is fdatasync(2), which does not sync the file's timestamps.</summary>
     public static void SyncData(SafeFileHandle file)
     {
         if (!OperatingSystem.IsLinux())
@@ -87,7 +87,7 @@ internal static class NativeFiles
         }
     }
 
-    /// <summary>Sets O_DIRECT, whose value depends on the processor. Returns false if that is not possible.</summary>
+    /// <summary>Sets the flag O_DIRECT on a file. Returns false if the flag cannot be set. The flag's numeric value depends on the processor.</summary>
     public static bool TrySetDirect(SafeFileHandle file) => OperatingSystem.IsLinux() && RuntimeInformation.ProcessArchitecture switch
     {
         Architecture.X64 => fcntl(file, SetStatusFlags, 0x4000) == 0,

@@ -30,7 +30,7 @@ internal sealed class StoreFolders(string data)
 
     public string LockFile => Path.Combine(Data, "lock");
 
-    /// <summary>The last folder that the committer has created for links and marked for syncing.</summary>
+    /// <summary>The folder for links that the committer has most recently created and marked for syncing.</summary>
     public string? PreparedFolder { get; set; }
 
     /// <summary>Creates missing folders and makes them durable.</summary>
@@ -89,7 +89,7 @@ internal sealed class StoreFolders(string data)
         }
     }
 
-    /// <summary>Copies a file and syncs the copy. The copy becomes the file of the given link number.</summary>
+    /// <summary>Copies a file and syncs the copy. The copy is stored under the given link number.</summary>
     public void LinkCopy(string source, ulong number)
     {
         var path = LinkPath(number);

@@ -4,7 +4,7 @@ namespace MailProxy.Store.Engine.Disk;
 
 /// <summary>
 /// A queue for the engine's own threads, which sleep while they wait. BlockingCollection is not used, because its waiting threads first spin, which takes a
-/// third of the store's CPU time. The queue needs no maximum length: each session waits for its change before it adds the next one, and the entries for deleted
+/// third of the store's CPU time. The queue needs no maximum length. Each session waits for its change before it adds the next one, and the entries for deleted
 /// mail are small.
 /// </summary>
 internal sealed class WorkQueue<T>

@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Engine.Filters;
 
 /// <summary>
-/// Reads and writes the list of vacation replies that were sent for a user, oldest first. Each entry has two fields: 16 octets of a digest of the sender and
-/// the Sieve :handle, and the reply's Unix time as an int64.
+/// Reads and writes the list of vacation replies that were sent for a user, oldest first. Each entry has two fields. The first is a digest (16 octets) of the
+/// sender and the Sieve :handle. The second is the reply's Unix time as an int64.
 /// </summary>
 internal static class AnsweredSenders
 {

@@ -9,8 +9,8 @@ internal sealed class FilterRows(StoreDatabase database)
     private const byte ScriptsKind = (byte)'S';
     private const byte AnsweredKind = (byte)'V';
 
-    // The users who may have an active script. Users are never removed from this set while the store runs, because the change that removes a script could still
-    // fail.
+    // The users who may have an active script. A user stays in this set until the store stops, even if the script is removed. The removal could still fail to
+    // be written, and the script would then stay active.
     private readonly ConcurrentDictionary<string, bool> _active =
         new(database.ReadAll(StoreTable.Sieve, [ActiveKind], (key, _) => KeyValuePair.Create(Encoding.UTF8.GetString(key[1..]), true)), StringComparer.Ordinal);
 

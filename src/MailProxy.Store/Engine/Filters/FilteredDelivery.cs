@@ -3,8 +3,8 @@ using MailProxy.Store.Sieve;
 namespace MailProxy.Store.Engine.Filters;
 
 /// <summary>
-/// Runs the recipients' Sieve scripts for the delivery of one message. Redirects are sent before the commit, so that the message can be stored if a redirect
-/// fails. Vacation replies are sent after the commit, so that only delivered mail is answered.
+/// Runs the recipients' Sieve scripts for the delivery of one message. Redirects are sent before the commit, so that the message can still go into the user's
+/// mailbox if a redirect fails. Vacation replies are sent after the commit, so that only delivered mail is answered.
 /// </summary>
 internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, string sender)
 {
@@ -20,7 +20,7 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, str
 
     private ILogger Logger => parts.Base.Logger;
 
-    /// <summary>An upper bound on the number of additional copies that the scripts file. Each user's first copy is not counted.</summary>
+    /// <summary>The scripts store at most this many extra copies of the message. A copy is extra if the same user already gets one.</summary>
     public int ExtraCopies => _outcomes.Values.Sum(outcome => Math.Max(0, outcome.Filings.Count - 1));
 
     /// <summary>Returns the mailboxes that get the message, for each user. Only the committer's thread may call this method.</summary>
@@ -45,7 +45,8 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, str
             return;
         }
 
-        // A redirect cannot be taken back. So nothing is sent for a repeated message, or if the commit would refuse one of the users.
+        // A redirect cannot be taken back. So two things are checked first. If this store does not serve one of the users, the delivery fails here. If a user
+        // already has the message from an earlier attempt, that user's redirects are skipped.
         var due = await parts.Committer.SubmitAsync(
             group =>
             {
@@ -82,7 +83,8 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, str
     {
         try
         {
-            // A script from another store may want to send mail although this store has no relay. Its other actions still run.
+            // A script that came from another store may use redirect or vacation, although this store has no relay. The script is accepted anyway, so that its
+            // other actions still run.
             return SieveScript.TryRead(scripts.Texts[scripts.Active], maySend: true, out var error) is { } script
                 ? SieveRun.Run(script, new(_message, user, parts.Base.Time.GetLocalNow(), name => HasMailbox(user, name)))
                 : SieveOutcome.Failed(error);

@@ -26,7 +26,8 @@ internal sealed record Placement(string Mailbox, MessageFlags Flags, ImmutableAr
                     || (filing.Creates && (room -= 1 + MailboxName.Parents(name).Count()) >= 0));
             name = isUsable ? name : MailboxName.Inbox;
 
-            // If INBOX is only the fallback for an unusable mailbox, the script's flags are dropped. They could hide the message or get it expunged.
+            // If the script's mailbox cannot be used, the message goes to INBOX without the script's flags. In INBOX, these flags could hide the message or get
+            // it expunged.
             if (isUsable || !placements.ContainsKey(name))
             {
                 var flags = isUsable ? filing.Flags : [];

@@ -8,13 +8,13 @@ namespace MailProxy.Store.Engine.Hashed;
 internal sealed class DeferredSync : IDisposable
 {
     /// <summary>
-    /// The maximum total size of the message content in database rows, in octets. The limit keeps the recovery after a crash short. At the limit, each
-    /// message's file is synced before the database write, so that the disk can catch up.
+    /// The maximum total size of the message content in database rows, in octets. The limit keeps the recovery after a crash short. While the limit is reached,
+    /// each new message's file is synced at once instead. This lets the disk catch up.
     /// </summary>
     public const long MostOctets = 64L << 20;
 
-    // A sync begins when this many octets are unsynced. This is also the size of the database's write buffer. The database writes a table file only
-    // after three full buffers, so most rows are deleted before they get there.
+    // A sync begins when this many octets are unsynced. This is also the size of one write buffer of the database. The database writes its buffers to a table
+    // file only when three are full. So most rows with message content are deleted before they reach a table file.
     private const long SyncOctets = 8L << 20;
 
     // A sync begins after this time at the latest, so that message content does not stay in the database for long when little mail arrives.
@@ -33,7 +33,7 @@ internal sealed class DeferredSync : IDisposable
     private bool _isComplete;
     private bool _isBroken;
 
-    /// <param name="syncAll">Makes all earlier file writes durable, or throws. If this parameter is null, each message's file is synced alone.</param>
+    /// <param name="syncAll">Makes all earlier file writes durable, or throws. If this parameter is null, each message's file gets its own fsync.</param>
     public DeferredSync(StoreDatabase database, Action? syncAll, DiskFiles files, ILogger logger, TimeProvider time)
     {
         _database = database;

@@ -17,7 +17,7 @@ internal sealed class FileSystemSync : IDisposable
 
     private FileSystemSync(SafeFileHandle folder) => _folder = folder;
 
-    /// <summary>Opens the file system of a folder. Returns null if syncfs is not reliable there, so that each file needs its own fsync.</summary>
+    /// <summary>Opens the file system of a folder. Returns null if syncfs is not reliable there. Each file then needs its own fsync.</summary>
     /// <exception cref="IOException">The folder cannot be opened.</exception>
     public static FileSystemSync? TryOpen(string folder) =>
         OperatingSystem.IsLinux() && Environment.OSVersion.Version >= FirstThatTells && IsTrusted(folder) ? new(NativeFiles.OpenFolder(folder)) : null;

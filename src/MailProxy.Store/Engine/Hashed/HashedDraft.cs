@@ -1,7 +1,8 @@
 namespace MailProxy.Store.Engine.Hashed;
 
 /// <summary>
-/// A message that is being received and will be stored as a file. The file of a small message is created at its final place, and is the message's first link.
+/// A message that is being received and will be stored as a file. A small message needs no file in tmp: its file is created directly under the name of its
+/// first link.
 /// </summary>
 internal sealed class HashedDraft(StoreFolders folders, LinkNumbers numbers, IMessageAnalyzer analyzer, long maxOctets) :
     MessageDraft(folders, analyzer, maxOctets, SmallOctets)
@@ -24,8 +25,8 @@ internal sealed class HashedDraft(StoreFolders folders, LinkNumbers numbers, IMe
     public void WriteUnsynced(ulong link) => Attempt("writing a message", () => WriteFile(link).Dispose());
 
     /// <summary>
-    /// Syncs the message's file. After one failure, all later calls fail as well. The kernel marks the failed pages as clean, so a second fsync would wrongly
-    /// succeed.
+    /// Syncs the message's file. After one failure, all later calls fail as well. After a failed fsync, the kernel marks the unwritten pages as clean, so a
+    /// second fsync would wrongly succeed.
     /// </summary>
     /// <exception cref="StoreFaultException">The content is not durable.</exception>
     public void MakeDurable() => Attempt("making a message durable", () =>

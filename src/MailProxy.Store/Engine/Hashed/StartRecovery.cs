@@ -4,8 +4,9 @@ namespace MailProxy.Store.Engine.Hashed;
 internal static class StartRecovery
 {
     /// <summary>
-    /// Removes hard links that the database has not recorded, because their messages were never acknowledged. A link is unrecorded if its number is too high,
-    /// or if the database has no message structure for it. Only folders that can have unrecorded links are read, so the work does not grow with the store.
+    /// Removes hard links that the database has not recorded. This is safe, because their messages were never acknowledged. A link is unrecorded if its number
+    /// is <paramref name="next"/> or higher, or if the database has no message structure for it. Only folders that can have unrecorded links are read, so the
+    /// work does not grow with the store.
     /// </summary>
     /// <param name="next">A number that is higher than those of all recorded links.</param>
     public static void RemoveUnrecordedLinks(StoreFolders folders, StoreDatabase database, ulong next, ILogger logger)

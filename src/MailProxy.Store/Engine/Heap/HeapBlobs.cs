@@ -4,8 +4,8 @@ using MailProxy.Store.Engine.Blobs;
 namespace MailProxy.Store.Engine.Heap;
 
 /// <summary>
-/// Stores blobs in the heap, a series of append-only files called segments. Each commit group is appended to the last segment with one sync: first its blobs,
-/// then its batch of database rows. The batch is written to the database afterwards, without a sync. The database is only an index, which
+/// Stores blobs in the heap, a series of append-only files called segments. Each commit group appends its blobs to the last segment, followed by its batch of
+/// database rows. One sync makes both durable. The batch is written to the database afterwards, without a sync. The database is only an index, which
 /// <see cref="HeapReplay"/> can update or rebuild from the heap.
 /// </summary>
 internal sealed class HeapBlobs : IBlobStore, IDisposable
@@ -69,7 +69,7 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
         }
         catch (IOException)
         {
-            // The last segment stays in use until a new one can be created. If the disk is full, writing the commit group reports the error.
+            // No new segment could be created, so the current one stays in use for now. If the disk is full, the error shows when the commit group is written.
             return;
         }
     }

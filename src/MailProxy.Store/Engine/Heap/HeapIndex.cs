@@ -97,7 +97,7 @@ internal sealed class HeapIndex : StoreDatabase
         _database.Dispose();
     }
 
-    // Returns the database, with all batches that have been accepted so far.
+    // Writes any queued batches, and returns the database, which is then up to date.
     private StoreDatabase CatchUp() => !_isBehind || TryWriteWaiting() ? _database : throw new StoreFaultException(_fault!.Message, _fault);
 
     private bool TryWriteWaiting()
@@ -137,7 +137,8 @@ internal sealed class HeapIndex : StoreDatabase
 
     private void Run()
     {
-        // Sessions and the committer go first. A reader may have to wait for one write of this thread, so the priority is low but not the lowest.
+        // This thread gets a low priority, so that sessions and the committer run first. It does not get the lowest priority, because a reader may have to wait
+        // for one of its writes.
         ThreadNiceness.LowerPriority();
         for (var isLast = false; !isLast;)
         {

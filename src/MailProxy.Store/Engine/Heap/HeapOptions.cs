@@ -14,8 +14,8 @@ public sealed class HeapOptions
     public TimeSpan QuietUntil { get; set; } = TimeSpan.FromHours(5);
 
     /// <summary>
-    /// During the quiet hours, a segment (a file of the heap) is rewritten if more than this percentage of it is deleted mail. 0: no deleted message stays on
-    /// the disk.
+    /// During the quiet hours, a segment (a file of the heap) is rewritten if more than this percentage of it is deleted mail. With 0, every segment that
+    /// contains deleted mail is rewritten.
     /// </summary>
     /// <remarks>At 20, the heap takes at most 1.25 times the size of its mail, and at most 4 octets are copied for each octet that becomes free.</remarks>
     [Range(0, 90)]

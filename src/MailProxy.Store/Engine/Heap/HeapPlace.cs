@@ -16,7 +16,7 @@ internal readonly record struct HeapPlace(uint Segment, long Offset)
         BinaryPrimitives.WriteInt64LittleEndian(value[4..], Offset);
     }
 
-    /// <summary>Adds a row to a batch, which records that the database is up to date with the heap until this position.</summary>
+    /// <summary>Adds a row to a batch. The row says that the database has all of the heap's batches before this position.</summary>
     public void WriteAsEnd(StoreBatch batch)
     {
         Span<byte> value = stackalloc byte[Octets];

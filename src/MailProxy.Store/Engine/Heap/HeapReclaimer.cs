@@ -61,7 +61,8 @@ internal sealed class HeapReclaimer : IDisposable
             _parts.Base.Logger.LogInformation("Won back the space of deleted mail in {Count} segments", due.Count);
         }
 
-        // A checkpoint is written only when the ".rows" files are larger than the last checkpoint. Checkpoints then free more octets than they write.
+        // A new checkpoint replaces the ".rows" files and the last checkpoint. It is written only when the ".rows" files are larger than the last checkpoint,
+        // so that it frees more space than it takes.
         if (isEager && _files.Numbers(HeapFiles.Rows).Sum(number => LengthOf(number, HeapFiles.Rows))
             > Math.Max(options.SegmentOctets, _files.Numbers(HeapFiles.Checkpoint).Sum(number => LengthOf(number, HeapFiles.Checkpoint))))
         {

@@ -88,8 +88,8 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
                 continue;
             }
 
-            // If more data follow a batch, the batch was synced and acknowledged, so it is applied even if one of its blobs is damaged. The damage is reported
-            // when the message is read.
+            // A batch that is followed by more data must have been synced and acknowledged. Such a batch is applied even if one of its blobs is damaged. The
+            // damage is reported when the message is read.
             if (!reader.TryReadPayload(out var rows) || (!hasAllBlobs && reader.IsAtEnd))
             {
                 break;
@@ -115,7 +115,7 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
 
     private void CutTail(string path, long end, bool isRebuilding)
     {
-        // While the database is rebuilt, an unfinished write cannot be told from damage. So a copy of the file is saved before its end is cut off.
+        // While the database is rebuilt, an unfinished write looks the same as a damaged file. So a copy of the file is saved before its end is cut off.
         if (isRebuilding)
         {
             File.Copy(path, path + ".whole", overwrite: true);

@@ -19,7 +19,7 @@ internal sealed class RecordWriter(DiskFiles files, SafeFileHandle file, long le
     private int _buffered;
     private long _written = length;
 
-    // True after a failed write. The file may then contain a part of the buffer after the position _written.
+    // True after a failed write. The file may then have partly written data beyond the position _written.
     private bool _isTorn;
 
     /// <summary>The position after the last record.</summary>
@@ -55,8 +55,8 @@ internal sealed class RecordWriter(DiskFiles files, SafeFileHandle file, long le
     /// <exception cref="IOException">The records stay in memory.</exception>
     public void Commit(ReadOnlySpan<byte> rows)
     {
-        // Direct writes need whole blocks, so a blob of zeros pads the group. The padding must come before the rows:
-        // after a crash, the store assumes that rows were synced if any record follows them.
+        // Direct writes need whole blocks, so a blob of zeros pads the group. The padding must come before the rows, not after them. Crash recovery takes any
+        // record after the rows as proof that the rows were synced.
         if (direct is not null && _buffered >= DirectOctets)
         {
             Add(HeapRecordKind.Blob, 0, Zeros.AsSpan(0, ToBlockEnd(End + (2 * HeapRecord.HeadOctets) + rows.Length)));

@@ -23,7 +23,9 @@ internal static class MaildirNames
         return Shorten(name.StartsWith('.') ? "%2E" + name[1..] : name);
     }
 
-    /// <summary>Returns the name of a mailbox's folder below the user's folder. INBOX is the user's folder itself, so its name is empty.</summary>
+    /// <summary>
+    /// Returns the name of a mailbox's folder below the user's folder. For INBOX the result is empty, because INBOX is stored in the user's folder itself.
+    /// </summary>
     public static string OfMailbox(string mailbox) => mailbox == MailboxName.Inbox ? "" : Shorten("." + Dotted(mailbox));
 
     /// <summary>Returns a mailbox's name with dots between its levels. A dot within a level is escaped as in Dovecot's plugin listescape.</summary>

@@ -46,8 +46,8 @@ public static class MaildirReader
     // Directory.Exists is not used, because it reports an unreadable folder as missing.
     private static bool IsMailbox(string folder) => Directory.EnumerateDirectories(folder).Any(below => Path.GetFileName(below) is "cur" or "new");
 
-    // Maildir++ has a folder ".A.B" for the mailbox A/B. Dovecot's LAYOUT=fs has a folder B in a folder A. Symbolic links are not searched for subfolders,
-    // because they can form loops.
+    // In Maildir++, the mailbox A/B is the folder ".A.B". With Dovecot's LAYOUT=fs, it is the folder B inside the folder A. Symbolic links are not searched for
+    // subfolders, because they can form loops.
     private static IEnumerable<string> FoldersBelow(string folder) => new DirectoryInfo(folder).EnumerateDirectories()
         .Where(below => below.Name is not ("cur" or "new" or "tmp" or "lost+found"))
         .SelectMany(below => (below.Name.StartsWith('.') || below.LinkTarget is not null ? [] : FoldersBelow(below.FullName)).Append(below.FullName));

@@ -74,7 +74,8 @@ internal sealed class MaildirWriter : ICommitWatcher, IDisposable
         Exception? failure;
         try
         {
-            // This empty commit waits for the commit groups that queued these users, so that their changes are visible below.
+            // These users were queued by commit groups that may not have finished yet. An empty commit waits for those groups, so that the next line sees their
+            // changes.
             _parts.Committer.Commit(_ => { });
             failure = Write(users);
         }

@@ -22,7 +22,8 @@ internal sealed class UidList
         };
         list.UidNext = Math.Max(1, list.UidNext);
 
-        // Version 3 has "UID [fields] :name", and version 1 has "UID name". Dovecot appends lines without updating the next UID in the first line.
+        // A line reads "UID [fields] :name" in version 3, and "UID name" in version 1. The file's first line names the next UID, but that value may be too low:
+        // Dovecot appends lines without updating it.
         foreach (var line in list.UidValidity == 0 ? [] : lines.Skip(1))
         {
             if (line.Split(' ', 2) is [var number, var rest] && Number(number) is > 0 and < int.MaxValue and var uid)

@@ -14,7 +14,8 @@ internal static class ChangeMoves
         var record = group.MoveOf(user);
         if (record.Fence is { } fence)
         {
-            // The user has already moved away, so there is no need to pause service. The request is refused if the user was moved by a different move.
+            // The user has already moved away, so there is no need to pause service. The request is refused if its move id is not that of the move that took
+            // the user away.
             MustBeSameMove(user, "fenced", fence.Move, move);
             return false;
         }
@@ -49,8 +50,8 @@ internal static class ChangeMoves
     }
 
     /// <summary>
-    /// Records that another store has the user's mail, so that this store refuses the user. The hold (a pause in serving the user) must not have ended since
-    /// the mail was copied. Otherwise, new mail could be missing in the copy.
+    /// Records that another store has the user's mail, so that this store refuses the user. The hold (a pause in serving the user) during which the mail was
+    /// copied must still be in force. Otherwise, new mail could have arrived that the copy lacks.
     /// </summary>
     public static bool Fence(CommitGroup group, string user, FenceRequest request)
     {

@@ -4,7 +4,7 @@ namespace MailProxy.Store.Engine.Moves;
 
 /// <summary>
 /// Knows which users this store serves. All threads may read, but only the committer's thread may call SetHold, EndHold and Publish. The committer asks this
-/// class before each change, so that a user's mail does not change while it is being copied, or after the user has moved away.
+/// class before each change, and refuses the change if the user is on hold for a move or has moved away.
 /// </summary>
 internal sealed class MoveGate
 {

@@ -32,10 +32,9 @@ internal sealed record MoveRecord(FenceRecord? Fence, StageRecord? Stage, string
 }
 
 /// <summary>A copy of a user's mail from another store. The mail is still arriving, or the copy is complete and waits to be activated.</summary>
-/// <param name="From">The base address of the source store, as given for the last pull (transfer of mail).</param>
+/// <param name="From">The base address of the source store. It comes from the last request to pull (fetch) the user's mail.</param>
 /// <param name="Hold">Id of the hold (a pause in serving the user) during which the copy was completed. While the copy is incomplete, the id is null.</param>
-/// <param name="Source">The id of the source store, which gave the copied mailboxes their ids. The id is null until a pull has reached the source
-/// store.</param>
+/// <param name="Source">The id of the source store, or null until a pull has reached that store. The mailbox ids in the copy are that store's.</param>
 /// <param name="Touched">The time at which the last pull began, in seconds since 1970. Older versions recorded 0.</param>
 internal sealed record StageRecord(string Move, string From, string? Hold, string? Source = null, long Touched = 0);
 

@@ -11,7 +11,7 @@ internal sealed class NewcomerGate(TimeProvider time)
 {
     private readonly ConcurrentDictionary<string, (long Since, TimeSpan Lease)> _closers = new(StringComparer.Ordinal);
 
-    /// <summary>Refuses new users for a limited time, which begins again with each call.</summary>
+    /// <summary>Refuses new users for a limited time. Each call restarts that time.</summary>
     public bool Close(string move, TimeSpan lease)
     {
         _closers[move] = (time.GetTimestamp(), lease);

@@ -1,18 +1,18 @@
 namespace MailProxy.Store.Engine.Moves;
 
 /// <summary>
-/// A copy of a user's mail from another store. This store does not serve the copy yet. The database keeps the copy under a special user name that no protocol
-/// allows, because it begins with U+0001. A copied mailbox is named after its id at the source store. Its HIGHESTMODSEQ is written at the end of a pull
+/// A copy of a user's mail from another store. This store does not serve the copy yet. The database keeps the copy under a special user name that begins with
+/// U+0001. No protocol allows such a name. A copied mailbox is named after its id at the source store. Its HIGHESTMODSEQ is written at the end of a pull
 /// (transfer of mail), so that the next pull fetches only later changes. After a crash, UIDs and digests show which messages have already arrived.
 /// </summary>
 internal sealed class StagedCopy : IDisposable
 {
-    // The maximum number of messages in the index, which finds copied messages by their content. If a message was moved to another mailbox and is not in the
-    // index, it is fetched again.
+    // The maximum number of messages in the index. The index finds copied messages by their content. So a message that the user has moved to another mailbox
+    // need not be fetched again, as long as it is in the index.
     private const int IndexLimit = 200_000;
 
-    // Reading the digest of a copied message takes about 5 us. Fetching a message takes 1 ms, as long as reading 200 digests, and 1 ms more for each 64 KiB.
-    // The index needs the digests of all copied messages, so it is made only when fetching the wanted messages would take longer.
+    // Fetching a message takes about 1 ms, plus 1 ms for each 64 KiB. In 1 ms, the store can read 200 digests of copied messages (5 us each). Building the
+    // index means reading the digests of all copied messages. So the index is built only if that is faster than fetching the wanted messages.
     private const int DigestsForAFetch = 200;
     private const int OctetsForAFetch = 65_536;
 
@@ -74,8 +74,8 @@ internal sealed class StagedCopy : IDisposable
         => mailbox.Find(message.Uid, _parts.Database) is not { } stored || stored.Entry.ModSeq != message.ModSeq;
 
     /// <summary>
-    /// Returns the hard link of any copied message with this content. Returns null if no message has this content, or if a search would take longer than
-    /// fetching the message.
+    /// Returns the hard link of any copied message with this content. Returns null if there is none. Also returns null, without searching, if fetching the
+    /// message again is faster than a search.
     /// </summary>
     public ulong? FindContent(ExportedMessage message)
     {
