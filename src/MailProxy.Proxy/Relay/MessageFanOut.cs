@@ -1,12 +1,12 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>
-/// Sends one message to all its stores while it arrives from the client. Each piece goes to every store before the next piece is read, so nothing is written to
-/// disk. The slowest store sets the pace, within the limits <see cref="LimitOptions.RelayStall"/> and <see cref="LimitOptions.RelayPace"/>. If the message is
-/// refused or can no longer be delivered, its remaining bytes are only counted.
+/// Sends one message to all its stores while the client is still sending it. Each piece goes to every store before the next piece is read, so nothing is
+/// written to disk. The slowest store sets the pace, within the limits <see cref="LimitOptions.RelayStall"/> and <see cref="LimitOptions.RelayPace"/>. If the
+/// message is refused or can no longer be delivered, its remaining bytes are only counted.
 /// </summary>
 /// <param name="stores">
-/// The stores that have a recipient. If the list is empty, the message is checked but not sent, until <see cref="SendTo"/> names the stores.
+/// The stores that have a recipient. The list may be empty. The message is then only checked, and nothing is sent until <see cref="SendTo"/> names the stores.
 /// </param>
 /// <param name="isOneVerdict">
 /// True for SMTP, which has one answer for all stores. If one store does not accept the message, the sender repeats it for all stores.
@@ -24,7 +24,8 @@ internal sealed class MessageFanOut(
     public const int PieceLength = 24 * 1024;
 
     /// <summary>
-    /// One read from the client takes at most this many bytes. One read and a nearly full piece together need 32 KiB, which is a buffer size of the array pool.
+    /// One read from the client takes at most this many bytes. The value is chosen so that one read and a nearly full piece fit into 32 KiB. The array pool has
+    /// buffers of exactly that size.
     /// </summary>
     public const int ReadLength = (8 * 1024) - MessagePiece.Headroom;
 
@@ -61,10 +62,12 @@ internal sealed class MessageFanOut(
     /// <summary>The reply that refuses the whole message, or null if the message is not refused.</summary>
     public RelayReply? Refusal { get; private set; }
 
-    /// <summary>True while the stores still need the message, and false if its remaining bytes are only counted.</summary>
+    /// <summary>
+    /// True while the stores still need the message. False if the message is refused or lost: its remaining bytes are then counted, but not sent.
+    /// </summary>
     public bool IsWanted => Refusal is null && !IsLost;
 
-    /// <summary>Sends DATA to the stores that need it before the message, and puts the trace header (Received:) in front of the message.</summary>
+    /// <summary>Sends the command DATA to the stores that do not offer BDAT. Also puts the trace header (Received:) in front of the message.</summary>
     public async ValueTask BeginAsync(ReadOnlyMemory<byte> trace)
     {
         trace.Span.CopyTo(Piece.GetSpan(trace.Length));
@@ -117,8 +120,8 @@ internal sealed class MessageFanOut(
     }
 
     /// <summary>
-    /// Leaves out a store whose recipients already have the message. The store does not get the end of the message, but is treated as if it had accepted the
-    /// message.
+    /// Leaves out a store whose recipients already have the message. The store does not get the end of the message, so it keeps no second copy. The proxy
+    /// treats the store as if it had accepted the message.
     /// </summary>
     public void LeaveOut(StoreTransaction store)
     {
@@ -151,8 +154,8 @@ internal sealed class MessageFanOut(
     }
 
     /// <summary>
-    /// Sends the end of the message to the stores, and waits for their answers. In SMTP, no store gets the end if the connection to one of them has broken, and
-    /// the result is then false. Do not call this method for a refused message.
+    /// Sends the end of the message to the stores, and waits for their answers. In SMTP, one broken store connection stops the delivery: no store gets the end,
+    /// and the method returns false. Do not call this method for a refused message.
     /// </summary>
     public async ValueTask<bool> EndAsync()
     {
@@ -217,8 +220,8 @@ internal sealed class MessageFanOut(
         }
     }
 
-    // SMTP has one answer for all stores. If one store can never accept the message, the proxy refuses the message for all stores. Otherwise the sender would
-    // repeat the message for days.
+    // SMTP has one answer for all stores. A store without SMTPUTF8 can never accept a header that is not ASCII. The proxy then refuses the message for all
+    // stores, or the sender would repeat it for days.
     private void CheckUtf8()
     {
         foreach (var store in _stores)

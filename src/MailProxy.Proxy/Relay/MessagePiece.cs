@@ -20,7 +20,7 @@ internal sealed class MessagePiece : IBufferWriter<byte>, IDisposable
 
     public void Clear() => _end = Headroom;
 
-    /// <summary>Returns the content alone. The memory is valid until the piece changes.</summary>
+    /// <summary>Returns the content without a BDAT command. The memory is valid until the piece changes.</summary>
     public ReadOnlyMemory<byte> AsOctets() => _buffer.AsMemory(Headroom, Length);
 
     /// <summary>Returns the command BDAT and the content (RFC 3030 2). The memory is valid until the piece changes.</summary>
@@ -56,7 +56,7 @@ internal sealed class MessagePiece : IBufferWriter<byte>, IDisposable
         _buffer = [];
     }
 
-    // The buffer is too small only if very many lines begin with a dot, because dot-stuffing adds a dot to each such line.
+    // Enlarges the buffer if necessary. This is needed only if very many lines begin with a dot, because dot-stuffing adds a dot to each such line.
     private void Reserve(int sizeHint)
     {
         if (_buffer.Length - _end >= Math.Max(sizeHint, 1))

@@ -1,13 +1,15 @@
 namespace MailProxy.Proxy.Relay;
 
-/// <summary>Receives one message from the client by DATA or BDAT, passes it to the stores while it arrives, and returns the answer to the client.</summary>
+/// <summary>
+/// Receives one message from the client by DATA or BDAT, and passes it on to the stores as it arrives. Then returns the answer for the client.
+/// </summary>
 internal sealed class MessageReceiver : IDisposable
 {
-    /// <summary>The reply to the client after a timeout if <see cref="HasMissedEnd"/> is true.</summary>
+    /// <summary>The reply after a timeout, for a client that probably believes it has ended its message (<see cref="HasMissedEnd"/>).</summary>
     public const string MissedEnd = "421 4.4.2 The message has not ended: that takes a dot on a line of its own, with CR LF before and behind it.\r\n";
 
-    // If the milters take longer than one minute, the transactions with the stores are started again. Stores should wait 5 minutes for the next command (RFC
-    // 5321 4.5.3.2.7), but some wait less.
+    // If the milters take longer than one minute, the transactions with the stores are started again, because they may have timed out. Stores should wait 5
+    // minutes for the next command (RFC 5321 4.5.3.2.7), but some wait less.
     private static readonly TimeSpan StorePatience = TimeSpan.FromMinutes(1);
 
     private readonly RelayTransaction _transaction;
@@ -24,7 +26,7 @@ internal sealed class MessageReceiver : IDisposable
     private readonly Repeats _repeats;
     private readonly long _startedAt;
 
-    // Corrects the message of a user who has logged in. Messages of other servers are not changed.
+    // Corrects the line ends and the header of a message from a user who has logged in. Null for mail from other servers, which is not corrected.
     private readonly SubmittedMessage? _submitted;
 
     // The reply to the client if there was no room to spool the message for the milters, otherwise null.
@@ -166,7 +168,7 @@ internal sealed class MessageReceiver : IDisposable
     }
 
     /// <summary>
-    /// Sends the end of the message to the stores, and returns the answer to the client. SMTP has one reply, and LMTP has a reply for each recipient.
+    /// Sends the end of the message to the stores. Returns the answer that the client must get. SMTP has one reply, and LMTP has a reply for each recipient.
     /// </summary>
     public async ValueTask<string> AnswerAsync()
     {
@@ -229,8 +231,8 @@ internal sealed class MessageReceiver : IDisposable
         await _fanOut.AddedAsync(count, isScanned, isLast);
     }
 
-    // Shows the message to the milters, and then sends it to the stores without its end (the final dot or BDAT LAST). Returns null if the end can be sent too,
-    // otherwise the reply to the client. The reply is 250 if a milter discarded the message.
+    // Shows the message to the milters, and then sends it to the stores without its end (the final dot or BDAT LAST). Returns null if the caller may now send
+    // the end. Otherwise returns the reply for the client. The reply is 250 if a milter discarded the message.
     private async ValueTask<RelayReply?> FilterAsync(MilterChain chain)
     {
         var envelope = new EditedEnvelope(_transaction.Envelope, _transaction.Recipients.Select(recipient => recipient.Address), _services.Settings.HostName);

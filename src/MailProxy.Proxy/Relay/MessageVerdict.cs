@@ -45,7 +45,7 @@ internal sealed class MessageVerdict
             ? string.Concat(Replies.Zip(_recipients, static (reply, recipient) => reply.IsPositive ? $"250 2.1.5 <{recipient.Address}> OK\r\n" : reply.Line))
             : Answer.Line;
 
-    /// <summary>Returns the text for the log: for each recipient the store and its reply, and then the broken connections.</summary>
+    /// <summary>Returns the text for the log. It names each recipient's store and that store's reply. Then it lists the broken connections.</summary>
     public string ToReport(IReadOnlyList<StoreTransaction> stores)
     {
         var text = new StringBuilder();

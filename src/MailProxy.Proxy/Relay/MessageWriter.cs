@@ -7,7 +7,7 @@ internal sealed class MessageWriter(LmtpConnection connection, TimeProvider time
     // carries 1 MB/s.
     private const int MaxUnanswered = 8;
 
-    // True when the message may be sent. DATA needs the reply 354 first, and BDAT needs no permission.
+    // True when the message may be sent. With BDAT, this is true from the start. With DATA, it becomes true when the store has replied 354.
     private bool _mayWrite = connection.Offers!.Has("CHUNKING");
     private int _unanswered;
 
@@ -25,7 +25,7 @@ internal sealed class MessageWriter(LmtpConnection connection, TimeProvider time
     public bool MayHaveEnd { get; private set; }
 
     /// <summary>
-    /// Sends DATA if the store needs it, but does not wait for the reply 354. Meanwhile, the client can already send the message to the proxy.
+    /// Sends DATA if the store does not offer BDAT. Does not wait for the store's reply 354, so that the client can already send the message to the proxy.
     /// </summary>
     public async ValueTask BeginAsync(CancellationToken cancellationToken)
     {

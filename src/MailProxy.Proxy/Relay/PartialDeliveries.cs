@@ -1,10 +1,10 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>
-/// Remembers two things about messages that only some recipients got. First, it remembers for a day which mailboxes already have the message. The sender
-/// retries for all recipients, and these mailboxes must not get a duplicate. (Stores that support <see cref="MailProxy.Protocols.Smtp.Xrepeat"/> detect
-/// duplicates themselves.) Second, it remembers the recipients that refused a message that others accepted. The sender is asked to send to such a recipient in
-/// a separate transaction, so that it learns each recipient's answer.
+/// Remembers messages that only some of their recipients got. The sender retries such a message for all recipients. To prevent duplicates, this class remembers
+/// for a day which mailboxes already have the message. (Stores that support <see cref="MailProxy.Protocols.Smtp.Xrepeat"/> detect duplicates themselves.) The
+/// class also remembers which recipients refused the message. The proxy asks the sender to use a separate transaction for each of them, so that the sender
+/// learns each recipient's answer.
 /// </summary>
 internal sealed class PartialDeliveries(TimeProvider time)
 {
@@ -25,13 +25,16 @@ internal sealed class PartialDeliveries(TimeProvider time)
 
     /// <summary>Records that these mailboxes have a message that its sender will repeat.</summary>
     /// <param name="digest">The digest of the sender's address and the message.</param>
-    /// <param name="mailboxes">The mailboxes, as RCPT names them at their stores.</param>
+    /// <param name="mailboxes">The addresses of the mailboxes, as the proxy sends them to the stores in RCPT.</param>
     public void Remember(string sender, byte[] digest, IEnumerable<string> mailboxes) => Add(sender, Convert.ToHexString(digest), mailboxes);
 
     /// <summary>Records that these mailboxes refused a message permanently, while other mailboxes accepted it.</summary>
     public void Separate(string sender, IEnumerable<string> mailboxes) => Add(sender, "", mailboxes);
 
-    /// <summary>Call this when the sender has got a final answer. If the same message comes later, it must be delivered again.</summary>
+    /// <summary>
+    /// Forgets that these mailboxes have the message. Call this when the sender has got a final answer. If the same content comes later, it is a new message
+    /// and must be delivered.
+    /// </summary>
     public void Forget(string sender, byte[] digest, IEnumerable<string> mailboxes) => Remove(sender, Convert.ToHexString(digest), mailboxes);
 
     /// <summary>
@@ -50,9 +53,9 @@ internal sealed class PartialDeliveries(TimeProvider time)
     }
 
     /// <summary>
-    /// Returns the name of the mailbox's group. A group consists of the mailboxes that already have the same messages of this sender. The name is empty if the
-    /// mailbox has none. Each group gets its own transaction. When a message is repeated, the proxy can then skip the whole transaction of a group that already
-    /// has the message.
+    /// Returns the name of the mailbox's group. Two mailboxes are in the same group if they already have the same messages from this sender. The name is empty
+    /// if no message is remembered for the mailbox. Each group gets its own transaction with the store. When the sender repeats a message, the proxy can
+    /// therefore skip a whole group that already has it.
     /// </summary>
     public string GroupOf(string sender, string mailbox) =>
         IsEmpty ? "" : string.Join(

@@ -6,10 +6,10 @@ internal sealed class Recipient(string address)
 {
     public string Address => address;
 
-    /// <summary>The checked value of NOTIFY= (RFC 3461 4.1), or null if the client did not give it.</summary>
+    /// <summary>The value of the RCPT parameter NOTIFY (RFC 3461 4.1), already validated. Null if the client did not send the parameter.</summary>
     public string? Notify { get; set; }
 
-    /// <summary>The checked value of ORCPT= (RFC 3461 4.2), as the client wrote it, or null if the client did not give it.</summary>
+    /// <summary>The value of the RCPT parameter ORCPT (RFC 3461 4.2), validated but unchanged. Null if the client did not send the parameter.</summary>
     public string? OriginalRecipient { get; set; }
 
     public RecipientState State { get; private set; }

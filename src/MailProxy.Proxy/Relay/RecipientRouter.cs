@@ -69,8 +69,8 @@ internal sealed class RecipientRouter(RelayEnvelope envelope, SessionContext ses
     /// <summary>Drops a delivery that no recipient needs. Returns false if it was already dropped.</summary>
     public bool Forget(Delivery delivery) => _deliveries.Remove((delivery.Node.Id, delivery.Mailbox));
 
-    // Asks the directory for an address, without the quotes that only SMTP needs. Some servers send addresses without a domain by LMTP. For these addresses,
-    // the directory uses its default domain, as at login.
+    // Looks up a mail address in the directory. Quotes that only SMTP needs are removed first. Some LMTP clients send addresses without a domain. The directory
+    // then assumes its default domain, as it does at login.
     private async ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken)
     {
         if (address.Contains('@', StringComparison.Ordinal))
@@ -97,7 +97,7 @@ internal sealed class RecipientRouter(RelayEnvelope envelope, SessionContext ses
         return found!;
     }
 
-    // An address without a domain cannot belong to a foreign domain. If the directory does not know the address, the user does not exist.
+    // Turns "not our domain" into "no such user". This is for mail addresses without a domain, which cannot belong to a foreign domain.
     private static LookupResult Local(LookupResult found) =>
         found.Outcome == LookupOutcome.NotOurDomain ? found with { Outcome = LookupOutcome.NoSuchUser } : found;
 
@@ -119,8 +119,8 @@ internal sealed class RecipientRouter(RelayEnvelope envelope, SessionContext ses
         return null;
     }
 
-    // Routes the addresses in other domains that an alias expands to. Any sender may reach them through the alias. This does not make the node an open relay,
-    // because the addresses come from our own directory.
+    // An alias may expand to addresses in other domains. This method routes those addresses. Any sender may reach them through the alias. This does not make
+    // the node an open relay, because the addresses come from our own directory.
     private RelayReply? RouteElsewhere(Recipient recipient, IReadOnlyList<string> addresses)
     {
         foreach (var address in addresses)

@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>
-/// Reads the client's lines and sends the replies, with PIPELINING (RFC 2920 3.2). Replies to lines that arrived together are sent together, before the proxy
-/// waits for another line. Also finds out whether the client has read the answer to its last message.
+/// Reads the client's lines and sends the replies, with PIPELINING (RFC 2920 3.2). If several lines arrive together, their replies are collected. They are sent
+/// before the proxy waits for another line. Also finds out whether the client has read the answer to its last message.
 /// </summary>
 internal sealed class RelayClient(ProtocolConnection wire, SessionContext session, DialogueSettings settings, TimeProvider time)
 {
@@ -48,7 +48,9 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
 
     /// <summary>Sends a reply. Returns false if the client has left, or has not read its replies for a long time.</summary>
     /// <param name="reply">The reply with its CRLF, or an empty text to send only the waiting replies.</param>
-    /// <param name="isAtOnce">True to send the reply at once. If false, the reply may wait for the replies to lines that have already arrived.</param>
+    /// <param name="isAtOnce">
+    /// True to send the reply at once. If false and more commands have already arrived, the reply may be held back and sent together with their replies.
+    /// </param>
     public ValueTask<bool> AnswerAsync(string reply, bool isAtOnce)
     {
         wire.Write(reply);
@@ -86,8 +88,8 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
         var message = _lastMessage;
         _lastMessage = null;
 
-        // The check is needed only if the client has closed the connection, or has sent QUIT together with the message. After any other command, the client is
-        // certainly still connected.
+        // The check is needed only if the client has closed the connection. The line then shows the close, or it is a QUIT from a client that closed before the
+        // answer was sent. After any other command, the client counts as still connected.
         var isClosed = line.Status == WireStatus.Closed;
         if (message is null || !(isClosed || (_closedBeforeAnswer && line.Value is { } octets && Ascii.EqualsIgnoreCase(octets, "QUIT"u8))))
         {

@@ -68,7 +68,8 @@ internal sealed class RelayDialogue(
 
     public ValueTask DisposeAsync() => ResetAsync();
 
-    // Reads a line. The session ends with 421 if no line comes within Limits:RelayIdle, or no message within Limits:RelayEnvelope.
+    // Reads a line. The session ends with 421 if the client sends no line within Limits:RelayIdle. It also ends if the client begins no message within
+    // Limits:RelayEnvelope.
     private async ValueTask<WireRead<byte[]>> ReadLineAsync()
     {
         var left = settings.Limits.RelayEnvelope - services.Time.GetElapsedTime(_idleSince);
@@ -232,7 +233,8 @@ internal sealed class RelayDialogue(
         return replies.Count == 1 ? CountRefused(replies[0]) : string.Concat(replies.Select(reply => _isOver ? "" : CountRefused(reply)));
     }
 
-    // Refused recipients do not count as bad commands, because mailing lists contain old addresses. A separate limit stops clients that guess addresses.
+    // Refused recipients do not count as bad commands, because mailing lists contain old addresses. But a client may be guessing addresses, so the session ends
+    // if more than Limits:Recipients are refused.
     private string CountRefused(RelayReply reply) =>
         reply.IsPositive || ++_refused <= settings.Limits.Recipients ? reply.Line : End(ProxyFailure.TooManyErrors);
 
@@ -245,7 +247,7 @@ internal sealed class RelayDialogue(
 
         if (_transaction is { Envelope.IsBinary: true })
         {
-            // DATA cannot carry binary content (RFC 3030 3), because a line with only a dot may be part of it.
+            // DATA cannot carry binary content (RFC 3030 3), because such content may contain a line with only a dot, which would end the message.
             return Count("503 5.5.1 BINARYMIME goes by BDAT.\r\n");
         }
 
@@ -372,7 +374,7 @@ internal sealed class RelayDialogue(
         }
     }
 
-    // Counts all commands that send no message, even valid ones, and ends the session if there are too many.
+    // Counts a command that sends no message, even if the command is valid. Ends the session if there are too many such commands.
     private string Count(string reply) => ++_commands > settings.Limits.JunkCommands ? End(ProxyFailure.TooManyErrors) : reply;
 
     // Ends the session. Returns the last reply.

@@ -1,6 +1,6 @@
 namespace MailProxy.Proxy.Relay;
 
-/// <summary>Log lines about recipients and repeated messages. Each event id must occur only once in this project.</summary>
+/// <summary>Log lines about recipients and repeated messages. Each event id must be unique in this C# project.</summary>
 internal static partial class RelayLog
 {
     [LoggerMessage(

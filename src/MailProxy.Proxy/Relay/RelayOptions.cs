@@ -21,8 +21,8 @@ public sealed class RelayOptions
     public bool OneStorePerTransaction { get; set; }
 
     /// <summary>
-    /// On MX listeners, accept only one recipient in each transaction. Other recipients get 452. Some stores do not notice a repeated message, and deliver it
-    /// twice. This setting prevents that. But Postfix sends to the next recipient only minutes later.
+    /// On MX listeners, accept only one recipient in each transaction. Other recipients get 452. This prevents duplicates at stores that do not recognise a
+    /// repeated message. The drawback: Postfix sends to the next recipient only minutes later.
     /// </summary>
     /// <remarks>
     /// With one recipient in each transaction, the sender repeats a message only for recipients who did not get it. This works even if the repeated message
@@ -31,8 +31,9 @@ public sealed class RelayOptions
     public bool OneRecipientPerTransaction { get; set; }
 
     /// <summary>
-    /// Offer delivery reports (DSN, RFC 3461) to other mail servers, and pass the sender's wishes on to the stores. Switch this on only if the stores write
-    /// such reports, because the proxy writes none. Users are always offered reports if Smarthost or PoolService is set.
+    /// Offer delivery reports (DSN, RFC 3461) to other mail servers, and pass their requests for reports on to the stores. Switch this on only if the stores
+    /// write such reports, because the proxy writes none. If Smarthost or PoolService is set, users who have logged in are offered DSN regardless of this
+    /// setting.
     /// </summary>
     /// <remarks>
     /// Delivery reports are off by default, because LMTP servers usually write none. If the proxy does not offer DSN, the sending server writes the report
@@ -42,8 +43,8 @@ public sealed class RelayOptions
 
     /// <summary>Offer SMTPUTF8 (RFC 6531), which allows addresses and headers that are not ASCII. Switch it off if no store supports it.</summary>
     /// <remarks>
-    /// SMTPUTF8 is offered even if some stores do not support it. These stores refuse mail that needs it. If it were not offered, such mail could not be sent
-    /// to any store.
+    /// SMTPUTF8 is offered even if some stores do not support it, so that the other stores can get such mail. A store without SMTPUTF8 refuses mail that needs
+    /// it.
     /// </remarks>
     public bool OfferSmtpUtf8 { get; set; } = true;
 
@@ -62,26 +63,27 @@ public sealed class RelayOptions
     public string Authorities { get; set; } = "";
 
     /// <summary>
-    /// The proxy's user name at the smarthosts, for AUTH PLAIN or LOGIN over TLS. Empty: the proxy does not log in, and the smarthosts know it by its address.
+    /// The proxy's user name at the smarthosts, for AUTH PLAIN or LOGIN over TLS. Empty: the proxy does not log in, and the smarthosts know it by its IP
+    /// address.
     /// </summary>
     public string User { get; set; } = "";
 
     /// <summary>File with the password of User on its first line.</summary>
     public string PasswordFile { get; set; } = "";
 
-    /// <summary>Tell the smarthosts the client's address and user name by XCLIENT, if they offer XCLIENT. This happens only over TLS.</summary>
+    /// <summary>Tell the smarthosts the client's IP address and user name by XCLIENT, if they offer XCLIENT. This happens only over TLS.</summary>
     /// <remarks>A server offers XCLIENT only to addresses that it trusts (in Postfix: smtpd_authorized_xclient_hosts).</remarks>
     public bool TellClient { get; set; }
 
     /// <summary>True if clients are offered delivery reports (DSN).</summary>
     /// <param name="isSubmission">
-    /// True if the client is a mail program. A mail program's mail for other domains goes to servers that write delivery reports.
+    /// True if the client is a mail program. Mail programs are offered DSN whenever smarthosts are configured, because smarthosts write delivery reports.
     /// </param>
     internal bool OffersDsn(bool isSubmission) => OfferDsn || (isSubmission && Smarthost.Length + PoolService.Length > 0);
 
     /// <summary>
     /// Address that gets mail for &lt;Postmaster&gt; without a domain. Empty: postmaster@ followed by this node's host name. If the directory does not know
-    /// this address, the proxy tries the parent domain, and so on.
+    /// that default address, the proxy tries the parent domains: after postmaster@mx.example.com comes postmaster@example.com.
     /// </summary>
     /// <remarks>Every server must accept mail for "Postmaster" without a domain (RFC 5321 4.5.1).</remarks>
     public string Postmaster { get; set; } = "";

@@ -1,14 +1,14 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <param name="IsLmtp">True for LMTP, where each recipient gets its own reply to the message.</param>
-/// <param name="IsAuthenticated">True if a user has logged in, which the <c>Received:</c> field shows (RFC 3848).</param>
+/// <param name="IsAuthenticated">True if a user has logged in. The <c>Received:</c> field then says so, e.g. with ESMTPA (RFC 3848).</param>
 /// <param name="IsOneStore">True if all recipients of a transaction must be at one store (<see cref="RelayOptions.OneStorePerTransaction"/>).</param>
 /// <param name="IsOneRecipient">True if a transaction may have only one recipient (<see cref="RelayOptions.OneRecipientPerTransaction"/>).</param>
 internal sealed record RelayPolicy(bool IsLmtp, bool MayLeave, bool IsAuthenticated, bool IsOneStore, bool IsOneRecipient)
 {
     /// <summary>
-    /// True if the proxy may ask the client to send to a recipient in a separate transaction. Mail servers do so without a person noticing. Mail programs would
-    /// show an error to their users.
+    /// True if the proxy may ask the client to send to a recipient in a separate transaction. This is the case only for mail servers that use SMTP: they send
+    /// again by themselves. A mail program would show an error to its user.
     /// </summary>
     public bool MaySeparate => !IsLmtp && !IsAuthenticated;
 

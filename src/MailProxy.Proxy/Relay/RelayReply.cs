@@ -28,8 +28,8 @@ internal sealed record RelayReply(int Code, string Text)
     }
 
     /// <summary>
-    /// Turns a store's reply into the reply to the client. A refusal is passed on with its text if it is about the mailbox (status x.2.x), e.g. because the
-    /// mailbox is full. Any other text is replaced, because it could reveal internal details of this installation.
+    /// Turns a store's reply into the reply to the client. A refusal keeps the store's text if it is about the mailbox (status x.2.x), e.g. about a full
+    /// mailbox. Any other text is replaced, because it could reveal internal details of this installation.
     /// </summary>
     public static RelayReply OfStore(SmtpReply reply)
     {

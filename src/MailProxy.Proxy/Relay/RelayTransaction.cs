@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>
-/// One SMTP transaction of a client: the sender, the recipients, and one transaction with each store. Each store is asked as soon as RCPT comes, so that the
-/// client learns at once if the store cannot take the recipient.
+/// One SMTP transaction of a client: the sender, the recipients, and one transaction with each store. When the client sends RCPT, the proxy asks the
+/// recipient's store at once. The client thus learns immediately if the store cannot take the recipient.
 /// </summary>
 internal sealed class RelayTransaction(
     RelayEnvelope envelope, SessionContext session, SessionServices services, RelayPolicy policy, SessionDeadline deadline, string helo) : IAsyncDisposable
@@ -54,8 +54,8 @@ internal sealed class RelayTransaction(
     }
 
     /// <summary>
-    /// Call this when the client begins to send the message. Until the message is delivered, its recipients are not moved to other stores. If a recipient has
-    /// moved since RCPT, or is being moved, the message is refused for all recipients, and the sender will repeat it.
+    /// Call this when the client begins to send the message. Until the message is delivered, its recipients are not moved to other stores. A recipient may have
+    /// moved since RCPT, or a move may be under way. The message is then refused for all recipients, and the sender will repeat it.
     /// </summary>
     /// <returns>The reply if the message is refused, otherwise null.</returns>
     public RelayReply? BeginMessage()
@@ -79,8 +79,8 @@ internal sealed class RelayTransaction(
     }
 
     /// <summary>
-    /// Starts the transactions with the stores again. A milter may have changed the sender or recipients, or the milters may have taken so long that some
-    /// stores time out. The old transactions are dropped before any store has got a part of the message.
+    /// Starts the transactions with the stores again. This is needed if a milter has changed the sender or recipients. It is also needed if the milters took so
+    /// long that a store may time out. The old transactions are dropped before any store has got a part of the message.
     /// </summary>
     /// <param name="isNeeded">Called when a store permanently refuses a recipient. Returns true if the message must then be refused for all recipients.</param>
     /// <param name="clock">The deadline for the whole message. It also applies while the node is shutting down.</param>
@@ -192,8 +192,8 @@ internal sealed class RelayTransaction(
         }
     }
 
-    // Refuses a recipient that needs a store which the first recipient does not use. The first recipient is never refused here. So an alias that leads to
-    // several stores can still get mail, by being the first recipient of a transaction.
+    // Refuses a recipient if one of its stores is not among the stores of the transaction's first recipient. The first recipient is never refused here, even if
+    // it is an alias that leads to several stores. Such an alias can therefore still get mail.
     private RelayReply? RefuseOtherStores(Recipient recipient, IReadOnlyList<Recipient> recipients)
     {
         var first = Recipients.Count > 0 ? Recipients[0] : recipients.First(static other => other.State != RecipientState.Refused);
@@ -202,9 +202,9 @@ internal sealed class RelayTransaction(
             : new(452, "4.5.3 This recipient is on another server: please send to it in a transaction of its own.");
     }
 
-    // If a recipient refused an earlier message that others accepted, the sender must send to this recipient separately. With separate transactions, the sender
-    // learns each recipient's answer. With one answer for all recipients, the sender would repeat the message for days, and then report to its user that nobody
-    // got it.
+    // Asks the sender to use a separate transaction for a recipient that refused an earlier message which others accepted. The sender then learns each
+    // recipient's answer. With one answer for all recipients, the sender would repeat the message for days. In the end it would tell its user that nobody got
+    // the message.
     private void AskForSeparateTransactions(IReadOnlyList<Recipient> recipients)
     {
         var open = recipients.Where(static recipient => recipient.State == RecipientState.Named).ToList();
@@ -222,8 +222,8 @@ internal sealed class RelayTransaction(
     private bool NeedsSeparateTransaction(Recipient recipient) =>
         recipient.Deliveries.Exists(delivery => services.PartialDeliveries.IsSeparate(envelope.Sender, delivery.Mailbox));
 
-    // Follows the referral of a store that refuses a recipient because the user has moved. If the new store cannot be asked, the client gets a temporary
-    // refusal, so that the mail does not bounce.
+    // A store may refuse a recipient who has moved, and name the new store (a referral). This method then asks the new store. If the new store cannot be asked,
+    // the client gets a temporary refusal, so that the mail does not bounce.
     private async ValueTask FollowReferralsAsync(Recipient recipient)
     {
         for (var i = 0; i < recipient.Deliveries.Count && recipient.State == RecipientState.Named; i++)
@@ -281,7 +281,8 @@ internal sealed class RelayTransaction(
         return reply;
     }
 
-    // Drops the deliveries that only refused recipients need. Returns those that a store has already accepted.
+    // Drops the deliveries of refused recipients, unless an accepted recipient shares them. Returns the dropped deliveries whose RCPT a store has already
+    // accepted.
     private List<Delivery> ForgetUnused(IReadOnlyList<Recipient> recipients)
     {
         List<Delivery> unused = [];

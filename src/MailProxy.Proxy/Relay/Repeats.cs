@@ -1,14 +1,14 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>
-/// Makes sure that each recipient gets only one copy of a message that its sender repeats. A sender repeats a message for all recipients if only some stores
-/// accepted it, or if the sender left before the answer. Stores that support <see cref="Xrepeat"/> are told that the message will come again, and do not store
-/// it twice. For all other stores, this node remembers who has the message (<see cref="PartialDeliveries"/>).
+/// Makes sure that each recipient gets only one copy of a message that its sender repeats. The sender repeats a message for all recipients if only some stores
+/// accepted it. It does the same if it left before it read the answer. Stores that support <see cref="Xrepeat"/> are told that the message will come again, and
+/// do not store it twice. For all other stores, this node remembers who has the message (<see cref="PartialDeliveries"/>).
 /// </summary>
 internal sealed class Repeats : IDisposable
 {
-    // How long the proxy keeps trying to tell a store that the sender will repeat a message. This is long enough for a store to restart, and few senders retry
-    // sooner.
+    // How long the proxy keeps trying to tell a store that the sender will repeat a message. A store can restart in this time. Few senders repeat a message
+    // before this time is over.
     private static readonly TimeSpan TellLimit = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan TellPause = TimeSpan.FromSeconds(1);
@@ -54,7 +54,7 @@ internal sealed class Repeats : IDisposable
         }
     }
 
-    /// <summary>Leaves out the stores whose recipients all have the message from an earlier attempt. Call this when the message is complete.</summary>
+    /// <summary>Leaves out a store if all its recipients already have the message from an earlier attempt. Call this when the message is complete.</summary>
     public void LeaveOut(MessageFanOut fanOut, bool isChanged)
     {
         (_digest, _isChanged) = (_copy?.End(), isChanged);
@@ -76,8 +76,8 @@ internal sealed class Repeats : IDisposable
     }
 
     /// <summary>
-    /// Call this before the answer is sent. Some answers make the sender repeat the message. This method then tells the stores that the message will come
-    /// again, or remembers who already has it.
+    /// Call this before the client gets the answer to its message. If the answer will make the client repeat the message, this method prevents duplicates. It
+    /// tells the stores that the message will come again, or it remembers who already has the message.
     /// </summary>
     public ValueTask PrepareAsync(MessageVerdict verdict)
     {
@@ -97,7 +97,7 @@ internal sealed class Repeats : IDisposable
         return PrepareAsync(repeated, isOpen: true);
     }
 
-    /// <summary>Call this if the client left before it read the answer, because the client will repeat the message.</summary>
+    /// <summary>Call this if the client left before it read the answer. Such a client will repeat the message.</summary>
     /// <param name="isOpen">True if the connections to the stores are still open.</param>
     public ValueTask UnreadAsync(bool isOpen) => PrepareAsync([.. Deliveries], isOpen);
 
@@ -154,7 +154,7 @@ internal sealed class Repeats : IDisposable
         }
     }
 
-    // Returns null if the store knows that the message will come again, otherwise the problem.
+    // Tells the store on a new connection that the message will come again. Returns null on success, otherwise the problem.
     private static async ValueTask<string?> TellOnNewConnectionAsync(StoreTransaction store, Xrepeat repeat, StoreOpener opener, SessionDeadline deadline)
     {
         var opened = await opener.OpenAsync(store.Connection.Node, isSmarthost: false, mayReuse: true, deadline);
@@ -184,8 +184,8 @@ internal sealed class Repeats : IDisposable
         }
     }
 
-    // True if this node may have to remember which mailboxes have the message. That is the case only if one reply covers several deliveries, and one of the
-    // stores does not support XREPEAT (our SMTP extension with which a store detects duplicates itself).
+    // True if this node may have to remember which mailboxes have the message. Two things must both be true: one reply covers several mailboxes, and at least
+    // one store lacks XREPEAT. XREPEAT is our SMTP extension with which a store detects duplicates itself.
     private bool MayNeedMemory()
     {
         var recipients = _transaction.Recipients;

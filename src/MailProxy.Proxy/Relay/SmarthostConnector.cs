@@ -18,7 +18,7 @@ internal sealed class SmarthostConnector(IRelayPool pool, StoreConnector connect
     /// <summary>The problem of the smarthosts, as one line for <c>/readyz?verbose</c>, or null if there is none.</summary>
     public string? Notice => pool.Notice ?? health.Notice ?? _loginNotice;
 
-    /// <summary>If a smarthost refuses the proxy's login or TLS, remembers the problem for the operator, who must correct a setting.</summary>
+    /// <summary>Remembers a login or TLS failure at a smarthost, so that the operator sees it and can correct the settings.</summary>
     /// <param name="fault">The reason why the last transaction could not be opened, or null if it was opened.</param>
     public void NoteLogin(FailureReport? fault)
     {
@@ -33,7 +33,7 @@ internal sealed class SmarthostConnector(IRelayPool pool, StoreConnector connect
 
 /// <summary>The trusted CAs, and the proxy's own account at the smarthosts, as read from files.</summary>
 /// <param name="Account">
-/// The account for AUTH PLAIN or LOGIN (RFC 4954), or null if the smarthosts know the proxy by its address. The account is only used over TLS.
+/// The account for AUTH PLAIN or LOGIN (RFC 4954), or null if the smarthosts know the proxy by its IP address. The account is only used over TLS.
 /// </param>
 public sealed record RelayAccess(StoreTlsIdentity Tls, MasterAccount? Account)
 {

@@ -5,13 +5,13 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
 {
     /// <param name="isSmarthost">True for a smarthost, which always gets a new connection.</param>
     /// <param name="mayReuse">False if a new connection must be made, because an idle one turned out to be closed.</param>
-    /// <param name="deadline">A deadline that no concurrent call uses, because a deadline can track only one phase's timeout at a time.</param>
+    /// <param name="deadline">The time limit. Concurrent calls must not share this object, because it can track only one timeout at a time.</param>
     public async ValueTask<Outcome<StoreTransaction>> OpenAsync(StoreNode node, bool isSmarthost, bool mayReuse, SessionDeadline deadline)
     {
         if (isSmarthost)
         {
-            // If no user has logged in, the mail comes from another server, and an alias forwards it to the smarthost. Smarthosts often accept mail only from
-            // known addresses, so the proxy does not send the other server's address by XCLIENT.
+            // If no user has logged in, the mail comes from another server, and an alias forwards it to the smarthost. The proxy then does not send that
+            // server's IP address by XCLIENT, because smarthosts often accept mail only from IP addresses that they know.
             var hop = services.Smarthost!.Hop;
             var opened = await ConnectAsync(node, hop with { TellsClient = hop.TellsClient && session.User is not null }, deadline);
             services.Smarthost.NoteLogin(opened.Report);
@@ -36,7 +36,8 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
 
     private async ValueTask<Outcome<StoreTransaction>> ConnectAsync(StoreNode node, NextHop hop, SessionDeadline deadline)
     {
-        // Messages of many users share a connection. The store's address is therefore chosen by the session's id, and not by a user's name.
+        // A store may have several servers. The server is chosen by the session's id and not by a user's name, because one connection carries mail for many
+        // users.
         var begun = hop.Connector.Begin(node, hop.Protocol, session.Id, deadline);
         if (!begun.IsDone)
         {
@@ -99,8 +100,8 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
         return opened;
     }
 
-    // Opens the dialogue on a new connection: the greeting, and then LHLO, or EHLO and AUTH. On an idle connection, the proxy only sends XCLIENT with the new
-    // client's address.
+    // Prepares a connection for MAIL. On a new connection, the proxy reads the greeting. It then sends LHLO to a store, or EHLO and AUTH to a smarthost. On a
+    // reused connection, it only sends XCLIENT with the new client's IP address.
     private async ValueTask<Outcome<StoreTransaction>> HelloAsync(LmtpConnection connection, StoreLeg leg, NextHop hop, CancellationToken cancellationToken)
     {
         var hello = hop.IsLmtp ? "LHLO" : "EHLO";
@@ -160,7 +161,9 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
 }
 
 /// <summary>The next server for a message: one of our stores by LMTP, or a smarthost by SMTP.</summary>
-/// <param name="Account">The proxy's own account at the smarthost, for AUTH, or null if the server knows the proxy by its certificate or address.</param>
+/// <param name="Account">
+/// The account with which the proxy logs in at the smarthost (AUTH). Null if the server knows the proxy by its certificate or IP address.
+/// </param>
 /// <param name="TellsClient">True if XCLIENT tells the server the client's address. Smarthosts also learn the user's name.</param>
 internal readonly record struct NextHop(StoreConnector Connector, bool IsLmtp, MasterAccount? Account, bool TellsClient)
 {

@@ -8,8 +8,8 @@ namespace MailProxy.Proxy.Relay;
 /// <param name="pool">Keeps the connection after the transaction.</param>
 internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, string mail, LmtpConnectionPool pool, TimeProvider time) : IAsyncDisposable
 {
-    // At most this many commands are sent without waiting for a reply. The store replies while the proxy still sends (RFC 2920 3.1), so all replies must fit
-    // into the socket buffers of at least 64 KiB. A reply has at most 512 bytes (RFC 5321 4.5.3.1.5).
+    // At most this many commands are sent without waiting for a reply. The store replies while the proxy is still sending and not yet reading (RFC 2920 3.1).
+    // All replies must therefore fit into the socket buffers, which hold at least 64 KiB. A reply has at most 512 bytes (RFC 5321 4.5.3.1.5).
     private const int MaxPipelined = 100;
 
     private readonly SmtpExtensions _offers = connection.Offers!;
@@ -36,7 +36,9 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
 
     public FailureReport FaultReport => connection.FaultReport!;
 
-    /// <summary>For each recipient that this store refused because the user has moved: the referral, which names the user's new store.</summary>
+    /// <summary>
+    /// The referrals that this store has sent, by delivery. In a referral, the store refuses a user who has moved, and names the user's new store.
+    /// </summary>
     public Dictionary<Delivery, UserReferral>? Referrals { get; private set; }
 
     /// <summary>True if an idle connection turned out to be closed. The store has accepted nothing, so the proxy may try a new connection.</summary>
@@ -87,8 +89,8 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     }
 
     /// <summary>
-    /// Removes recipients that this store has accepted and another store has refused. This can happen to an alias that leads to several stores. The transaction
-    /// starts again, because SMTP cannot remove a single recipient.
+    /// Removes recipients that this store has already accepted. This is needed if an alias leads to several stores, and another of these stores refuses it. The
+    /// transaction starts again, because SMTP cannot remove a single recipient.
     /// </summary>
     public async ValueTask TakeBackAsync(IReadOnlyCollection<Delivery> deliveries, CancellationToken cancellationToken)
     {

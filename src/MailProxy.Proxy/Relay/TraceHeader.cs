@@ -18,8 +18,8 @@ internal static class TraceHeader
             $"Received: from {helo}{address}\r\n\t{Authenticated(user)}by {host} (MailProxy) with {with} id {id}{For(recipient)};\r\n\t{Rfc5322(at)}\r\n");
     }
 
-    // The field shows the address that the client gave (RFC 5321 4.4). The mailbox at the store may have another name, e.g. if the client used an alias or
-    // added a detail after a plus sign. An address that is not ASCII is left out.
+    // The field shows the recipient's address as the client gave it (RFC 5321 4.4). The mailbox at the store may have another name, e.g. if the address is an
+    // alias or has the form user+detail. An address that is not ASCII is left out.
     private static string For(string? recipient) => recipient is not null && Ascii.IsValid(recipient) ? $" for <{recipient}>" : "";
 
     // Returns a comment (RFC 5322 3.2.2) with the user's name. Characters that could end the comment, or are not ASCII, are written as xtext.

@@ -14,7 +14,7 @@ internal sealed class TransactionStores(RelayEnvelope envelope, SessionContext s
 
     /// <summary>
     /// Asks the stores whether they accept the recipients. If one of a recipient's stores cannot be reached, the recipient is refused before any store is asked
-    /// about it. Otherwise the other stores could accept the recipient, and the proxy would then have to remove it there.
+    /// about it. This saves removing the recipient again from stores that have already accepted it.
     /// </summary>
     /// <param name="recipients">The recipients, in order. Recipients that were already refused are skipped.</param>
     /// <param name="refuse">Logs a failure, and returns the reply to the client.</param>
@@ -127,7 +127,7 @@ internal sealed class TransactionStores(RelayEnvelope envelope, SessionContext s
         return deliveries;
     }
 
-    // Opens the missing transactions. Returns null if all are open, otherwise the failures, with Delivery.TransactionKey as the key.
+    // Opens the missing transactions. Returns null if all are open. Otherwise returns the failures, keyed by Delivery.TransactionKey.
     private async ValueTask<Dictionary<string, FailureReport>?> OpenAsync(List<Delivery> deliveries, bool mayReuse)
     {
         Dictionary<string, FailureReport>? failed = null;

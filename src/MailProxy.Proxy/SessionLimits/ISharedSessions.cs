@@ -5,12 +5,12 @@ public interface ISharedSessions
 {
     /// <summary>
     /// Counts a session. Returns <see cref="SessionCap.None"/> if the session was counted, otherwise the limit that it would exceed. Returns null if the shared
-    /// counter does not answer. Without an answer, this node's own count decides, and the session is added to the shared counter later.
+    /// counter does not answer. In that case, this node's own count decides, and the session is added to the shared counter later.
     /// </summary>
     /// <param name="perUser">The maximum number of sessions of a user. 0 means no limit.</param>
     /// <param name="perUserAndAddress">The maximum number of sessions of a user from one client network. 0 means no limit.</param>
     ValueTask<SessionCap?> EnterAsync(SessionPlace place, int perUser, int perUserAndAddress);
 
-    /// <summary>Removes a session, whether it was counted or not.</summary>
+    /// <summary>Removes a session from the count. It is safe to call this for a session that was not counted.</summary>
     void Leave(SessionPlace place);
 }

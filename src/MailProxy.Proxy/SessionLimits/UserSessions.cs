@@ -1,8 +1,9 @@
 namespace MailProxy.Proxy.SessionLimits;
 
 /// <summary>
-/// Limits the sessions of each user, in total and from one client network. A session counts from authentication to its end. The limits always apply to the
-/// sessions on this node. If a shared counter answers, the limits also apply to the sessions on all nodes together.
+/// Limits the number of sessions of each user. One limit is for all of the user's sessions, and one for those from the same client network. A session counts
+/// from authentication to its end. The limits always apply to the sessions on this node. The nodes may also share a counter. While that counter answers, the
+/// limits apply to all nodes together.
 /// </summary>
 internal sealed class UserSessions(LimitOptions limits, ISharedSessions? shared)
 {
@@ -15,7 +16,7 @@ internal sealed class UserSessions(LimitOptions limits, ISharedSessions? shared)
     /// <summary>True when there are no limits, and sessions are not counted.</summary>
     public bool IsOff => _perUser == 0 && _perUserAndAddress == 0;
 
-    /// <summary>Applies new limits to new sessions. Sessions that began without limits are never counted.</summary>
+    /// <summary>Applies new limits to new sessions. A session that began while no limit was set stays uncounted.</summary>
     public void Use(LimitOptions next) => (_perUser, _perUserAndAddress) = (next.SessionsPerUser, next.SessionsPerUserAndAddress);
 
     /// <summary>The number of counters that are not zero.</summary>
@@ -42,7 +43,7 @@ internal sealed class UserSessions(LimitOptions limits, ISharedSessions? shared)
             return ValueTask.FromResult<(SessionCap, string)?>((cap, DetailOf(cap, place, "on this node")));
         }
 
-        // From here on, the session is removed from the counters when it ends, whatever happens.
+        // This flag makes sure that the session is removed from the counters when it ends, even after an error.
         session.HasPlace = true;
         return shared is null ? ValueTask.FromResult<(SessionCap, string)?>(null) : ShareAsync(session, place);
     }

@@ -2,8 +2,8 @@ namespace MailProxy.Proxy.SessionList;
 
 /// <summary>
 /// The sessions that a stopping node must still end. The node ends them in many small steps, which all use the same list. On a full node, a new list for each
-/// step would produce megabytes of garbage per second. When all sessions in the list were asked to end, a new list is made with the sessions that have begun
-/// since.
+/// step would produce megabytes of garbage per second. Once every session in the list has been asked to end, the node makes a new list. It holds the sessions
+/// that have begun in the meantime.
 /// </summary>
 public sealed class ClosingQueue
 {
@@ -16,7 +16,7 @@ public sealed class ClosingQueue
     /// Asks some more sessions to end, because the node is shutting down. Returns the number of remaining sessions, which may include sessions that have ended
     /// by themselves.
     /// </summary>
-    /// <param name="count">The number of sessions to ask, or 0 to only count the remaining sessions.</param>
+    /// <param name="count">How many sessions are asked to end. With 0, the method only counts the remaining sessions.</param>
     public int EndSome(int count, string reason)
     {
         while (true)

@@ -65,8 +65,8 @@ public sealed class LiveSessions
         return kicked;
     }
 
-    // Logged-in sessions are in the registry, and sessions before or during login have a deadline. A session that is finishing its login has both, but is
-    // listed only once.
+    // Sessions are found in two places: logged-in sessions in the registry, and all others in the list of deadlines. A session that is finishing its login is
+    // in both places, but is returned only once.
     internal List<SessionEntry> Entries(string? user)
     {
         var tied = _registry.Snapshot(user);
@@ -93,6 +93,9 @@ public sealed class LiveSessions
     }
 }
 
-/// <param name="Sessions">The sessions, in the order of their random ids. A session that exists during the whole listing is on exactly one page.</param>
+/// <param name="Sessions">
+/// The sessions, in the order of their random ids. If a session lasts from the request for the first page to the request for the last, it is on exactly one
+/// page.
+/// </param>
 /// <param name="Next">The id after which the next page begins, or null if this is the last page.</param>
 public sealed record SessionListingPage(IReadOnlyList<SessionListing> Sessions, int Total, string? Next);

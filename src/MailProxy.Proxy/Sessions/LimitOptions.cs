@@ -2,7 +2,7 @@ namespace MailProxy.Proxy.Sessions;
 
 public sealed class LimitOptions
 {
-    /// <summary>How long a client may take from connecting to its login.</summary>
+    /// <summary>How long a client may take to log in, counted from the moment it connects.</summary>
     /// <remarks>Dovecot also gives clients three minutes before login. The 30 minutes of RFC 9051 5.4 apply only after login.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan PreLogin { get; set; } = TimeSpan.FromMinutes(3);
@@ -16,13 +16,13 @@ public sealed class LimitOptions
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan ProxyHeader { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Timeout of one connection to a store, including TLS.</summary>
+    /// <summary>Timeout of one attempt to connect to a store, including TLS.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan StoreConnect { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>How long a store may take to send its greeting.</summary>
     /// <remarks>
-    /// A working store sends its greeting at once. If the store first looks up the proxy's name, one lost DNS query may take 5 s (resolv.conf).
+    /// A working store sends its greeting at once. But it may first look up the proxy's host name, and one lost DNS query can delay that by 5 s (resolv.conf).
     /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan StoreGreeting { get; set; } = TimeSpan.FromSeconds(8);
@@ -32,7 +32,7 @@ public sealed class LimitOptions
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan StoreLogin { get; set; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>How long a login waits if the user's logins are on hold, usually because the user is being moved to another store.</summary>
+    /// <summary>How long a login may be kept waiting while its user is on hold. A user is usually on hold during a move to another store.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan Hold { get; set; } = TimeSpan.FromSeconds(30);
 
@@ -46,8 +46,8 @@ public sealed class LimitOptions
     public TimeSpan HalfClose { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// A session must end when its user has moved or the node stops. The proxy then waits at most this long for a moment at which it can send the client a last
-    /// line. After that, it cuts the connection.
+    /// How long the proxy waits for a chance to send the client a goodbye line. After this time, it cuts the connection. The proxy ends a session in this way
+    /// when the user has moved or the node stops.
     /// </summary>
     /// <remarks>
     /// The default is short for two reasons. A user who has moved is served by the old store until the session ends. And most systems kill a process that takes
@@ -60,7 +60,10 @@ public sealed class LimitOptions
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan RelayIdle { get; set; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>In SMTP and LMTP sessions: maximum time from the greeting, or from the answer to a message, to the next message.</summary>
+    /// <summary>
+    /// How long an SMTP or LMTP client may take to begin its next message. The time starts at the greeting, and starts again each time the proxy has answered a
+    /// message.
+    /// </summary>
     /// <remarks>
     /// The limit ends sessions that send a command every few minutes, but no mail. An hour is enough for 1,000 recipients that take 3 s each. Senders close
     /// idle connections after a few minutes (Postfix after 300 s).
@@ -76,20 +79,20 @@ public sealed class LimitOptions
     [Range(typeof(TimeSpan), "00:00:00", "00:01:00")]
     public TimeSpan GreetingDelay { get; set; }
 
-    /// <summary>How long the answer to a message may take after its final dot, for milters and stores together. Senders wait 10 minutes.</summary>
+    /// <summary>How long milters and stores together may take to answer a message, counted from the final dot. Senders wait 10 minutes.</summary>
     /// <remarks>Senders wait 10 minutes for the answer (RFC 5321 4.5.3.2.6), and the proxy must answer before they give up.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan RelayVerdict { get; set; } = TimeSpan.FromMinutes(9);
 
-    /// <summary>Maximum time for one message, from DATA to its end.</summary>
+    /// <summary>Maximum time for the transfer of one message, from the command DATA to the end of the message.</summary>
     /// <remarks>At 18 kB/s, a message of 64 MiB takes an hour. Mail is hardly ever sent over slower connections.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan RelayMessage { get; set; } = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// How long a slow store may delay a message for all other stores. Each part of the message may take this long. The limit for the whole message is this
-    /// time plus the time that the message takes at the speed RelayPace. If the store is slower, its recipients get a temporary failure, and the other stores
-    /// go on.
+    /// How long a slow store may delay a message that other stores are also receiving. The store gets this long to accept each part of the message. For all
+    /// parts together, it gets this long plus the message's size divided by RelayPace. If the store takes longer, its recipients get a temporary failure, and
+    /// the other stores go on.
     /// </summary>
     /// <remarks>If the proxy accepts no data for 3 minutes, senders give up (RFC 5321 4.5.3.2.5), and no recipient gets the message.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
@@ -123,8 +126,8 @@ public sealed class LimitOptions
     public int ConnectionsPerAddress { get; set; } = 1_000;
 
     /// <summary>
-    /// Maximum number of sessions of one user, in all protocols together. The limit is for all proxies together if Shared is configured, otherwise for each
-    /// proxy. 0: no limit.
+    /// Maximum number of sessions of one user, in all protocols together. If the section Shared is configured, the sessions on all proxies count together.
+    /// Otherwise each proxy counts only its own. 0: no limit.
     /// </summary>
     /// <remarks>
     /// By default a user's sessions are not limited, because shared mailboxes and webmail may need hundreds. A phone or mail program keeps 5 to 10 sessions.

@@ -68,7 +68,7 @@ public sealed record LoginMinute(DateTimeOffset Minute, Dictionary<string, int> 
     /// <summary>The number of successful logins.</summary>
     public int Served => Volatile.Read(ref _served);
 
-    /// <summary>The end of the minute as a timestamp.</summary>
+    /// <summary>The timestamp at which this minute ends.</summary>
     internal long Ends { get; init; } = long.MinValue;
 
     internal void Serve() => Interlocked.Increment(ref _served);

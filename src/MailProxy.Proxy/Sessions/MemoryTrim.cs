@@ -1,14 +1,14 @@
 namespace MailProxy.Proxy.Sessions;
 
 /// <summary>
-/// Keeps the memory of a quiet node small. Garbage collections during many logins leave half-empty memory pages behind, which take about as much memory as the
-/// sessions themselves. One compacting collection frees these pages.
+/// Keeps the memory of a quiet node small. When many users log in, the garbage collector leaves half-empty memory pages behind. These pages take about as much
+/// memory as the sessions themselves. One compacting collection frees these pages.
 /// </summary>
 public sealed class MemoryTrim : IDisposable
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
 
-    // Allocated memory is counted in steps of this size. A node counts as quiet while its total of allocated bytes does not reach the next step.
+    // Allocated memory is counted in steps of this size. The node is quiet if the count is the same as at the previous check.
     private const long StepBytes = 2 * 1024 * 1024;
 
     // A compacting collection stops all threads for about a millisecond per megabyte of live objects. Compacting collections must therefore be rare, and run
@@ -19,7 +19,8 @@ public sealed class MemoryTrim : IDisposable
     private const int StepsBetweenTrims = 8;
     private const long MaxLiveBytes = 48 * 1024 * 1024;
 
-    // The JIT compiler frees its spare memory in two steps, which must be at least two seconds apart. Nine checks take 2.25 s.
+    // The JIT compiler frees its spare memory in two steps, which must be at least two seconds apart. The two releases are therefore nine checks apart, which
+    // is 2.25 s.
     private const int ChecksBetweenReleases = 9;
 
     private readonly ITimer _timer;

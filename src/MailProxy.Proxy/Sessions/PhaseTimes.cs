@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 namespace MailProxy.Proxy.Sessions;
 
 /// <summary>
-/// The time that a session spent in each <see cref="SessionPhase"/>, in microseconds. The largest value that fits is 71 minutes. An inline array saves memory,
-/// because it needs no separate heap object.
+/// The time that a session spent in each <see cref="SessionPhase"/>, in microseconds. At most 71 minutes can be stored for a phase. An inline array saves
+/// memory, because it needs no separate heap object.
 /// </summary>
 [InlineArray(Count)]
 internal struct PhaseTimes

@@ -17,7 +17,7 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
     private bool? _isTrusted;
     private long _phaseStartedAt = now;
 
-    /// <summary>The session's id: 64 random bits in base 32, which are unique in the cluster.</summary>
+    /// <summary>The session's id: 64 random bits, written in base 32. The id is unique in the cluster.</summary>
     public string Id => SessionIds.TextOf(number);
 
     public ulong Number => number;
@@ -29,8 +29,8 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
     public ITlsFeature? Tls => connection.Tls();
 
     /// <summary>
-    /// The same as <see cref="Tls"/> if the connection is encrypted, otherwise null. Other threads must use this property and not <see cref="Tls"/>, because
-    /// they must not read the features of a connection in use.
+    /// The same as <see cref="Tls"/> if the connection is encrypted, otherwise null. Code outside the session's own thread must use this property.
+    /// <see cref="Tls"/> reads the connection's features, which is not safe while the session uses the connection.
     /// </summary>
     public ITlsFeature? Encrypted { get; set; }
 
@@ -38,10 +38,13 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
         : Forwarded is { Tls: { } ended } ? $"{ended.Version} {ended.Cipher}".Trim() + $" at {Forwarded.Peer?.Address}"
         : "none";
 
-    /// <summary>The client's address. If a trusted proxy connected, this is the client that the proxy names. Null on transports without IP addresses.</summary>
+    /// <summary>
+    /// The client's IP address and port. If the connection comes from a trusted proxy, this is the real client's address, as that proxy reports it. Null on
+    /// transports without IP addresses.
+    /// </summary>
     public IPEndPoint? Client { get; private set; } = Unmapped(connection.RemoteEndPoint);
 
-    /// <summary>The client's verified host name, for milters. The name is null before it is looked up, and empty if the client has none.</summary>
+    /// <summary>The client's verified host name, for milters. Null before the lookup. Empty if the client has no verified name.</summary>
     public string? ClientHost { get; set; }
 
     public IPEndPoint? Local => Forwarded?.Local ?? Unmapped(connection.LocalEndPoint);
@@ -50,8 +53,8 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
     public ForwardedClient? Forwarded { get; private set; }
 
     /// <summary>
-    /// True if the connection comes from a trusted proxy, which is allowed to say who the real client is. Read this property before <see cref="Client"/> is set
-    /// to the real client.
+    /// True if the connection comes from a trusted proxy, which is allowed to say who the real client is. The first read checks the address in
+    /// <see cref="Client"/>, so it must happen before that address is replaced with the real client's.
     /// </summary>
     public bool IsTrusted => _isTrusted ??= !listener.Trusted.IsEmpty && listener.Trusted.Contains(Client);
 
@@ -135,7 +138,7 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
 
     string? IClientFacts.TraceParent => Trace?.TraceParent;
 
-    /// <summary>Records what a trusted proxy says about its client. Values that the proxy does not send are not changed.</summary>
+    /// <summary>Records what a trusted proxy says about its client. If that proxy leaves out a value, the earlier value is kept.</summary>
     public void SpeaksFor(IPEndPoint? client, ForwardedClient forwarded)
     {
         forwarded = forwarded with { Local = Unmapped(forwarded.Local) };

@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Sessions;
 
 /// <summary>
-/// Cancels a session that is not logged in at a store yet. The reason may be a time limit, a client that closes the connection, an operator or a stopping node.
-/// All reasons share one token, because separate timers and linked tokens for each phase would make logins slower.
+/// Cancels a session that is not logged in at a store yet. This happens when a time limit passes, the client closes the connection, an operator ends the
+/// session, or the node stops. All reasons share one token, because separate timers and linked tokens for each phase would make logins slower.
 /// </summary>
 internal sealed class SessionDeadline : IDisposable
 {
@@ -41,12 +41,14 @@ internal sealed class SessionDeadline : IDisposable
     /// <summary>The index of this object in the list of <see cref="SessionDeadlines"/>.</summary>
     public int SweepIndex { get; set; }
 
-    /// <summary>The session, for the list that operators see, or null if this deadline belongs to no client's session.</summary>
+    /// <summary>The session that this deadline belongs to. Operators' session lists use it. Null if the deadline is not for a client's session.</summary>
     public SessionContext? Session { get; }
 
     public DeadlineCause Cause { get; private set; }
 
-    /// <summary>Read this property again in each phase. If a phase's time limit has cancelled the token, a new token replaces it.</summary>
+    /// <summary>
+    /// The token that cancels the session. Read this property again in each phase. If a phase's time limit has cancelled the token, a new token replaces it.
+    /// </summary>
     public CancellationToken Token => _source.Token;
 
     /// <summary>
@@ -67,13 +69,13 @@ internal sealed class SessionDeadline : IDisposable
     }
 
     /// <summary>
-    /// Call this when the client has logged in. From then on, the token is cancelled only by the node's shutdown or by a phase's timeout. After login, reading
-    /// or writing shows whether the client has closed the connection.
+    /// Call this when the client has logged in. From then on, the token is cancelled only by the node's shutdown or by a phase's timeout. A client that closes
+    /// the connection no longer cancels the token, because the next read or write notices the close.
     /// </summary>
     public void LoggedIn()
     {
-        // When the client closes its connection, a callback sets a time limit. Remove this callback first, so that it cannot bring back the limit that is
-        // cleared below.
+        // The code below clears the time limit. The callback in _clientGone would set a limit again if the client closed its connection, so remove the callback
+        // first.
         _clientGone.Dispose();
         _clientGone = default;
         Volatile.Write(ref _preLoginEnd, Never);
@@ -110,8 +112,8 @@ internal sealed class SessionDeadline : IDisposable
         }
     }
 
-    // A script may send all its commands, close its sending side and then read the answers. The proxy cannot tell such a script from a client that has left, so
-    // the session is not cancelled at once, but gets a shorter timeout (Limits:HalfClose).
+    // A script may send all its commands, close its sending side and then read the answers. The proxy cannot tell such a script from a client that has left.
+    // The session therefore gets a shorter timeout (Limits:HalfClose), and is not cancelled at once.
     private void ClientEnds()
     {
         if (Session!.Connection is not IHalfCloseFeature { MayListen: true })

@@ -9,7 +9,7 @@ internal sealed class SessionIds(Random random)
     private const int Length = 13;
     private const int LastDigit = 15;
 
-    /// <summary>Returns a new id as a number, because most sessions never need it as text.</summary>
+    /// <summary>Returns a new id as a number. The text form is made only on demand, because most sessions never need it.</summary>
     public ulong Next() => unchecked((ulong)random.NextInt64(long.MinValue, long.MaxValue));
 
     /// <summary>Reads a session id. Returns false if the text is not a session id.</summary>

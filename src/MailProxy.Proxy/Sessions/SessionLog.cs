@@ -3,8 +3,8 @@ namespace MailProxy.Proxy.Sessions;
 internal static partial class SessionLog
 {
     /// <summary>
-    /// Logs the summary line at the end of a session. For sessions without a login, such as health checks, the level is usually Debug. If such a session hit a
-    /// fault of this node or a store, and no other line reports the fault, the line gets the fault's level.
+    /// Logs the summary line at the end of a session. For sessions without a login, such as health checks, the level is usually Debug. But such a session may
+    /// have hit a fault of this node or a store. If no other line reports that fault, the summary line gets the fault's log level.
     /// </summary>
     public static void Ended(ILogger logger, SessionContext session)
     {
@@ -39,8 +39,8 @@ internal static partial class SessionLog
     }
 
     /// <summary>
-    /// Logs the routing rule that chose the store for a login. The summary line at the end of the session repeats the rule, so this line is only for watching
-    /// logins live.
+    /// Logs the routing rule that chose the store for a login. This line is useful only for watching logins live, because the summary line at the end of the
+    /// session names the rule too.
     /// </summary>
     [LoggerMessage(2, LogLevel.Debug, "{Protocol} login {Session}: {User} from {Client} goes to {Store} because of {Why}")]
     public static partial void LoggedIn(ILogger logger, string protocol, string session, string user, string client, string store, string why);

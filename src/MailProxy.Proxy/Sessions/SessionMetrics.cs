@@ -75,7 +75,7 @@ internal sealed class SessionMetrics : IDisposable
     public void Failed(string protocol, ProxyFailure failure) =>
         _failures.Add(1, Protocol(protocol), new("error.type", FailureTable.Of(failure).Metric));
 
-    /// <summary>Counts an answered message by the class of the answer, e.g. 2xx for 250.</summary>
+    /// <summary>Counts a message that the proxy has answered. The count is tagged with the class of the reply code, e.g. 2xx for 250.</summary>
     public void Relayed(string protocol, int answer) => _messages.Add(1, Protocol(protocol), new("mailproxy.relay.answer", $"{answer / 100}xx"));
 
     public void Capped(string protocol, SessionCap cap) =>

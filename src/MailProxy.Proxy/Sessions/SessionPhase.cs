@@ -3,7 +3,7 @@ namespace MailProxy.Proxy.Sessions;
 /// <summary>The phases of a session, in their order. Log lines and metrics use these names, e.g. "ended while Connecting".</summary>
 public enum SessionPhase
 {
-    /// <summary>The time from accepting the connection until TLS or the greeting begins. The PROXY header is read in this phase.</summary>
+    /// <summary>The connection was accepted, but neither TLS nor the greeting has begun. The PROXY header is read in this phase.</summary>
     Accepting,
 
     /// <summary>The TLS handshake with the client, on ports with implicit TLS.</summary>

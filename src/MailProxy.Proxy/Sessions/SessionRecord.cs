@@ -78,7 +78,8 @@ public sealed record SessionRecord(string Id, string Listener)
             Phases = PhasesOf(session),
         };
 
-    // Lists the phases that took at least a millisecond. Most logins have none. The loop is kept cheap, because there are thousands of logins a second.
+    // Lists the phases that took at least a millisecond. In most logins, no phase takes that long. The loop is kept cheap, because there are thousands of
+    // logins a second.
     private static List<(SessionPhase Phase, TimeSpan Time)> PhasesOf(SessionContext session)
     {
         var phases = new List<(SessionPhase, TimeSpan)>();

@@ -25,8 +25,8 @@ internal sealed record SessionServices(
     public SpliceSettings Splice { get; init; } = SpliceOf(Settings);
 
     /// <summary>
-    /// The same as <see cref="Splice"/>, but for stores that assign each user to one of several servers. If the client's connection breaks, the connection to
-    /// the server stays open until the server has finished with the mailbox. Until then, no other server is allowed to serve the user.
+    /// The same as <see cref="Splice"/>, but for stores that assign each user to one of several servers. If the client's connection breaks, the proxy keeps its
+    /// connection to the server open until the server has finished with the mailbox. Until then, no other server may serve the user.
     /// </summary>
     public SpliceSettings CountedSplice { get; init; } = SpliceOf(Settings) with { KeepsStore = true };
 
@@ -81,8 +81,8 @@ internal sealed record SessionServices(
     };
 
     /// <summary>
-    /// Counts a failure. Returns true if the caller should log it. Returns false if its line is suppressed: a later line then reports the number of suppressed
-    /// failures.
+    /// Counts a failure, and returns true if the caller should log it. The result is false if too many such lines were logged. A later line then says how many
+    /// failures were not logged.
     /// </summary>
     /// <param name="store">The store that failed, or null if the failure concerns no store.</param>
     /// <param name="detail">The reason for the failure. The line that reports the suppressed failures names only the latest reason.</param>

@@ -24,10 +24,10 @@ public static class UnusedMemory
     /// <summary>Compacts the heap of .NET. This stops all threads for about a millisecond per megabyte of live objects.</summary>
     public static void Compact() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
 
-    /// <summary>Returns native memory that the JIT compiler and OpenSSL have freed to the operating system.</summary>
+    /// <summary>Gives unused native memory back to the operating system. This is memory that the JIT compiler and OpenSSL have freed.</summary>
     public static void ReleaseNative()
     {
-        // This wakes the finalizer thread, which also frees the JIT compiler's spare memory if that memory has been unused for two seconds.
+        // This call wakes the finalizer thread. That thread also frees the JIT compiler's spare memory, once the memory has been unused for two seconds.
         GC.WaitForPendingFinalizers();
         if (HasGlibc)
         {

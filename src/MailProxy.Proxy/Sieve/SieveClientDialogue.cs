@@ -32,7 +32,7 @@ internal sealed class SieveClientDialogue(ProtocolConnection wire, DialogueSetti
 
     public override string FrameChallenge(string challenge) => SieveStringWriter.ForClient(challenge) + "\r\n";
 
-    // Each SASL response is a string on its own line, even "*" (RFC 5804 2.1).
+    // Each SASL response is a string on its own line. Even the "*" that cancels the login is sent as a string (RFC 5804 2.1).
     public override async ValueTask<WireRead<byte[]>> ReadResponseAsync(CancellationToken cancellationToken)
     {
         var read = await Wire.ReadAsync(Parser, cancellationToken);

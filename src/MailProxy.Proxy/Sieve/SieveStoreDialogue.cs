@@ -26,8 +26,8 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
 
         extensions.Learn(leg.Node.Id, offers.Of("SIEVE"), offers.Of("NOTIFY"));
 
-        // XCLIENT is sent only after STARTTLS. With implicit TLS, Dovecot 2.3 sometimes does not read the command after XCLIENT until more data arrives. In a
-        // test without this proxy, up to a quarter of the logins with implicit TLS hung. None of the logins with STARTTLS hung.
+        // XCLIENT is sent only on connections that use STARTTLS. With implicit TLS, Dovecot 2.3 sometimes does not read the command after XCLIENT until more
+        // data arrives. In a test without this proxy, up to a quarter of the logins with implicit TLS hung. None of the logins with STARTTLS hung.
         if (offers.Has("XCLIENT") && tellClientAddress && leg is { Client: not null, UpgradeWith: not null }
             && await IdentifyAsync(store, leg, offers, cancellationToken) is { } refused)
         {
@@ -39,7 +39,9 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
             : Outcome<StoreWelcome>.Failed(ProxyFailure.StoreRefusedLogin, StoreSaslExchange.Lacks);
     }
 
-    /// <summary>Reads the store's greeting and starts TLS, without a login, for a health probe. Returns the problem, or null if there is none.</summary>
+    /// <summary>
+    /// Opens a connection for a health probe: reads the store's greeting and starts TLS, but does not log in. Returns the problem, or null if there is none.
+    /// </summary>
     public static async ValueTask<FailureReport?> OpenAsync(ProtocolConnection store, StoreLeg leg, CancellationToken cancellationToken) =>
         (await BeginAsync(store, leg, cancellationToken)).Failure;
 
@@ -104,7 +106,8 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
     private static async ValueTask<Outcome<StoreWelcome>?> IdentifyAsync(
         ProtocolConnection store, StoreLeg leg, SieveCapabilities offers, CancellationToken cancellationToken)
     {
-        // Dovecot 2.3 lists no attributes, and accepts all. If another server lists only attributes that this proxy cannot send, no command is sent.
+        // The capability XCLIENT may list the attributes that the store accepts. Dovecot 2.3 lists none, but accepts all. If a store lists only attributes that
+        // this proxy cannot send, the proxy skips XCLIENT.
         var said = StoreXclient.OfOthers(leg, offers.Of("XCLIENT").Split(' ', StringSplitOptions.RemoveEmptyEntries));
         if (said.Length == 0)
         {

@@ -1,11 +1,11 @@
 namespace MailProxy.Proxy.Splice;
 
 /// <summary>
-/// A session after login, whose bytes are only copied between client and store (spliced). Only this object and its context stay in memory. The objects and
-/// buffers of the login are released. This object ends the session when the user moves or the node stops, and logs the end of the session.
+/// A session after login, whose bytes are only copied between client and store (spliced). The objects and buffers of the login are released, so only this
+/// object and its context stay in memory. This object ends the session when the user moves or the node stops, and logs the end of the session.
 /// </summary>
 /// <param name="use">
-/// For stores that assign each user to one of several servers: counts the session at the user's server until the server has closed its connection.
+/// Counts this session at the user's server, until that server has closed the connection. Used only for stores that keep each user on one of several servers.
 /// </param>
 internal sealed class LiveSession(
     SessionContext context, SessionServices services, ServedConnection served, SessionDeadline deadline, PlaceUse use = default) :
@@ -28,10 +28,12 @@ internal sealed class LiveSession(
 
     public SessionContext Context => context;
 
-    /// <summary>True when this session must end at the store before another server may serve the user.</summary>
+    /// <summary>True if this session is counted at the user's server. No other server of the store may serve the user until the session has ended.</summary>
     public bool IsCounted => use.IsCounted;
 
-    /// <summary>The user's place (one of 4,096 groups of the store's users), or -1 if the session is not counted at a server.</summary>
+    /// <summary>
+    /// The number of the user's place. A store's users are divided into 4,096 groups, called places. -1 if the session is not counted at a server.
+    /// </summary>
     public int Place => use.Place;
 
     public string StoreId => context.Route!.StoreId!;
@@ -117,7 +119,7 @@ internal sealed class LiveSession(
             return store.DisposeAsync();
         }
 
-        // The server may take seconds to finish, so this method is not awaited.
+        // The server may take seconds to finish, so this call is not awaited.
         _ = AbandonCountedAsync();
         return ValueTask.CompletedTask;
     }
@@ -140,7 +142,7 @@ internal sealed class LiveSession(
         _isStoreGone = result.End is SpliceEnd.StoreReset or SpliceEnd.StoreClosed;
         if (_isStoreGone && _follower?.Stand == SpliceStand.Boundary)
         {
-            // The store closed the connection between two commands, without being asked to. It may have crashed, so test it.
+            // The store closed the connection between two commands, without being asked to. The store may have crashed, so ask for a health probe.
             services.Connector.Health?.Suspect(context.Route!.Store!, _endpoint!);
         }
 
@@ -159,8 +161,8 @@ internal sealed class LiveSession(
         var failure = _endReason is null ? ProxyFailure.Draining : _endFailure;
         services.Metrics.SaidGoodbye(context.Listener.Name, failure, isAtBoundary);
 
-        // A goodbye message can be sent only between two answers of the store. At other times, the connection is closed without one. There is no TCP reset,
-        // because a reset could destroy data that is still on its way to the client.
+        // A goodbye message can be sent only between two answers of the store. At other times, the connection is closed without one. The proxy closes it
+        // normally and not with a TCP reset, because a reset could destroy data that is still on its way to the client.
         if (isAtBoundary)
         {
             context.Connection.Transport.Output.Write(GoodbyeLines.Of(context.Listener.Protocol!.Value, failure).Span);
@@ -190,7 +192,7 @@ internal sealed class LiveSession(
         await EndUseAsync(hasFinished);
     }
 
-    // Returns true if the server has closed the connection itself, because it has finished with the mailbox.
+    // Closes the connection to the store's server. Returns true if the server has closed its side, which shows that it has finished with the mailbox.
     private async ValueTask<bool> CloseStoreAsync()
     {
         try
@@ -200,7 +202,7 @@ internal sealed class LiveSession(
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException or InvalidOperationException)
         {
-            // The connection broke, which does not show that the server has finished with the mailbox.
+            // The connection broke, so the server may still be working on the mailbox.
             return false;
         }
         finally

@@ -3,8 +3,8 @@ using MailProxy.Proxy.Login.Route;
 namespace MailProxy.Proxy.Splice;
 
 /// <summary>
-/// The logged-in sessions of each user. Sessions end when their user gets another store. A session is registered before the client learns that it is logged in.
-/// During the registration, the user's route is checked again, so that no move is missed.
+/// The logged-in sessions of each user. When a user is moved to another store, this class ends the user's sessions. A session is registered before the client
+/// learns that it is logged in. During the registration, the user's route is checked again, so that no move is missed.
 /// </summary>
 internal sealed class SessionRegistry : IDisposable
 {
@@ -112,7 +112,7 @@ internal sealed class SessionRegistry : IDisposable
     }
 
     /// <summary>
-    /// Returns the users who have a session that began when this store had only one server. Such sessions are not counted at any of the store's servers.
+    /// Returns the users who have an uncounted session at this store. A session is uncounted if it began while the store had only one server.
     /// </summary>
     public IReadOnlyList<string> UncountedUsersOf(string store)
     {
@@ -171,7 +171,8 @@ internal sealed class SessionRegistry : IDisposable
         {
             if (change.Users is not { } users)
             {
-                // Compare the place (the number of the user's group) first. With 100,000 sessions, reading the store id would usually cause a CPU cache miss.
+                // Compare the place (the number of the user's group) first. This is faster than comparing the store id: with 100,000 sessions, reading that id
+                // usually causes a CPU cache miss.
                 return Find(session => change.ConcernsPlace(session.Place) && session.StoreId == change.Store);
             }
 
@@ -210,8 +211,8 @@ internal sealed class SessionRegistry : IDisposable
         }
     }
 
-    // Returns true if the user has another store, or is being moved. The move waits until the user's old sessions have ended. If the user's logins are only on
-    // hold, or if the user has no route, the session goes on.
+    // Returns true if the session must end: its user now has another store or server, or is being moved. A move waits until the user's old sessions have ended.
+    // The result is false if the user's logins are on hold without a move, or if the user has no route.
     private bool HasMoved(LiveSession session, out RouteDecision decision)
     {
         decision = _router.Route(session.Context.User!, session.Context.DirectoryHome);

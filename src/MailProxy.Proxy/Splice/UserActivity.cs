@@ -4,8 +4,8 @@ namespace MailProxy.Proxy.Splice;
 
 /// <summary>
 /// For each user, counts the logins and messages that are on their way to a store. A login counts until its session is registered. Callers must increment the
-/// count first, and read the user's route afterwards. Before a user is moved, new logins are put on hold. When the count is then zero, nothing can reach the
-/// old store any more.
+/// count first, and read the user's route afterwards. This order makes moves safe. A move first puts the user's new logins on hold. If the count is zero after
+/// that, nothing can reach the old store any more.
 /// </summary>
 internal sealed class UserActivity
 {

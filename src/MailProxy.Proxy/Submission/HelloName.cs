@@ -1,8 +1,9 @@
 namespace MailProxy.Proxy.Submission;
 
 /// <summary>
-/// The name that a client gives itself in EHLO, HELO or LHLO. Many computers send names with spaces or umlauts, and Postfix accepts them all. In trace headers
-/// and for milters, question marks replace all characters that cannot be in a host name or address literal (RFC 5321 4.1.3).
+/// The name that a client gives itself in EHLO, HELO or LHLO. Many computers send names with spaces or umlauts, and Postfix accepts them all. The proxy
+/// corrects the name for trace headers and milters. If a character is not allowed in a host name or address literal (RFC 5321 4.1.3), it becomes a question
+/// mark.
 /// </summary>
 internal static class HelloName
 {

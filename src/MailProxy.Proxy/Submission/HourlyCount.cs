@@ -21,7 +21,7 @@ internal readonly record struct HourlyCount(long Hour, int Count, int Before)
 
     public HourlyCount Next() => this with { Count = Count + 1 };
 
-    /// <summary>Removes an event that was counted in the given hour. Does nothing if that hour is older than the previous clock hour.</summary>
+    /// <summary>Removes an event that was counted in the given hour. Does nothing unless that hour is the current or the previous clock hour.</summary>
     public HourlyCount Back(long hour) =>
         hour == Hour ? this with { Count = Math.Max(0, Count - 1) } : hour == Hour - 1 ? this with { Before = Math.Max(0, Before - 1) } : this;
 }

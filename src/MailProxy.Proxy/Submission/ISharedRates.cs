@@ -4,8 +4,8 @@ namespace MailProxy.Proxy.Submission;
 public interface ISharedRates
 {
     /// <summary>
-    /// Counts one event. Returns false, and does not count the event, if the hourly limit is reached. Returns null if the shared counter does not answer, so
-    /// that the node's own count decides.
+    /// Counts one event. Returns false, and does not count the event, if the hourly limit is reached. Returns null if the shared counter does not answer. The
+    /// node's own count then decides.
     /// </summary>
     ValueTask<bool?> TakeAsync(SubmissionCount what, string user, int limit);
 }

@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Submission;
 
 /// <summary>
-/// Remembers which SMTP extensions the stores have. Clients ask for extensions only before login, when nobody knows yet whether the proxy or a store will take
-/// their mail. Clients are therefore offered the proxy's own extensions, except those that a store lacks.
+/// Remembers which SMTP extensions the stores have. A client asks for extensions only before login. At that time, the proxy does not know whether it or a store
+/// will take the client's mail. So the proxy offers only those of its own extensions that every store has too.
 /// </summary>
 internal sealed class LearntMailExtensions
 {

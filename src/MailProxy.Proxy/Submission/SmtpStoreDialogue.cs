@@ -3,8 +3,8 @@ namespace MailProxy.Proxy.Submission;
 /// <summary>The dialogue with a store's submission service until login: greeting, EHLO, STARTTLS, XCLIENT if offered, AUTH.</summary>
 internal sealed class SmtpStoreDialogue(bool tellClientAddress, LearntMailExtensions? learnt = null) : IStoreDialogue
 {
-    // A command has at most 512 bytes (RFC 5321 4.5.3.1.4). A SASL response that is too long for the command AUTH is sent after the store's reply 334 (RFC 4954
-    // 4).
+    // A command has at most 512 bytes (RFC 5321 4.5.3.1.4). If the SASL response does not fit into the command AUTH, the proxy sends it separately, after the
+    // store's reply 334 (RFC 4954 4).
     private const int CommandLimit = 512;
 
     // During AUTH, the store may reply 334 at most this many times: once to ask for the SASL response, and once to report an error that the proxy must
@@ -15,7 +15,7 @@ internal sealed class SmtpStoreDialogue(bool tellClientAddress, LearntMailExtens
         AuthenticateAsync(store, leg, null, tellClientAddress, cancellationToken, learnt);
 
     /// <param name="offers">The store's extensions, or null if EHLO was not sent yet.</param>
-    /// <param name="learnt">Remembers the store's extensions, or is null if they need not be remembered.</param>
+    /// <param name="learnt">The object in which the store's extensions are recorded. Pass null to record nothing.</param>
     internal static async ValueTask<Outcome<StoreWelcome>> AuthenticateAsync(
         ProtocolConnection store, StoreLeg leg, SmtpExtensions? offers, bool tellClientAddress, CancellationToken cancellationToken,
         LearntMailExtensions? learnt = null)

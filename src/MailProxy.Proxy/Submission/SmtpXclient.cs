@@ -13,8 +13,8 @@ internal static class SmtpXclient
     public const string NotNow = "503 5.5.1 Not within a transaction, nor after login.\r\n";
 
     /// <summary>
-    /// Reads the arguments of XCLIENT. Returns the reply if the command is refused, or the failure that ends the session. Two nulls mean that the command was
-    /// accepted. The session then begins again with a greeting.
+    /// Reads the arguments of XCLIENT. If the command is refused, <c>Refusal</c> is the reply. If the session must end, <c>Failure</c> is the reason. If both
+    /// are null, the command was accepted. The session then begins again with a greeting.
     /// </summary>
     public static (string? Refusal, ProxyFailure? Failure) Read(DialogueSettings settings, in ReadOnlySequence<byte> argument)
     {

@@ -1,6 +1,6 @@
 namespace MailProxy.Proxy.Submission;
 
-/// <summary>Log lines about submission. Each event id may occur only once in this project.</summary>
+/// <summary>Log lines about submission. Each event id must be unique in this C# project.</summary>
 internal static partial class SubmissionLog
 {
     [LoggerMessage(EventId = 8, Message = "{Protocol} submission of {User} in {Session} refused: {Failure} ({Detail})")]

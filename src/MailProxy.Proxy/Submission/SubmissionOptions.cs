@@ -4,14 +4,14 @@ namespace MailProxy.Proxy.Submission;
 public sealed class SubmissionOptions
 {
     /// <summary>
-    /// Who accepts the mail that users send. splice: the user's store, and the store's own rules apply. If the store offers no submission, the proxy relays the
-    /// mail. relay: the proxy relays all mail, and the settings here apply to all users.
+    /// Who accepts the mail that users send: splice or relay. With splice, the user's store accepts the mail and applies its own rules. If that store offers no
+    /// submission, the proxy relays the mail. With relay, the proxy relays all mail, and the settings in this section apply to all users.
     /// </summary>
     public SubmissionMode Mode { get; set; } = SubmissionMode.Splice;
 
     /// <summary>
-    /// Envelope senders that a user may use. own: the user's addresses and aliases in the directory. owndomain: also every address in the user's domain. any:
-    /// every address. The null sender is always allowed.
+    /// Envelope senders that a user may use: own, owndomain or any. The value own allows the user's addresses and aliases in the directory. The value owndomain
+    /// also allows every address in the user's domain. The value any allows every address. The null sender is always allowed.
     /// </summary>
     public SenderRule Sender { get; set; } = SenderRule.Own;
 
@@ -19,19 +19,22 @@ public sealed class SubmissionOptions
     [Range(0, 100_000)]
     public int Recipients { get; set; }
 
-    /// <summary>Maximum number of messages that one user may send per hour. Needs Mode relay. 0: no limit.</summary>
+    /// <summary>Maximum number of messages that one user may send per hour. Requires that Mode is set to relay. 0: no limit.</summary>
     /// <remarks>By default a user's messages are not limited, because only the operator knows how much users send. Gmail allows 2,000 messages a day.</remarks>
     [Range(0, 1_000_000)]
     public int MessagesPerHour { get; set; }
 
-    /// <summary>Maximum number of recipients to whom one user may send per hour, including refused recipients. Needs Mode relay. 0: no limit.</summary>
+    /// <summary>
+    /// Maximum number of recipients to whom one user may send per hour, including refused recipients. Requires that Mode is set to relay. 0: no limit.
+    /// </summary>
     /// <remarks>For comparison: Exchange Online allows 10,000 recipients a day.</remarks>
     [Range(0, 1_000_000)]
     public int RecipientsPerHour { get; set; }
 
     /// <summary>Name the user in the message's Received header. Every recipient can read it.</summary>
     /// <remarks>
-    /// By default the Received: field does not contain the user's name. The name may differ from the address, and recipients need not know it.
+    /// By default the Received: field does not contain the user's name. The login name may differ from the user's mail address, and recipients need not know
+    /// it.
     /// </remarks>
     public bool TraceUser { get; set; }
 

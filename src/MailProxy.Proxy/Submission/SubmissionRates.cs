@@ -46,7 +46,8 @@ internal sealed class SubmissionRates(ISharedRates? shared, TimeProvider time)
         {
             if (_counts.TryGetValue((what, user), out var count))
             {
-                // The event is removed from the hour in which it was counted. Since then, a new hour may have begun.
+                // The shared counter has refused the event, so undo this node's count. Undo it for the hour in which it was counted, because a new hour may
+                // have begun.
                 _counts[(what, user)] = count.Back(hour);
             }
         }

@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Submission;
 
 /// <summary>
-/// Serves a submission session after login when the proxy relays the mail itself, and does not pass the session on to the user's store. Mail for our own users
-/// then goes to their stores, and all other mail to the smarthost.
+/// Serves a submission session after login. This class is used when the proxy relays the mail itself, instead of connecting the client to the user's store.
+/// Mail for our own users then goes to their stores, and all other mail to the smarthost.
 /// </summary>
 internal sealed class SubmissionRelay(
     SessionContext session, SessionServices services, DialogueSettings settings, ProtocolConnection wire, SubmissionClientDialogue client)

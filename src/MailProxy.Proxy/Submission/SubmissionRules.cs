@@ -75,7 +75,9 @@ public enum SenderRule
     /// <summary>The user's name, and every address and alias that the directory has for the user.</summary>
     Own,
 
-    /// <summary>All addresses that <see cref="Own"/> allows, and any address in the domain of the user's name.</summary>
+    /// <summary>
+    /// All addresses that <see cref="Own"/> allows, and any address in the user's domain: the user bob@example.com may use every address at example.com.
+    /// </summary>
     OwnDomain,
 
     Any,

@@ -1,12 +1,13 @@
 namespace MailProxy.Proxy.Submission;
 
 /// <summary>
-/// Corrects the header of a message that a user sends (RFC 6409 8), as Postfix does. Adds fields that large receivers require, and removes fields that
-/// recipients must not see. If a line in the header is not a valid field, it is treated as the first line of the body, and the missing empty line is inserted
-/// before it.
+/// Corrects the header of a message that a user sends (RFC 6409 8), as Postfix does. Adds fields that large mail providers require, and removes fields that
+/// recipients must not see. A header line that is not a valid field is treated as the first line of the body. The missing empty line is inserted before it.
 /// </summary>
 /// <remarks>Memory use is small for a header of any length. Only the current field's name and the leading blanks of its value are buffered.</remarks>
-/// <param name="missing">The names and values of fields that are added if they are missing or empty. Values must not contain CR or LF.</param>
+/// <param name="missing">
+/// The required fields, each with a default value. Such a field is added if the message lacks it or leaves it empty. Values must not contain CR or LF.
+/// </param>
 internal sealed class SubmittedHeader(IReadOnlyList<KeyValuePair<string, string>> missing)
 {
     // The maximum length of a field's name in bytes, which is also the maximum length of a line (RFC 5322 2.1.1).
@@ -22,7 +23,8 @@ internal sealed class SubmittedHeader(IReadOnlyList<KeyValuePair<string, string>
     private bool _isFirstLine = true;
     private bool _isDropped;
 
-    // If the current field is in the list "missing" and its value has been empty so far, this is the field's index in the list. Otherwise it is -1.
+    // The current field's index in the list "missing" (the required fields), as long as the field's value is empty. -1 for other fields, and once the field has
+    // a value.
     private int _empty = -1;
 
     // The grammar of a header. Blanks may stand in front of the colon (RFC 5322 4.5.8).

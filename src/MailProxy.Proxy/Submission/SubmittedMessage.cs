@@ -25,7 +25,7 @@ internal sealed class SubmittedMessage
         _header = new SubmittedHeader(missing);
     }
 
-    /// <summary>True if the client may have tried to end the message, but with wrong line ends instead of CRLF.CRLF.</summary>
+    /// <summary>True if the client may have tried to end the message, but its line ends around the final dot were not CRLF.</summary>
     public bool HasMissedEnd => _content is { HasMissedEnd: true };
 
     public bool HasAdded => _header.HasAdded;

@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Transcripts;
 
 /// <summary>
-/// Records the protocol dialogue of one login for the operators who watch it. An operator may watch only one user. The lines are then buffered until the user
-/// name is known, and sent only if the name matches.
+/// Records the protocol dialogue of one login for the operators who watch it. An operator can choose to watch a single user. In that case, the lines are
+/// buffered until the user name is known, and sent only if the name matches.
 /// </summary>
 internal sealed class LoginTranscript(SessionContext session, LoginWatch[] watches, TimeProvider time)
 {
@@ -21,8 +21,8 @@ internal sealed class LoginTranscript(SessionContext session, LoginWatch[] watch
     public WireTap OfStore => new(this, session.Listener.Protocol!.Value, isStore: true);
 
     /// <summary>
-    /// Sends the buffered lines to the operators who watch this user. Called first with the name that the client sent, and then with the user's name in the
-    /// directory.
+    /// Sends the buffered lines to the operators who watch this user. This method is called twice: first with the name that the client sent, and then with the
+    /// user's name in the directory.
     /// </summary>
     public void Name(string user)
     {
