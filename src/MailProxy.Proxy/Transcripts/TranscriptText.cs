@@ -12,7 +12,7 @@ internal static class TranscriptText
 
     private const int LongestLine = 500;
 
-    // Words of up to this many characters often occur by chance inside other words.
+    // A word of up to this many characters often occurs by chance inside a longer word. It is not hidden there.
     private const int LongestCommonWord = 3;
 
     private static readonly FrozenSet<string> Open = FrozenSet.Create(
@@ -22,7 +22,7 @@ internal static class TranscriptText
     private static readonly FrozenSet<string> Secret = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase, "LOGIN", "USER", "PASS", "APOP", "AUTH", "AUTHENTICATE");
 
-    // These capabilities have no value, so they look like a SASL challenge.
+    // These ManageSieve capabilities have no value, so their lines look like a SASL challenge. They must not be redacted.
     private static readonly FrozenSet<string> SieveCapabilities = FrozenSet.Create(
         StringComparer.Ordinal, "\"STARTTLS\"", "\"UNAUTHENTICATE\"", "\"XCLIENT\"");
 
@@ -77,7 +77,9 @@ internal static class TranscriptText
             : Short(line);
     }
 
-    /// <summary>Hides the words in a line. A very short word is kept where it is only a part of a longer word, such as "a" in "Capability".</summary>
+    /// <summary>
+    /// Hides the given words wherever they occur in a line. A very short word is not hidden inside a longer word: the "a" in "Capability" stays.
+    /// </summary>
     public static string Without(IEnumerable<string> words, string line)
     {
         var isHidden = new bool[line.Length];

@@ -5,8 +5,8 @@ using System.Threading.Tasks.Sources;
 namespace MailProxy.Proxy.Wire;
 
 /// <summary>
-/// Reads the messages of a protocol from a connection, one at a time. An async method with a loop would allocate memory for each read, and this class does not.
-/// A login has several reads, so the saving is noticeable.
+/// Reads commands or replies from a connection, one at a time. Unlike an async method with a loop, this class does not allocate memory for each read. The
+/// saving is noticeable, because a login needs several reads.
 /// </summary>
 [SuppressMessage("Reliability", "CA2012", Justification = "An async method would store the awaiter too. Its result is taken once, when it is complete.")]
 internal sealed class MessageReader<T> : IValueTaskSource<WireRead<T>>
@@ -31,7 +31,7 @@ internal sealed class MessageReader<T> : IValueTaskSource<WireRead<T>>
             _core.Reset();
             (_input, _parser, _token) = (input, parser, cancellationToken);
 
-            // The version must be read before TryEnd is called. After that, another thread may end this read and begin the next, which has another version.
+            // Read the version before calling TryEnd. Once TryEnd runs, another thread may finish this read and begin the next one, which changes the version.
             var version = _core.Version;
             return TryEnd(receiving, out var read) ? new(read) : new(this, version);
         }
@@ -146,10 +146,10 @@ internal enum WireStatus
     /// <summary>The peer has closed the connection, cleanly or not.</summary>
     Closed,
 
-    /// <summary>The bytes do not follow the grammar of the protocol, and were skipped if their end could be found.</summary>
+    /// <summary>The command or reply does not follow the grammar of the protocol. It was skipped if its end could be found.</summary>
     Malformed,
 
-    /// <summary>The message is longer than allowed. The session cannot go on.</summary>
+    /// <summary>The command or reply is longer than allowed. The session cannot go on.</summary>
     TooLong,
 
     /// <summary>A TLS handshake came where text was expected. The session cannot go on.</summary>

@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Wire;
 
 /// <summary>
-/// Remembers replies of stores that were already parsed. Stores send the same greetings and answers to logins all day, and comparing bytes is much faster than
-/// parsing them. A parsed reply must be immutable, and must depend only on its own bytes. Replies after login rarely repeat, so the cache is not used for them.
+/// Caches the parsed form of replies from stores. Stores send the same greetings and login replies all day, and comparing bytes is much faster than parsing
+/// them. A parsed reply must be immutable, and must depend only on its own bytes. Replies after login rarely repeat, so the cache is not used for them.
 /// </summary>
 internal sealed class ParsedReplyCache<T>
     where T : class

@@ -4,7 +4,7 @@ using MailProxy.Protocols.Lines;
 namespace MailProxy.Proxy.Wire;
 
 /// <summary>
-/// Reads messages from a connection, and writes text to it. Only the bytes that were parsed are consumed, and all others stay for the next read.
+/// Reads commands or replies from a connection, and writes text to it. A read consumes only the bytes that it has parsed. The rest stays for the next read.
 /// </summary>
 /// <param name="tap">Records the dialogue for operators who watch the login. Null if no operator is watching.</param>
 internal sealed class ProtocolConnection(ConnectionContext connection, WireTap? tap = null)
@@ -19,12 +19,12 @@ internal sealed class ProtocolConnection(ConnectionContext connection, WireTap? 
 
     public WireTap? Tap => tap;
 
-    /// <summary>Read this property each time, because starting TLS replaces the pipe.</summary>
+    /// <summary>The connection's input. Do not keep the value, because starting TLS replaces the pipe.</summary>
     public PipeReader Input => connection.Transport.Input;
 
     public PipeWriter Output => connection.Transport.Output;
 
-    /// <summary>Reads one message. Only one read may run at a time.</summary>
+    /// <summary>Reads one command or reply. Only one read may run at a time.</summary>
     public ValueTask<WireRead<T>> ReadAsync<T>(WireParser<T> parser, CancellationToken cancellationToken)
     {
         // The reader is cached, because most dialogues read only one type of message.

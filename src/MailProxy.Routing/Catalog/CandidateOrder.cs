@@ -1,9 +1,9 @@
 namespace MailProxy.Routing.Catalog;
 
 /// <summary>
-/// Sorts a store's addresses for a user by weighted rendezvous hashing. The user's name is hashed with each address, and the address with the highest result
-/// comes first. All proxies therefore send a user to the same server, which has the user's mailbox in its cache. If the servers share a file system, this order
-/// also prevents two of them from writing to the same mailbox. If an address fails, only the users of that address use another one.
+/// Sorts the servers of a store for one user, by weighted rendezvous hashing. The user's name is hashed with each server's address, and the server with the
+/// highest result comes first. All proxies therefore send a user to the same server, which has the user's mailbox in its cache. If the servers share a file
+/// system, this also prevents two of them from writing to the same mailbox. If a server fails, only the users of that server go to another one.
 /// </summary>
 public static class CandidateOrder
 {
@@ -12,7 +12,7 @@ public static class CandidateOrder
     private const ulong Prime = 1099511628211;
 
     /// <summary>Lists the addresses that can be used for a service, in the order in which to try them.</summary>
-    /// <param name="key">The user's name, or the id of a session that delivers mail to several users.</param>
+    /// <param name="key">The text that decides the order: the user's name. A session that delivers mail to several users passes its session id instead.</param>
     public static IReadOnlyList<StoreCandidate> Of(StoreNode store, StoreService service, string key)
     {
         var all = store.Candidates;
@@ -20,8 +20,8 @@ public static class CandidateOrder
     }
 
     /// <summary>
-    /// Lists the addresses to try for a login, in order. If an address has stopped answering logins, only another login can show whether it works again. A few
-    /// logins therefore try this address first. If the store has no other address, more logins try it.
+    /// Lists the store's addresses in the order in which a login tries them. An address may be down because it stopped answering logins. Only a new login can
+    /// show whether it works again, so a few logins get this address first, as a test. More logins test it if the store has no other usable address.
     /// </summary>
     public static IReadOnlyList<StoreCandidate> ForLogin(StoreNode store, StoreService service, string key)
     {
@@ -29,7 +29,7 @@ public static class CandidateOrder
         return order.Count < store.Candidates.Count ? WithTrial(store, service, key, order) : order;
     }
 
-    // The next two methods are separate because their lambdas allocate closures. Most logins do not call them, and so avoid the allocation.
+    // ByScore and WithTrial are methods of their own because their lambdas allocate closures. Most logins call neither method, and so avoid the allocation.
     private static IReadOnlyList<StoreCandidate> ByScore(IReadOnlyList<StoreCandidate> all, StoreService service, string key) =>
     [
         .. all.Where(candidate => candidate.MayDial(service)).OrderByDescending(candidate => Score(candidate, key))

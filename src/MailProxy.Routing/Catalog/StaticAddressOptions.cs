@@ -7,7 +7,7 @@ public sealed class StaticAddressOptions
     [Required]
     public string Address { get; set; } = "";
 
-    /// <summary>Port of each service at this address. If empty, the Ports of the store are used.</summary>
+    /// <summary>Port of each service at this address. If empty, the store's setting Ports applies.</summary>
     [Range(1, 65535)]
     public Dictionary<StoreService, int> Ports { get; set; } = [];
 

@@ -1,8 +1,8 @@
 namespace MailProxy.Routing.Catalog;
 
 /// <summary>
-/// Routes users without Consul, by the list of stores in the configuration. Users go to the store that the directory names, or else to the first store of the
-/// list. If an auth_http service names each user's server, the list may be empty.
+/// Routes users without Consul, by the list of stores in the configuration. A user goes to the store that the directory names. If the directory names none, the
+/// user goes to the first store of the list. If an auth_http service names each user's server, the list may be empty.
 /// </summary>
 public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRouter
 {

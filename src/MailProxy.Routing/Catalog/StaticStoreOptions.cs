@@ -10,7 +10,10 @@ public sealed class StaticStoreOptions
     /// <summary>Host name or IP address of the store. The store's certificate must be valid for it.</summary>
     public string Address { get; set; } = "";
 
-    /// <summary>The store's addresses, if it has several. Leave Address empty then. All addresses must lead to the same mail.</summary>
+    /// <summary>
+    /// List of host names or IP addresses, for a store that has several. All of them must lead to the same mailboxes. If you use this list, leave the setting
+    /// Address empty.
+    /// </summary>
     public List<StaticAddressOptions> Addresses { get; set; } = [];
 
     /// <summary>Port of each service. The store does not offer the services that are left out.</summary>
@@ -28,7 +31,7 @@ public sealed class StaticStoreOptions
 
     /// <summary>
     /// PROXY header at the start of each connection to the store: none or v2. The header tells the store the client's address. The store must expect the header
-    /// on all its ports, except for http. The header is sent in clear, before TLS.
+    /// on every port except the http port. The header is sent in clear, before TLS.
     /// </summary>
     public StoreProxyHeader Proxy { get; set; } = StoreProxyHeader.None;
 

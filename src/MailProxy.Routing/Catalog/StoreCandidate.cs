@@ -1,6 +1,6 @@
 namespace MailProxy.Routing.Catalog;
 
-/// <summary>One of a store's addresses. All addresses of a store lead to the same mail.</summary>
+/// <summary>One of a store's network addresses. All addresses of a store lead to the same mailboxes.</summary>
 public sealed class StoreCandidate
 {
     private static readonly int Services = Enum.GetValues<StoreService>().Length;
@@ -28,7 +28,7 @@ public sealed class StoreCandidate
     /// <summary>The address's share of the store's users. An address with share 0 is used only if no other address can be reached.</summary>
     public int Weight { get; }
 
-    /// <summary>True if the address must not be used, because its checks in Consul are critical or it is in maintenance.</summary>
+    /// <summary>True if the address must not be used, because Consul reports a critical check or maintenance mode for it.</summary>
     public bool IsOut { get; }
 
     /// <summary>An explanation from the address's checks in Consul, or an empty text.</summary>
@@ -43,14 +43,15 @@ public sealed class StoreCandidate
     public bool MayDial(StoreService service) => !IsOut && _endpoints[(int)service] is { IsDown: false };
 
     /// <summary>
-    /// For an address that is down because it did not answer logins: returns true if this login is chosen to test it. The caller must then try the address.
+    /// Returns true if this login is chosen to test the address. The caller must then try the address. Only an address that is down because it did not answer
+    /// logins is tested in this way.
     /// </summary>
     internal bool TakeTrial(StoreService service, string key, bool isOnlyWay) =>
         !IsOut && _endpoints[(int)service] is { } endpoint && endpoint.TakeTrial(key, isOnlyWay);
 
     /// <summary>
-    /// Returns this address, marked as usable even if its checks in Consul are critical. This is for users who are assigned to this server. No other server may
-    /// serve them until the proxies have reassigned them.
+    /// Returns this address, marked as usable even if its checks in Consul are critical. The users who are assigned to this server need that, because no other
+    /// server may serve them until the proxies have reassigned them.
     /// </summary>
     internal StoreCandidate Usable(StoreHealth health) => IsOut ? new StoreCandidate(Address, Ports, health, Weight, isOut: false, Detail, Server) : this;
 

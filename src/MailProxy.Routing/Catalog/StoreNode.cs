@@ -21,15 +21,18 @@ public sealed record StoreNode(
     public IReadOnlyList<StoreCandidate> Candidates { get => field ??= [new(Address, Ports, Health)]; private init; }
 
     /// <summary>
-    /// Some stores keep each user on one server. In the route of such a user, this is the name of that server's Consul node. Null if the user may use any
-    /// server.
+    /// The server that the user must use, as the name of its Consul node. It is set in a user's route if the store keeps each user on one server. Null if the
+    /// user may use any server.
     /// </summary>
     public string? Server { get; internal init; }
 
     /// <summary>Counts this proxy's logins, sessions and deliveries at the server. Null if the store's sessions need not be counted.</summary>
     public PlaceUses? Uses { get; private init; }
 
-    /// <summary>Chooses one server for each user. Null if users need not stay on one server. <see cref="CandidateOrder"/> then sorts the addresses.</summary>
+    /// <summary>
+    /// Chooses one server for each user. Null if users need not stay on one server: in that case, <see cref="CandidateOrder"/> decides which server is tried
+    /// first.
+    /// </summary>
     internal StorePlacement? Placement { get; init; }
 
     /// <summary>
@@ -40,7 +43,7 @@ public sealed record StoreNode(
     /// <summary>All servers of the store, even if the user may use only one of them.</summary>
     public IReadOnlyList<StoreCandidate> Servers { get => field ?? Candidates; private init; }
 
-    /// <summary>The store's id, followed by the server's name if the user may use only one server.</summary>
+    /// <summary>The store's id. If the user must use one particular server, a space and that server's name follow.</summary>
     public string Key => Server is null ? Id : $"{Id} {Server}";
 
     /// <summary>
@@ -50,7 +53,7 @@ public sealed record StoreNode(
     public bool IsSameServer(StoreNode? other) =>
         Server == other?.Server && (Server is null || Candidates[0].IsSameMachine(other!.Candidates[0]));
 
-    /// <summary>Returns the store with only this server, or with all servers if <paramref name="server"/> is null.</summary>
+    /// <summary>Returns a copy of the store that is restricted to the given server. If <paramref name="server"/> is null, the copy keeps all servers.</summary>
     internal StoreNode At(StoreCandidate? server, PlaceUses uses) => server is null
         ? this with { Uses = uses, Placement = null }
         : this with

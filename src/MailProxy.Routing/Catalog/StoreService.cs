@@ -1,6 +1,6 @@
 namespace MailProxy.Routing.Catalog;
 
-/// <summary>The services of a store. In Consul, the store's metadata has these names in lower case, e.g. <c>imap</c>.</summary>
+/// <summary>The services of a store. In lower case, these names are also keys in the store's Consul metadata, e.g. <c>imap</c>.</summary>
 public enum StoreService
 {
     /// <summary>IMAP without TLS or with STARTTLS.</summary>

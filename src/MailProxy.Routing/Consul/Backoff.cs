@@ -1,8 +1,8 @@
 namespace MailProxy.Routing.Consul;
 
 /// <summary>
-/// Computes the pauses after failures. Each pause is twice as long as the one before, up to a limit. Up to half of each pause is random, so that many proxies
-/// do not try again at the same moment.
+/// Computes the pauses after failures. Each pause is twice as long as the one before, up to a limit. Each pause is then shortened by a random amount of up to
+/// half, so that many proxies do not try again at the same moment.
 /// </summary>
 internal sealed class Backoff(TimeSpan first, TimeSpan longest, Random random)
 {

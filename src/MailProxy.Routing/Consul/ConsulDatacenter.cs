@@ -1,8 +1,8 @@
 namespace MailProxy.Routing.Consul;
 
 /// <summary>
-/// Checks that a proxy or store uses the datacenter of its own Consul agent. Reading from another datacenter would work, but the registration and session of
-/// the proxy or store would not appear there.
+/// Checks that a proxy or store uses the datacenter of its own Consul agent. A proxy or store could read from another datacenter, but its registration and its
+/// Consul session would not appear there.
 /// </summary>
 public static class ConsulDatacenter
 {
@@ -13,7 +13,7 @@ public static class ConsulDatacenter
     /// Checks the datacenter in the options. The check passes in three cases: the options name no datacenter, they name the agent's own datacenter, or Consul
     /// does not answer.
     /// </summary>
-    /// <exception cref="ConsulException">The options name another datacenter than the agent's own.</exception>
+    /// <exception cref="ConsulException">The datacenter in the options is not the agent's own.</exception>
     public static Task RequireOwnAsync(ConsulOptions options, TimeProvider time, CancellationToken cancellationToken) =>
         RequireOwnAsync(ConsulEnvironment.Apply(options, Environment.GetEnvironmentVariable), null, time, cancellationToken);
 

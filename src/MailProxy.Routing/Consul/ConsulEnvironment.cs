@@ -19,8 +19,8 @@ public static class ConsulEnvironment
             address = ConsulAddress.Default;
         }
 
-        // CONSUL_HTTP_SSL wins over http:// in CONSUL_HTTP_ADDR, so that the token is not sent in clear. An address in the configuration wins over both
-        // environment variables.
+        // If CONSUL_HTTP_SSL is true, HTTPS is used even if CONSUL_HTTP_ADDR begins with http://. This keeps the token from being sent in clear. An address in
+        // the configuration overrides both environment variables.
         if (Truth(variable(Ssl)) == true)
         {
             address = options.Address.Length == 0 && address.StartsWith(PlainScheme, StringComparison.OrdinalIgnoreCase)

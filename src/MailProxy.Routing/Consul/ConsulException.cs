@@ -16,6 +16,8 @@ public sealed class ConsulException : Exception
     /// <summary>The HTTP status of the answer, or 0 if there was no answer.</summary>
     public int StatusCode { get; }
 
-    /// <summary>The reason why Consul did not answer. Unlike the message, it does not name the request. Null if there was an answer.</summary>
+    /// <summary>
+    /// The reason why Consul did not answer. Unlike the exception's message, this text does not name the request. Null if there was an answer.
+    /// </summary>
     public string? Silence { get; init; }
 }

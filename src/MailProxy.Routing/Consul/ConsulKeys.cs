@@ -40,7 +40,7 @@ internal sealed record ConsulKeys(string Prefix)
     /// <summary>The key with the table that assigns the store's users to its servers.</summary>
     public string Table(string store) => Places + store;
 
-    /// <summary>The key that exists while a proxy cannot log in to a server.</summary>
+    /// <summary>The key with which a proxy reports that it cannot log in to a store's server. The key exists as long as the problem lasts.</summary>
     public string Silence(string store, string server, string node) => $"{Places}{store}/silent/{server}/{node}";
 
     /// <summary>Splits a key from <see cref="Silence"/> into the names of the store, the server and the proxy's node. Returns false for other keys.</summary>

@@ -4,8 +4,8 @@ namespace MailProxy.Routing.Consul;
 public sealed class ConsulOptions
 {
     /// <summary>
-    /// Address of the Consul agent: host:port, http://host:port, https://host:port or unix:///path. If empty, the value of CONSUL_HTTP_ADDR is used, or else
-    /// 127.0.0.1:8500.
+    /// Address of the Consul agent: host:port, http://host:port, https://host:port or unix:///path. If empty, the value of CONSUL_HTTP_ADDR is used. If that is
+    /// not set either, the address is 127.0.0.1:8500.
     /// </summary>
     public string Address { get; set; } = "";
 
@@ -18,18 +18,20 @@ public sealed class ConsulOptions
     /// </summary>
     public string TokenFile { get; set; } = "";
 
-    /// <summary>PEM file with the CAs that sign Consul's certificate. If empty, the value of CONSUL_CACERT is used, or else the system's CAs.</summary>
+    /// <summary>
+    /// PEM file with the CAs that sign Consul's certificate. If empty, the value of CONSUL_CACERT is used. Without any CA file or CA folder, the system's CAs
+    /// are used.
+    /// </summary>
     public string CaFile { get; set; } = "";
 
     /// <summary>
-    /// Folder with PEM files of the CAs that sign Consul's certificate. It is used only if CaFile is empty. If this setting is empty too, the value of
-    /// CONSUL_CAPATH is used.
+    /// Folder with PEM files of the CAs that sign Consul's certificate. If empty, the value of CONSUL_CAPATH is used. The folder is ignored if CaFile is set.
     /// </summary>
     public string CaPath { get; set; } = "";
 
     /// <summary>
-    /// PEM file with the certificate that MailProxy shows to Consul, and its intermediate certificates. If empty, the value of CONSUL_CLIENT_CERT is used, or
-    /// else no certificate.
+    /// PEM file with the certificate that MailProxy shows to Consul, and its intermediate certificates. If empty, the value of CONSUL_CLIENT_CERT is used. If
+    /// that is not set either, MailProxy shows no certificate.
     /// </summary>
     public string ClientCertificate { get; set; } = "";
 
@@ -37,7 +39,8 @@ public sealed class ConsulOptions
     public string ClientKey { get; set; } = "";
 
     /// <summary>
-    /// Name for which Consul's certificate must be valid, if it is not the host in Address. If empty, the value of CONSUL_TLS_SERVER_NAME is used.
+    /// Name for which Consul's certificate must be valid. Needed only if that name differs from the host in Address. If empty, the value of
+    /// CONSUL_TLS_SERVER_NAME is used.
     /// </summary>
     public string ServerName { get; set; } = "";
 
@@ -53,7 +56,7 @@ public sealed class ConsulOptions
     /// <summary>Admin partition in Consul Enterprise. If empty, the value of CONSUL_PARTITION is used, or else the agent's partition.</summary>
     public string Partition { get; set; } = "";
 
-    /// <summary>Consul datacenter. If empty, the agent's datacenter is used. With any other datacenter, a proxy does not start.</summary>
+    /// <summary>Consul datacenter. If empty, the agent's datacenter is used. A proxy refuses to start if this is not its agent's datacenter.</summary>
     /// <remarks>The datacenter must be that of the proxy's own agent, because Consul keeps the proxy's session and services there.</remarks>
     public string Datacenter { get; set; } = "";
 
@@ -63,7 +66,7 @@ public sealed class ConsulOptions
     /// <summary>Name of the Consul service under which stores are registered.</summary>
     public string StoreServiceName { get; set; } = "mail-store";
 
-    /// <summary>Maximum time for which a request to Consul waits until the data changes (blocking query).</summary>
+    /// <summary>How long a blocking query may wait. A blocking query is a request that Consul answers when the data changes.</summary>
     /// <remarks>After Consul was restored from a snapshot, proxies may need this long to notice a change.</remarks>
     [Range(typeof(TimeSpan), "00:00:01", "00:01:00")]
     public TimeSpan WaitTime { get; set; } = TimeSpan.FromSeconds(30);

@@ -5,7 +5,7 @@ namespace MailProxy.Routing.Consul.Client;
 /// <summary>Sends requests to Consul and reads the answers. Limits the size of each answer and the time to wait for it.</summary>
 internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress address, ConsulOptions options, ConsulToken token, TimeProvider time) : IDisposable
 {
-    // 64 MiB is enough to list several hundred thousand pins (keys that name one user's store).
+    // 64 MiB is enough to list several hundred thousand pins. A pin is a Consul key that assigns one user to a store.
     private const long MaxAnswerBytes = 64 * 1024 * 1024;
 
     private readonly HttpClient _http = new(handler)
@@ -44,7 +44,7 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
         {
             parameters.Add(string.Create(CultureInfo.InvariantCulture, $"index={query.Index}&wait={(long)query.Wait.TotalMilliseconds}ms"));
 
-            // Consul waits longer than asked, by a random time of up to a sixteenth.
+            // Consul adds a random time to the requested wait: up to a sixteenth of that wait.
             timeout += query.Wait + (query.Wait / 16);
         }
 
@@ -133,6 +133,7 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
 /// <param name="Wait">The longest time that Consul waits for a change. Consul may wait up to a sixteenth longer than this.</param>
 /// <param name="Stale">True if any Consul server may answer, and not only the leader. Consul then answers even without a leader, but the data may be
 /// old.</param>
-/// <param name="Consistent">True if the leader must ask the other servers whether it is still the leader. This question costs a round trip between the Consul
-/// servers.</param>
+/// <param name="Consistent">
+/// True if the leader must confirm with the other Consul servers that it is still the leader before it answers. This costs a round trip between the servers.
+/// </param>
 public readonly record struct ConsulQuery(ulong Index = 0, TimeSpan Wait = default, bool Stale = false, bool Consistent = false);

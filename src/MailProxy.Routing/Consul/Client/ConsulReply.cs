@@ -7,7 +7,7 @@ internal sealed record ConsulReply(string What, int Status, byte[] Body, ulong I
     /// <summary>True if the ACL hides a part of the result (header X-Consul-Results-Filtered-By-ACLs).</summary>
     public bool IsFiltered { get; init; }
 
-    /// <summary>The ACL rule that the request needs, or null if the rule is not known.</summary>
+    /// <summary>The ACL rule that Consul's policy must contain to allow the request, or null if the rule is not known.</summary>
     public string? Rule { get; init; }
 
     public bool IsSuccess => Status is >= 200 and < 300;

@@ -1,7 +1,7 @@
 namespace MailProxy.Routing.Consul.Client;
 
 /// <summary>
-/// The services of the local Consul agent. Services can be registered even while Consul has no quorum, because the agent forwards the registration to the
+/// The services of the local Consul agent. Services can be registered even while Consul has no quorum. The agent then passes the registration on to the Consul
 /// servers later.
 /// </summary>
 public interface IConsulAgent

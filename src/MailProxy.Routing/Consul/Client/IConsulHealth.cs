@@ -2,6 +2,6 @@ namespace MailProxy.Routing.Consul.Client;
 
 public interface IConsulHealth
 {
-    /// <summary>Lists all instances of a service, healthy or not. The list is also empty if the ACL forbids reading the service.</summary>
+    /// <summary>Lists all instances of a service, healthy or not. If the ACL forbids reading the service, the list is empty, and there is no error.</summary>
     Task<ConsulAnswer<IReadOnlyList<ServiceHealth>>> ServiceAsync(string name, ConsulQuery query, CancellationToken cancellationToken);
 }

@@ -1,10 +1,11 @@
 namespace MailProxy.Routing.Consul.Client;
 
-/// <summary>Consul's key/value store. A key that <see cref="ConsulKey"/> does not accept causes an ArgumentException, and nothing is sent.</summary>
+/// <summary>Consul's key/value store. If <see cref="ConsulKey"/> does not accept a key, the methods throw ArgumentException and send nothing.</summary>
 public interface IConsulKv
 {
     /// <summary>
-    /// Reads one key, or returns null if the key does not exist. If the ACL forbids reading the key, this method throws, but <see cref="ListAsync"/> does not.
+    /// Reads one key, or returns null if the key does not exist. If the ACL forbids reading the key, this method throws. (<see cref="ListAsync"/> silently
+    /// leaves such a key out.)
     /// </summary>
     Task<ConsulAnswer<KvPair?>> GetAsync(string key, ConsulQuery query, CancellationToken cancellationToken);
 
@@ -24,8 +25,8 @@ public interface IConsulKv
     Task<bool> CasAsync(string key, ReadOnlyMemory<byte> value, ulong modifyIndex, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Writes a key and locks it for a session. Returns false if another session has locked the key, or if the lock delay after the end of that session is not
-    /// over.
+    /// Writes a key and locks it for a session. Returns false if another session holds the lock. Also returns false during the lock delay: the time for which
+    /// Consul keeps a key blocked after its holder's session has ended.
     /// </summary>
     Task<bool> AcquireAsync(string key, ReadOnlyMemory<byte> value, string session, CancellationToken cancellationToken);
 
@@ -35,7 +36,7 @@ public interface IConsulKv
     /// <summary>Deletes a key. Does nothing if the key does not exist.</summary>
     Task DeleteAsync(string key, CancellationToken cancellationToken);
 
-    /// <summary>Deletes a key if its ModifyIndex is still <paramref name="modifyIndex"/>, which must not be 0.</summary>
+    /// <summary>Deletes a key if its ModifyIndex is still <paramref name="modifyIndex"/>. Do not pass 0 as the index.</summary>
     Task<bool> DeleteCasAsync(string key, ulong modifyIndex, CancellationToken cancellationToken);
 
     /// <summary>Deletes all keys below a prefix that ends with <c>/</c>.</summary>

@@ -6,8 +6,8 @@ public interface IConsulSession
     Task<string> CreateAsync(SessionDefinition session, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Renews a session, or returns false if it is lost. Call this at intervals of a third of the session's TTL. If no renewal succeeds for a whole TTL, the
-    /// session must be treated as lost.
+    /// Renews a session, or returns false if it is lost. Call this three times per TTL, e.g. every 5 s for a TTL of 15 s. If no renewal succeeds for a whole
+    /// TTL, the session must be treated as lost.
     /// </summary>
     Task<bool> RenewAsync(string id, CancellationToken cancellationToken);
 

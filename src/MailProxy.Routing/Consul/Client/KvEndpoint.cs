@@ -11,7 +11,8 @@ internal sealed class KvEndpoint(ConsulHttp http, IConsulTxn txn) : IConsulKv
 
     public async Task<ConsulAnswer<KvPair?>> GetAsync(string key, ConsulQuery query, CancellationToken cancellationToken)
     {
-        // A query that waits for a change (Index above 0) always uses the URL, because a transaction cannot wait.
+        // A key with special characters is read in a transaction. But a transaction cannot wait for a change, so a query that waits (Index above 0) always uses
+        // the URL.
         if (!ConsulKey.IsPlain(key) && query.Index == 0)
         {
             return await GetByTxnAsync(key, cancellationToken);
@@ -81,13 +82,14 @@ internal sealed class KvEndpoint(ConsulHttp http, IConsulTxn txn) : IConsulKv
 
     private async Task<ConsulAnswer<KvPair?>> GetByTxnAsync(string key, CancellationToken cancellationToken)
     {
-        // "get-tree" is used because "get" fails for a missing key, with an error text that differs between Consul releases. "get-tree" matches by prefix, so
-        // its answer may also contain longer keys.
+        // The verb "get" is not used here: it fails for a missing key, and its error text differs between Consul releases. "get-tree" matches by prefix, so its
+        // answer may also contain longer keys.
         var answer = await txn.ApplyAsync([new TxnKvOperation { Verb = "get-tree", Key = key }], cancellationToken);
         var found = answer.Results?.Select(r => r.Kv).FirstOrDefault(p => p.Key == key);
         if (found is null)
         {
-            // "get-tree" silently leaves out keys that the token has no right to read, but "check-index" fails for such keys.
+            // The key may exist although "get-tree" did not return it, because "get-tree" silently leaves out keys that the token may not read. "check-index"
+            // tells the two cases apart: it throws if the token lacks the right.
             await AppliesAsync(new TxnKvOperation { Verb = "check-index", Key = key }, cancellationToken);
         }
 

@@ -14,7 +14,7 @@ internal sealed class TxnEndpoint(ConsulHttp http) : IConsulTxn
 
         foreach (var operation in operations)
         {
-            // A transaction would accept a key that is not valid, but no URL could read that key afterwards.
+            // Refuse an invalid key here. Consul would accept it in a transaction, but nobody could read the key by URL afterwards.
             if (ConsulKey.Problem(operation.Key) is { } problem)
             {
                 throw new ArgumentException(problem, nameof(operations));

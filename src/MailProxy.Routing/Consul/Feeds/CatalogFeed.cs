@@ -51,7 +51,8 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
 
     public Task<ConsulAnswer<IReadOnlyList<ServiceHealth>>> ReadAsync(ConsulQuery query, CancellationToken cancellationToken)
     {
-        // Stores that Consul has not listed for an hour are dropped. This check runs before each query, so it runs at least once in each Consul:WaitTime.
+        // A store is dropped once it has been missing from Consul for an hour. This is checked before each query, so at most Consul:WaitTime passes between two
+        // checks.
         if (_vanished.IsDue)
         {
             Take([.. _current.Where(instance => !_vanished.Ids.Contains(instance.Service.Id))]);
@@ -88,7 +89,8 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
         var next = Read(_current);
         if (!_loaded || !Same(_known, next))
         {
-            // If a server has a new address, the sessions at its old address must end. Otherwise a user could be on two machines.
+            // If a server has a new address, the sessions at its old address must end. Otherwise the old and the new machine could serve the same user at the
+            // same time.
             var change = next.Values.Any(HasMovedServer) ? RouteChange.Anybody : RouteChange.Nobody;
             Volatile.Write(ref _known, next);
             _loaded = true;

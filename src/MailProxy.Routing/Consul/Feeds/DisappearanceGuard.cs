@@ -1,29 +1,32 @@
 namespace MailProxy.Routing.Consul.Feeds;
 
 /// <summary>
-/// Decides whether keys that are missing from Consul's answer were really deleted. Consul silently leaves out keys that the token has no right to read. One of
-/// the missing keys is therefore read by its name, which fails if the token has no right to read the key. If many keys disappear and leave an empty folder,
-/// Consul may have lost its data. The missing keys then count as deleted only after a while.
+/// Decides whether keys that are missing from Consul's answer were really deleted. Consul silently leaves out keys that the token has no right to read. This
+/// class therefore asks for one of the missing keys by name. If the token lacks the right, that request fails with an error. If many keys disappear and leave
+/// an empty folder, Consul may have lost its data. The missing keys then count as deleted only after a while.
 /// </summary>
 internal sealed class DisappearanceGuard(string name, IConsulKv kv, TimeProvider time, ILogger logger)
 {
     /// <summary>
-    /// If a folder had at least this many entries, they count as deleted only after the folder has been empty for <see cref="ConfirmAfter"/>.
+    /// If a folder with at least this many entries suddenly becomes empty, Consul may have lost its data. The entries then stay in use for
+    /// <see cref="ConfirmAfter"/>.
     /// </summary>
     public const int Many = 5;
 
     /// <summary>The time for which a folder must be empty before its entries count as deleted.</summary>
     public static readonly TimeSpan ConfirmAfter = TimeSpan.FromSeconds(30);
 
-    // While entries are missing, the watch asks Consul every second. If two answers are further apart than this, Consul was unreachable in between, perhaps
-    // because an operator stopped it to import a backup. The waiting time ConfirmAfter then restarts.
+    // While entries are missing, the watch asks Consul every second. A longer gap than this between two answers means that Consul was unreachable. Perhaps an
+    // operator stopped Consul to import a backup. The wait for ConfirmAfter then starts again from zero.
     private static readonly TimeSpan LongestGap = TimeSpan.FromSeconds(10);
 
     private long _doubtedSince;
     private long _lastDoubt;
     private volatile string? _doubt;
 
-    /// <summary>For /readyz: the reason why missing entries stay in use. Null if no missing entries are in use.</summary>
+    /// <summary>
+    /// For /readyz: says why the proxy still uses entries that are missing from Consul. Null if it uses no such entries. Null if no missing entries are in use.
+    /// </summary>
     public string? Doubt => _doubt;
 
     /// <summary>Records that no entry is missing. Call this when an answer has all entries again.</summary>

@@ -22,8 +22,8 @@ internal sealed class FolderReader<T>(KvMap<T> map, string folder, ILogger logge
     }
 
     /// <summary>
-    /// Returns the part of a key after the folder's name, in normalized form. Returns null for the key of the folder itself, which Consul's web interface
-    /// creates.
+    /// Returns the part of a key after the folder's name, in normalized form. Returns null for the key that stands for the folder itself. Consul's web
+    /// interface creates such a key for each new folder.
     /// </summary>
     public string? NameOf(KvPair pair) =>
         !pair.Key.StartsWith(folder, StringComparison.Ordinal) || (pair.Key.EndsWith('/') && pair.Value is null or { Length: 0 })
@@ -55,8 +55,8 @@ internal sealed class FolderReader<T>(KvMap<T> map, string folder, ILogger logge
 
         foreach (var (pair, name) in misspelt)
         {
-            // Several keys can mean the same name, for example Alice and alice. Every proxy must then choose the same key: the one that is already in
-            // normalized form, or else the first.
+            // Several keys can mean the same name, for example Alice and alice. Every proxy must then choose the same key. The key that is already in
+            // normalized form (alice) wins. If there is no such key, the first one wins.
             if (values.ContainsKey(name) || unreadable.ContainsKey(name))
             {
                 Tell(pair, $"there is also {folder}{name}, which is used instead", "it has no effect");

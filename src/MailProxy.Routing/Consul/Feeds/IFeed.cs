@@ -17,10 +17,10 @@ internal interface IFeed
     /// </summary>
     void Seed(RoutingSnapshot saved);
 
-    /// <summary>Fills in this feed's part of the routes from the values saved on disk. Call this for routes that do not have this part yet.</summary>
+    /// <summary>Adds this feed's part to the given routes, from the values saved on disk. Call this only if the routes do not have that part yet.</summary>
     RoutingView FillIn(RoutingView view);
 
-    /// <summary>Adds the current values to the routes that are saved on disk. Thread-safe.</summary>
+    /// <summary>Adds this feed's current values to a snapshot of the routes, which will be saved on disk. Thread-safe.</summary>
     void Save(RoutingSnapshot saved);
 
     /// <summary>

@@ -1,13 +1,15 @@
 namespace MailProxy.Routing.Consul.Feeds;
 
-/// <summary>Describes the keys and values in one folder of Consul's keys, e.g. the pins, each of which names one user's store.</summary>
+/// <summary>Describes the keys and values in one Consul folder. An example is the folder of pins: each pin is a key that assigns one user to a store.</summary>
 /// <param name="Name">The name in logs, e.g. <c>pins</c>.</param>
 /// <param name="Folder">The folder below <c>mailproxy/</c>, e.g. <c>users</c>.</param>
 /// <param name="NameOf">Normalizes the name of a key, because people may type it with capital letters or blanks.</param>
 /// <param name="NameProblem">Says why a name cannot be used, or returns null if the name is valid.</param>
 /// <param name="Write">Writes a value in the form that <paramref name="Parse"/> reads.</param>
-/// <param name="KeepsLastGood">True if the last good value replaces a value that cannot be read. False for pins: each proxy could have a different last good
-/// value, and send the user to a different store.</param>
+/// <param name="KeepsLastGood">
+/// True if a key keeps its last good value when its new value cannot be read. False for pins (keys that assign one user to a store). Proxies could have
+/// different last good values, and would then send the user to different stores.
+/// </param>
 /// <param name="Moves">Names the users whose route may change when these keys change.</param>
 internal sealed record KvMap<T>(
     string Name,

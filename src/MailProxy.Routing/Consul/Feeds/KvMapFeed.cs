@@ -1,11 +1,14 @@
 namespace MailProxy.Routing.Consul.Feeds;
 
-/// <summary>Reads all keys in one of Consul's folders. Together they are one part of the routes, e.g. the pins, each of which names one user's store.</summary>
+/// <summary>
+/// Reads all keys in one of Consul's folders. These keys form one part of the routes. An example is the folder of pins: each pin is a key that assigns one user
+/// to a store.
+/// </summary>
 internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
     where T : notnull
 {
-    // If keys have disappeared, DisappearanceGuard tries to read one of them. This shows whether the token has the right to read the folder. If none of these
-    // keys can be read by URL, the guard tries this key instead. The key need not exist, because the right is for the whole folder.
+    // The name of a fallback key for testing the token's right to read the folder. DisappearanceGuard normally tests this with a key that has disappeared. It
+    // uses the fallback if no such key can be read by URL. The fallback key need not exist, because the right covers the whole folder.
     private const string ProbeName = "probe";
 
     private readonly KvMap<T> _map;
@@ -38,8 +41,9 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
     public IEnumerable<string> Problems => FeedProblems.Of(_map.Name, _watch.Status, _guard.Doubt).Concat(_reader.Problems);
 
     /// <summary>
-    /// Consul's index of the last answer that had new content. Other answers must not change this value, or there would be an endless loop. Each proxy reports
-    /// this value in a Consul key, and a write to any key changes the index of every empty folder.
+    /// The Consul index of the last answer whose content had changed. An answer with unchanged content must not update this value, because that would start an
+    /// endless loop. The proxy writes each new value to a Consul key. Any write changes the index of every empty folder, so the next answer would bring a new
+    /// index again.
     /// </summary>
     public ulong Applied => Volatile.Read(ref _applied);
 
@@ -118,7 +122,7 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
         return [.. _known.Names.Where(name => !present.Contains(name)).Select(name => _folder + name)];
     }
 
-    // If keys have disappeared, DisappearanceGuard tries to read one of them, to test the token's rights. This method chooses the key. It leaves out keys that
-    // cannot be read by URL, although Consul accepts them in a transaction.
+    // Chooses one of the keys that have disappeared. DisappearanceGuard tries to read it, to test the token's rights. Some keys can be written in a transaction
+    // but not read by URL, and these are skipped.
     private string ProbeKey(List<string> lost) => lost.Find(key => ConsulKey.Problem(key) is null) ?? _folder + ProbeName;
 }

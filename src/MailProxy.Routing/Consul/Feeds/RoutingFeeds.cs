@@ -1,7 +1,8 @@
 namespace MailProxy.Routing.Consul.Feeds;
 
 /// <summary>
-/// Creates the feeds. Each feed watches one kind of data in Consul: the pins, the domains, the stores' states, the slots or the list of stores.
+/// Creates the feeds. Each feed watches one kind of data in Consul. The kinds are: pins (stores of single users), domains, slots (stores of groups of users),
+/// the stores' states, and the list of stores.
 /// </summary>
 internal static class RoutingFeeds
 {

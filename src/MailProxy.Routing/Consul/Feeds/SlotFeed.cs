@@ -4,8 +4,8 @@ namespace MailProxy.Routing.Consul.Feeds;
 
 /// <summary>
 /// Reads the slot table, which names a store for each group of users. If the table's key is missing, the table counts as deleted only after a while, because
-/// many users depend on the table. A new table that would move nearly all users is refused. To detect such a table, the proxy compares it with the previous
-/// table. If the proxy has no previous table, it compares the number of slots with the number that the other proxies report.
+/// many users depend on the table. A new table that would move nearly all users is refused. The proxy detects this by comparing the new table with the previous
+/// one. If it has no previous table, it checks that the new table has as many slots as the other proxies report.
 /// </summary>
 internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
 {

@@ -1,6 +1,6 @@
 namespace MailProxy.Routing.Consul.Feeds;
 
-/// <summary>Reads one address of a store from its Consul service: the id, the address, the metadata, the weight and the checks.</summary>
+/// <summary>Reads one instance of a store's Consul service: its id, its address, the metadata, the weight and the checks.</summary>
 internal static class StoreInstanceReader
 {
     private static readonly string[] Logins = ["external", "token", "master", "password", "bearer"];
@@ -51,7 +51,7 @@ internal static class StoreInstanceReader
         : Uri.CheckHostName(AddressOf(instance)) == UriHostNameType.Unknown ? $"the address '{AddressOf(instance)}' is neither a host name nor an IP address"
         : null;
 
-    // If the metadata does not say otherwise, TLS is required. A forgotten key therefore cannot make the proxy send passwords in clear.
+    // If the metadata does not say otherwise, TLS is required. So the proxy never sends passwords in clear just because an operator forgot the meta key "tls".
     internal static StoreTlsMode? Tls(IReadOnlyDictionary<string, string>? meta) => meta?.GetValueOrDefault("tls", "starttls") switch
     {
         "none" => StoreTlsMode.None,

@@ -9,15 +9,15 @@ internal static class StoreMerge
     {
         if (instances.Any(instance => instance.Term > 0))
         {
-            // The store is an active/standby pair, so only one node serves. If the previously active node crashed, its registration is still in Consul. Prefer
-            // a healthy node, and then the one with the highest term, which became active last.
+            // The store is an active/standby pair, so only one node serves. If the previously active node crashed, its registration is still in Consul. A
+            // healthy node is preferred. Among equally healthy nodes, the one that became active last (the highest term) wins.
             instances = [instances.OrderBy(instance => instance.IsOut).ThenByDescending(instance => instance.Term).First()];
         }
 
         if (!instances.All(instance => instance.IsSilent))
         {
-            // If a Consul agent does not answer, its machine may be gone and the store may run elsewhere. The address of such a machine is not used if the
-            // store has another address whose agent answers.
+            // If a Consul agent does not answer, its machine may be gone and the store may run elsewhere. Such a machine is therefore not used, as long as the
+            // agent on another of the store's machines answers.
             instances = [.. instances.Select(instance => instance.IsSilent ? instance with { IsOut = true, Detail = "its Consul agent is silent" } : instance)];
         }
 
@@ -56,7 +56,7 @@ internal static class StoreMerge
 
 /// <summary>An instance of the store service in Consul, which is one address of a store.</summary>
 /// <param name="Login">The method with which proxies log in at the store, or null if each proxy's own setting decides.</param>
-/// <param name="IsOut">True if the address must not be used, because a check is critical or it is in maintenance.</param>
+/// <param name="IsOut">True if the address must not be used, because Consul reports a critical check or maintenance mode for it.</param>
 /// <param name="IsSilent">True if the Consul agent on the node does not answer, so that the results of the checks are old.</param>
 internal sealed record StoreInstance(
     string Id, string Node, string Address, FrozenDictionary<StoreService, int> Ports, StoreTlsMode Tls, string? Login, int Weight, bool IsOut, string Detail,

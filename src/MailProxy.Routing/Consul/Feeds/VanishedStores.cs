@@ -17,7 +17,7 @@ internal sealed class VanishedStores(string service, TimeProvider time, ILogger 
     /// <summary>True if a store has been missing for an hour. The caller must then call <see cref="Join"/> to drop the store.</summary>
     public bool IsDue => _since.Values.Any(IsOver);
 
-    /// <summary>Returns Consul's answer together with the missing stores that stay in use.</summary>
+    /// <summary>Returns the stores in Consul's answer, plus the stores that have been missing for less than an hour.</summary>
     /// <param name="before">The stores that were in use before this answer.</param>
     public IReadOnlyList<ServiceHealth> Join(IReadOnlyList<ServiceHealth> answer, IReadOnlyList<ServiceHealth> before)
     {

@@ -30,12 +30,12 @@ public sealed class ClusterAdmin : IDisposable
         var below = _keys.Proxies;
         var all = await _consul.Kv.ListAsync(below, default, cancellationToken);
 
-        // Keys without a session do not belong to running proxies: they came from a backup, or were written by hand.
+        // A running proxy locks its key with a Consul session. Keys without a session came from a backup or were written by hand, so they are skipped.
         return [.. all.Value.Where(pair => pair.Session is not null).Select(pair => Listing(pair.Key[below.Length..], pair))
             .OrderBy(listing => listing.Node, StringComparer.Ordinal)];
     }
 
-    /// <summary>Lists every store that is registered in Consul or has a state from the operator, sorted by id.</summary>
+    /// <summary>Lists the stores, sorted by id. A store is listed if it is registered in Consul, or if an operator has set a state for it.</summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     public async Task<IReadOnlyList<StoreListing>> StoresAsync(CancellationToken cancellationToken)
     {
@@ -87,10 +87,12 @@ public sealed class ClusterAdmin : IDisposable
     }
 }
 
-/// <summary>A store that is registered in Consul or has a state from the operator.</summary>
+/// <summary>A store that is registered in Consul, or for which an operator has set a state.</summary>
 /// <param name="Address">The store's host names or IP addresses, separated by commas. Null if the store is not registered.</param>
 /// <param name="Health">The result of the health checks, either <see cref="StoreState.Online"/> or <see cref="StoreState.Offline"/>.</param>
-/// <param name="Detail">An explanation of the health checks' result, or an error in the operator's state. Empty if there is nothing to explain.</param>
+/// <param name="Detail">
+/// Explains the result of the health checks, or says why the state that the operator has set is not valid. Empty if there is nothing to explain.
+/// </param>
 /// <param name="Operator">The state that the operator has set for the store, or null if the operator has set no state.</param>
 public sealed record StoreListing(
     string Id, string? Address, IReadOnlyDictionary<StoreService, int> Ports, StoreState Health, string Detail, StoreState? Operator);

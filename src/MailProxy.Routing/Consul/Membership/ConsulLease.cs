@@ -1,14 +1,14 @@
 namespace MailProxy.Routing.Consul.Membership;
 
 /// <summary>
-/// Keeps a Consul session alive. The session can lock keys, and these locks end when the session ends. The session is renewed at intervals of a third of its
-/// TTL. If no renewal succeeds for a whole TTL, the session is treated as lost.
+/// Keeps a Consul session alive. The session can lock keys, and these locks end when the session ends. The session is renewed three times per TTL. If no
+/// renewal succeeds for a whole TTL, the session is treated as lost.
 /// </summary>
 internal sealed class ConsulLease : IAsyncDisposable
 {
     /// <summary>
-    /// How long to wait for a lock that is still held by an operator's command that has crashed. Consul ends the command's session within twice the session's
-    /// TTL.
+    /// How long to wait for the lock of an operator's command that has crashed. The lock ends with that command's Consul session, at the latest after twice the
+    /// session's TTL.
     /// </summary>
     public static readonly TimeSpan TakeOverPatience = TimeSpan.FromSeconds(35);
 
@@ -52,7 +52,8 @@ internal sealed class ConsulLease : IAsyncDisposable
     }
 
     /// <summary>
-    /// Describes a new session for Consul. The session needs no lock delay, because each transaction that writes also checks the session's lock.
+    /// Describes a new session for Consul. The session has no lock delay (a pause before a lost lock can be taken again). None is needed, because each
+    /// transaction that writes also checks that the session still holds its lock.
     /// </summary>
     public static SessionDefinition Definition(string name, string behavior, TimeSpan ttl) =>
         new() { Name = name, Behavior = behavior, Ttl = GoDuration.Format(ttl), LockDelay = "0s" };

@@ -3,8 +3,8 @@ using System.Threading.Channels;
 namespace MailProxy.Routing.Consul.Membership;
 
 /// <summary>
-/// Confirms that this proxy has no session of a user who is being moved. The command that moves the user waits for this confirmation. The proxy first waits
-/// until its own routes say that the user is on hold. From then on, the user's new logins wait, so no new session can begin.
+/// Confirms that this proxy has no session of a user who is being moved. The command that moves the user waits for this confirmation. Before it confirms, the
+/// proxy waits until its own routes show the user as on hold. From then on, the user's new logins are kept waiting, so no new session can begin.
 /// </summary>
 internal sealed class MoveConfirmer : IAsyncDisposable
 {
@@ -51,7 +51,7 @@ internal sealed class MoveConfirmer : IAsyncDisposable
     {
         if (change.Users is { Count: 0 })
         {
-            // Only stores have changed, so no user was put on hold.
+            // This change concerns only stores, and not users. So it cannot have put a user on hold.
             return;
         }
 
@@ -119,7 +119,8 @@ internal sealed class MoveConfirmer : IAsyncDisposable
     {
         if (ConsulKeys.IdProblem(move) is not null)
         {
-            // The move's id is not valid, so somebody wrote the user's pin (route key in Consul) by hand. No command waits for a confirmation.
+            // The user's pin (the Consul key with the user's route) names a move whose id is not valid. So somebody wrote the pin by hand. No command waits for
+            // a confirmation.
             return;
         }
 

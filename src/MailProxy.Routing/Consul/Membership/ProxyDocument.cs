@@ -7,17 +7,21 @@ internal sealed record ProxyDocument
 
     public DateTimeOffset Started { get; init; }
 
-    /// <summary>The Consul index of the pins (routes of single users) that the proxy uses.</summary>
+    /// <summary>The version of the pins that the proxy uses, as a Consul index. A pin is a key that assigns one user to a store.</summary>
     public ulong Applied { get; init; }
 
     /// <summary>The URL of the proxy's admin API, or null if the proxy has no admin API.</summary>
     public string? Admin { get; init; }
 
     /// <summary>
-    /// The ModifyIndex of the slot table that the proxy uses. 0 if the proxy uses no slot table, or if its version does not report the index.
+    /// The ModifyIndex of the slot table that the proxy uses. 0 if the proxy uses no slot table, or if it runs a release of MailProxy that does not report the
+    /// index.
     /// </summary>
     public ulong Slots { get; init; }
 
-    /// <summary>The number of slots in the proxy's slot table. Null if the proxy uses no slot table, or if its version does not report the number.</summary>
+    /// <summary>
+    /// The number of slots in the proxy's slot table. Null if the proxy uses no slot table, or if it runs a release of MailProxy that does not report the
+    /// number.
+    /// </summary>
     public int? SlotCount { get; init; }
 }

@@ -1,9 +1,9 @@
 namespace MailProxy.Routing.Consul.Membership;
 
 /// <summary>
-/// Lists this proxy in Consul with the key <c>mailproxy/proxies/NODE</c>. The key is written before the proxy reads the routes, and deleted after its last mail
-/// session. A command that moves a user waits for the confirmation of every listed proxy. The key belongs to a Consul session, so Consul deletes it if the
-/// proxy dies.
+/// Lists this proxy in Consul with the key <c>mailproxy/proxies/NODE</c>. The proxy writes the key before it reads the routes. At shutdown, it deletes the key
+/// after its last mail session has ended. A command that moves a user waits for the confirmation of every listed proxy. The key belongs to a Consul session, so
+/// Consul deletes it if the proxy dies.
 /// </summary>
 internal sealed class ProxyMembership(
     IConsulClient consul, ConsulKeys keys, MoveParticipation options, Func<AppliedRoutes> applied, TimeProvider time, ILogger logger) : IAsyncDisposable
@@ -13,15 +13,15 @@ internal sealed class ProxyMembership(
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
-    // The pause between ending another Consul session and taking its lock. Without a pause, two proxies with the same name would end each other's sessions all
-    // the time.
+    // If another Consul session holds this proxy's key, the proxy ends that session. It then waits this long before it locks the key. Without the pause, two
+    // proxies with the same name would end each other's sessions nonstop.
     private static readonly TimeSpan EvictPause = TimeSpan.FromMilliseconds(100);
 
     // After this time, the proxy writes its key again even without a change, because somebody may have deleted the key.
     private static readonly TimeSpan RewriteEvery = TimeSpan.FromMinutes(1);
 
-    // The proxy reports new routes to Consul within this time. Commands that change the routes of many users wait until every proxy has reported the new
-    // routes.
+    // When the proxy begins to use new routes, it reports their version to Consul within this time. A command that changes the routes of many users waits for
+    // this report from every proxy.
     private static readonly TimeSpan TellPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(3);
 

@@ -9,7 +9,8 @@ internal sealed class DuplicateStoreFinder(IConsulClient consul, string serviceN
 {
     /// <summary>Returns a message for the operator, or null if no other process uses the store id.</summary>
     /// <param name="isRegistered">
-    /// True if this store is already registered. Processes that registered later are then ignored, because they are the ones that must stop.
+    /// True if this store is already registered. A duplicate that registered after this store is then ignored, because the later process is the one that must
+    /// stop.
     /// </param>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     public async Task<string?> FindAsync(bool isRegistered, CancellationToken cancellationToken)

@@ -55,8 +55,7 @@ internal sealed class GreetingProbe(IReadOnlyCollection<IPEndPoint> own) : IGree
         return true;
     }
 
-    // Returns true if the connection leads to this process itself. If a process connects to itself, both ends of the connection have the same address, or two
-    // loopback addresses.
+    // Returns true if the connection leads to this process itself. In such a connection, both ends have the same IP address, or both have a loopback address.
     private bool IsOwn(IPEndPoint here, IPEndPoint there)
     {
         var address = Plain(there.Address);

@@ -9,7 +9,8 @@ internal sealed class ServiceRegistration(
     IConsulClient consul, ServiceDefinition service, RegistrationTiming timing, DuplicateStoreFinder? duplicates, TimeProvider time, Random random,
     ILogger logger) : IAsyncDisposable
 {
-    // Two stores that start at the same moment may both register before they can see each other. The id is therefore checked again after the registration.
+    // Two stores that start at the same moment may both register before they can see each other. The check for a duplicate id therefore runs again after the
+    // registration.
     private const int DuplicateChecks = 2;
 
     private readonly Backoff _backoff = new(timing.FirstBackoff, timing.MaxBackoff, random);
@@ -34,7 +35,7 @@ internal sealed class ServiceRegistration(
     /// <exception cref="StoreNameTakenException">Another process uses the same service id, so this service was not registered.</exception>
     public Task RegisteredAsync(CancellationToken cancellationToken) => _registered.Task.WaitAsync(cancellationToken);
 
-    /// <summary>Completes if another process uses the same service id.</summary>
+    /// <summary>Completes when another process is found to use the same service id.</summary>
     public Task NameTaken => _nameTaken.Task;
 
     public async ValueTask DisposeAsync()
@@ -70,7 +71,7 @@ internal sealed class ServiceRegistration(
         }
         catch (StoreNameTakenException exception)
         {
-            // Another process uses the same service id. If it has registered itself under this id, its registration must be kept.
+            // Another process uses the same service id. Remove the registration only if it is still this process's own. The other process may have replaced it.
             _mustDeregister = await OwnsRegistrationAsync();
             logger.LogError("This store stops: {Problem}", exception.Message);
             _registered.TrySetException(exception);

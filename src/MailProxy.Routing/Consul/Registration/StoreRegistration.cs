@@ -2,14 +2,15 @@ namespace MailProxy.Routing.Consul.Registration;
 
 /// <summary>
 /// Keeps a store registered in Consul as <c>mail-store</c>, with a TTL check that the store's process renews. If the process dies or hangs, the check becomes
-/// critical within the TTL. A store with a critical check stays registered, so its users get a temporary failure.
+/// critical within the TTL. The store then stays registered, but counts as offline, and its users get a temporary failure.
 /// </summary>
 public sealed class StoreRegistration : IAsyncDisposable
 {
-    // The shortest TTL that is allowed. A garbage collection may stop the process for nearly a second.
+    // The shortest TTL that is allowed. A shorter TTL could expire during a garbage collection, which may stop the process for nearly a second.
     private static readonly TimeSpan MinTtl = TimeSpan.FromSeconds(1);
 
-    // If Consul needs longer than this to check the store's id, the store starts anyway. The id is then checked before the store registers.
+    // At its start, the store asks Consul whether another process uses its id. If the answer takes longer than this, the store starts anyway. It repeats the
+    // check before it registers.
     private static readonly TimeSpan NamePatience = TimeSpan.FromSeconds(5);
 
     private readonly ServiceRegistration _registration;

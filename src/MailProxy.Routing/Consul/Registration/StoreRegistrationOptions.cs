@@ -15,13 +15,14 @@ public sealed record StoreRegistrationOptions
     public required IReadOnlyDictionary<StoreService, int> Ports { get; init; }
 
     /// <summary>
-    /// The addresses on which this process listens. Before the store registers, it looks for another process with the same store id. An answer from one of its
-    /// own addresses does not count.
+    /// The addresses on which this process listens. Before the store registers, it looks for another process with the same store id. In that search, an answer
+    /// from one of these addresses is ignored, because it comes from this process.
     /// </summary>
     public IReadOnlyList<IPEndPoint> Listening { get; init; } = [];
 
     /// <summary>
-    /// For a node of an active/standby pair: a number that is higher than the term of every node that was active earlier. 0 for other stores.
+    /// For a node of an active/standby pair: a number that grows with each takeover. It must be higher than the number of every node that was active earlier. 0
+    /// for other stores.
     /// </summary>
     public ulong Term { get; init; }
 
@@ -32,8 +33,8 @@ public sealed record StoreRegistrationOptions
 
     /// <summary>
     /// Called at each heartbeat. Returns null if the store has no problem. Returns a text if the store has a problem, but can still serve its users. Consul's
-    /// check then gets the state <c>warning</c>, and proxies go on using the store. While the problem lasts, the text must stay the same, because every change
-    /// wakes all proxies.
+    /// check then gets the state <c>warning</c>, and proxies go on using the store. While the problem lasts, the text must stay the same, because Consul sends
+    /// every change of the text to all proxies.
     /// </summary>
     public Func<string?>? Trouble { get; init; }
 

@@ -14,7 +14,8 @@ public static class KvCas
             return written.ModifyIndex;
         }
 
-        // The write was refused. But an earlier attempt may have written the same value, and only Consul's answer was lost. That counts as success.
+        // The write was refused. But an earlier attempt may have succeeded, and only its answer was lost. So if the key already has this value, the write
+        // counts as successful.
         var now = (await consul.Kv.GetAsync(key, new ConsulQuery(Consistent: true), cancellationToken)).Value;
         return now is not null && value.AsSpan().SequenceEqual(now.Value) ? now.ModifyIndex : null;
     }

@@ -11,9 +11,9 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
     private readonly ConcurrentDictionary<(string Store, string Server), PlaceUses> _uses = new();
     private readonly Lock _gate = new();
 
-    // A cache for IsSettled. For each store, it has the current table and the servers that have already passed the check against this table. At such a server,
-    // this proxy has no session of a user who belongs elsewhere, and no such session can begin. Without the cache, the end of each session would cause a check
-    // of all places (groups of users).
+    // A cache for IsSettled. For each store, it holds the current table and the servers that are known to be settled. A server is settled if all of this
+    // proxy's sessions there belong to users whom the table assigns to that server. No other session can begin there until the table changes. Without the
+    // cache, all places (groups of users) would be checked each time a session ends.
     private readonly Dictionary<string, (PlaceTable Table, HashSet<string> Servers)> _settled = new(StringComparer.Ordinal);
     private Dictionary<string, KnownTable> _tables = new(StringComparer.Ordinal);
     private Dictionary<(string Store, string Server), Dictionary<string, string>> _silences = [];
@@ -21,7 +21,7 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
     private bool _isFreeWithoutTable;
     private string? _unreadable;
 
-    /// <summary>The reason why users wait until the tables have been read. Operators see this text.</summary>
+    /// <summary>Logins wait until the tables have been read from Consul. Operators see this text as the reason.</summary>
     public const string NotRead = "Consul has not said yet which server has which users";
 
     /// <summary>Raised when a table or the list of unreachable servers has changed. Handlers must not block.</summary>
@@ -41,14 +41,19 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
 
     public IEnumerable<(string Store, string Server)> SilentServers => Volatile.Read(ref _silences).Keys;
 
-    /// <summary>Returns the counters of this proxy's sessions at a server. With an empty server name, counts users who are not tied to one server.</summary>
+    /// <summary>
+    /// Returns the counters of this proxy's sessions at a server. If the server name is empty, returns the counters for users who are not tied to one server.
+    /// </summary>
     public PlaceUses UsesOf(string store, string server) =>
         _uses.GetOrAdd((store, server), _ => new PlaceUses(() => UseEnded?.Invoke(), () => WasSilent(store, server) && !IsGone(store, server)));
 
     /// <summary>The number of this proxy's logins, sessions and deliveries at all servers.</summary>
     public int Uses => _uses.Values.Sum(uses => uses.Total);
 
-    /// <summary>Returns a function that counts this proxy's sessions for a place (group of users), at all servers of a store.</summary>
+    /// <summary>
+    /// Returns a function that takes the number of a place (group of users). The function counts this proxy's sessions of these users, on all of the store's
+    /// servers together.
+    /// </summary>
     public Func<int, int> SessionsOf(string store)
     {
         PlaceUses[] all = [.. _uses.Where(entry => entry.Key.Store == store).Select(entry => entry.Value)];
@@ -57,7 +62,9 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
 
     /// <summary>Allows or forbids this proxy to serve users of stores with several servers.</summary>
     /// <param name="problem">The reason why this proxy must not serve users of stores with several servers, or null if there is none.</param>
-    /// <param name="isFreeWithoutTable">True if the proxy is allowed to serve the users of stores without a table, despite the problem.</param>
+    /// <param name="isFreeWithoutTable">
+    /// True if the ban applies only to stores that have a table of users and servers. The proxy may then still serve the users of other stores.
+    /// </param>
     public void Allow(string? problem, bool isFreeWithoutTable = false)
     {
         lock (_gate)
@@ -91,7 +98,7 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
         Changed?.Invoke();
     }
 
-    /// <summary>Begins to use a new answer of Consul, which has all keys below <c>mailproxy/places/</c>.</summary>
+    /// <summary>Applies a new answer from Consul. The answer lists all keys below <c>mailproxy/places/</c>.</summary>
     public void Take(IReadOnlyList<KvPair> pairs)
     {
         var silences = new Dictionary<(string Store, string Server), Dictionary<string, string>>();
@@ -134,7 +141,9 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
     /// <summary>Returns true if there was a moment in the last 10 s when this proxy could not log in to the server.</summary>
     public Func<string, string, bool> WasSilent { get; set; } = (_, _) => false;
 
-    /// <summary>Returns true if all sessions and deliveries of this proxy are at the servers to which the table assigns their users. Not thread-safe.</summary>
+    /// <summary>
+    /// Returns true if each session and delivery of this proxy is at the right server: the one that the table names for its user. Not thread-safe.
+    /// </summary>
     public bool IsSettled(string store, PlaceTable table)
     {
         if (!_settled.TryGetValue(store, out var settled) || settled.Table != table)
@@ -168,7 +177,8 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
         return true;
     }
 
-    // Returns true if the table says that the server is dead. A dead server does no more work, so nobody has to wait for the end of its broken sessions.
+    // Returns true if the table says that the server is dead. When a connection breaks, the proxy normally gives the server time to finish its work. A dead
+    // server does no more work, so this wait is not needed.
     private bool IsGone(string store, string server) =>
         Tables.GetValueOrDefault(store)?.Table is { } table && table.IndexOf(server) is not PlaceTable.None and var index
         && table.Servers[index].State == ServerState.Gone;
@@ -220,7 +230,8 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
             Publish(all, RouteChange.OfPlaces(store, next.Table.ChangesSince(known?.Table)));
         }
 
-        // The routes must be published before this line, because this proxy can confirm a table as soon as _tables has it.
+        // The router must get the new table before this line runs. Once the table is in _tables, this proxy may confirm to the other proxies that it uses the
+        // table.
         Volatile.Write(ref _tables, all);
     }
 

@@ -1,8 +1,8 @@
 namespace MailProxy.Routing.Consul.Servers;
 
 /// <summary>
-/// Confirms each new version of the table that assigns users to servers. Before it confirms a table, the proxy saves the table on disk. It also waits until it
-/// has no session at a server other than the one that the table names for the user.
+/// Confirms each new version of the table that assigns users to servers. Before it confirms a table, the proxy saves the table on disk. It also waits until
+/// each of its sessions is at the right server: the one that the table names for the session's user.
 /// </summary>
 internal sealed class PlaceConfirmer(PlaceBook book, PlaceMember member, PlaceFile? file, ConsulKeys keys, TimeProvider time, ILogger logger)
 {

@@ -3,8 +3,9 @@ using MailProxy.Routing.Places;
 namespace MailProxy.Routing.Consul.Servers;
 
 /// <summary>
-/// Changes the tables that assign users to the servers of a store. Every proxy can change a table. The proxy that last wrote the table acts at once. Every
-/// other proxy acts only if nothing happens for at least 2 s. Two proxies that act at the same time do no harm. <see cref="PlaceMachine"/> decides each step.
+/// Changes the tables that assign users to the servers of a store. Every proxy can change a table. When a change is due, the proxy that last wrote the table
+/// makes it at once. The other proxies step in only if the table stays unchanged for at least 2 s. Two proxies that act at the same time do no harm.
+/// <see cref="PlaceMachine"/> decides each step.
 /// </summary>
 internal sealed class PlaceCoordinator(
     IConsulClient consul, ConsulKeys keys, PlaceBook book, Router router, PlaceMember member, FenceCommand fence, ServerOptions options, TimeProvider time,
@@ -16,7 +17,7 @@ internal sealed class PlaceCoordinator(
     // The longest pause between retries of a failed fence command (the operator's program that keeps a dead server from writing).
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
 
-    // The pause after a change that was undone because a proxy did not confirm it.
+    // A change of the table is undone if a proxy does not confirm it in time. This is the pause before the next attempt.
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(15);
 
     // The longest time that one request waits for the proxies' confirmations. A confirmation takes milliseconds if no session has to end first.
@@ -28,9 +29,7 @@ internal sealed class PlaceCoordinator(
     private readonly Dictionary<string, Standing> _standings = new(StringComparer.Ordinal);
     private volatile string? _missing;
 
-    /// <summary>
-    /// For /readyz: the reason why this proxy cannot make sure that each user is on only one server of a store. Null if it can, or if no store needs this.
-    /// </summary>
+    /// <summary>For /readyz: says why this proxy cannot keep each user on one server of a store. Null if there is no such problem.</summary>
     public string? Problem => _missing;
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -65,7 +64,7 @@ internal sealed class PlaceCoordinator(
         }
     }
 
-    // Ignores changes that name users, because only changes of stores and their servers matter here.
+    // Reacts only to changes of stores and their servers. Changes to the routes of single users do not matter here.
     private void OnRoutes(RouteChange change)
     {
         if (change.Users is { Count: 0 })
@@ -167,7 +166,8 @@ internal sealed class PlaceCoordinator(
             Lifted = Done("lift", store.Id),
             Age = time.GetElapsedTime(standing.Since),
 
-            // Places (groups of users) begin to move at most once a second, and only when all earlier moves have ended (see PlaceMachine).
+            // Places (groups of users) move to other servers in batches. A new batch begins at most once a second, and only when all earlier moves have ended
+            // (see PlaceMachine).
             Pace = isCalm || time.GetElapsedTime(standing.BatchSince) < LookEvery ? 0 : options.PlacesPerSecond,
             SessionsOf = book.SessionsOf(store.Id),
         };
@@ -245,7 +245,7 @@ internal sealed class PlaceCoordinator(
                 server.Why.Length > 0 ? $": {server.Why}" : "", step.Table.Epoch);
         }
 
-        // The new table is used at once, before the watch of Consul brings the same table.
+        // Use the new table at once. Do not wait until the watch reads it back from Consul.
         book.Wrote(store, step.Table, index.Value);
     }
 

@@ -2,13 +2,13 @@ namespace MailProxy.Routing.Consul.Servers;
 
 /// <summary>
 /// Manages this proxy's key in <c>mailproxy/members/</c>. The proxy writes the key before it serves users of stores with several servers. When the proxy stops
-/// and has no session or delivery left on these servers, it deletes the key. Consul never deletes this key by itself, because even a proxy that is frozen or
-/// cut off can still have sessions. Users change servers only when every proxy with a key has confirmed the change. If a proxy cannot confirm, an operator must
-/// say that the proxy is switched off.
+/// and has no session or delivery left on these servers, it deletes the key. The key does not expire, because a proxy that is frozen or cut off can still have
+/// sessions on the servers. Users change servers only when every proxy with a key has confirmed the change. If a proxy cannot confirm, an operator must declare
+/// it switched off, with <c>mailproxy proxies forget</c>.
 /// </summary>
 internal sealed class PlaceMember(IConsulClient consul, ConsulKeys keys, string node, TimeProvider time, ILogger logger)
 {
-    // The time that a store's server gets to finish the commands that a crashed proxy sent to it.
+    // After this proxy has crashed, a store's server may still be carrying out its commands. The server gets this long to finish them.
     private static readonly TimeSpan Leftover = TimeSpan.FromSeconds(10);
 
     private Dictionary<string, long> _epochs = new(StringComparer.Ordinal);
@@ -25,7 +25,7 @@ internal sealed class PlaceMember(IConsulClient consul, ConsulKeys keys, string 
     public bool IsMember => Volatile.Read(ref _index) > 0;
 
     /// <summary>
-    /// The time for which this proxy must not confirm anything yet. After a crash, servers may still be working for the proxy's previous process.
+    /// How much longer this proxy must wait before it confirms a table. After a crash, servers may still be working for the proxy's previous process.
     /// </summary>
     public TimeSpan Quiet => _quietFrom is { } from && Leftover - time.GetElapsedTime(from) is var left && left > TimeSpan.Zero ? left : TimeSpan.Zero;
 
@@ -49,8 +49,8 @@ internal sealed class PlaceMember(IConsulClient consul, ConsulKeys keys, string 
     }
 
     /// <summary>
-    /// Begins the waiting time that <see cref="Quiet"/> returns. Call this if Consul does not answer when the proxy starts, but there are saved tables. The
-    /// saved tables show that an earlier process of this proxy has crashed. Servers may still be working for that process.
+    /// Begins the waiting time that <see cref="Quiet"/> returns. Call this if Consul does not answer when the proxy starts, but there are saved tables. A clean
+    /// shutdown deletes the saved tables, so an earlier process of this proxy must have crashed. Servers may still be working for that process.
     /// </summary>
     public void Assume()
     {

@@ -46,7 +46,7 @@ public sealed class ServerAdmin
         return [.. listings.Values];
     }
 
-    /// <summary>Tells the proxies to move all users gradually away from a server, or to send users to the server again.</summary>
+    /// <summary>Drains a server, or ends the draining. While a server is drained, the proxies gradually move all its users to other servers.</summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     /// <exception cref="InvalidOperationException">The store does not keep each user on one server, or has no server with this name.</exception>
     public async Task SetDrainedAsync(string store, string server, bool isDrained, CancellationToken cancellationToken)
@@ -71,7 +71,8 @@ public sealed class ServerAdmin
                 return;
             }
 
-            // The new table keeps the old table's author (By). The author is the proxy that acts on a table first, so the same proxy carries out this change.
+            // The field By names the proxy that last wrote the table. That proxy is the first to act on a change. By is kept here, so that the same proxy
+            // carries out this change.
             var change = new PlaceChange(table, table.By);
             change.Servers[index] = change.Servers[index] with { IsDrained = isDrained };
             if (await KvCas.WriteAsync(_consul, _keys.Table(store), PlaceTableFormat.Write(change.Done()), pair.ModifyIndex, cancellationToken) is not null)
@@ -81,7 +82,7 @@ public sealed class ServerAdmin
         }
     }
 
-    /// <summary>Lists the proxies that must confirm before users change servers. The value is true if the proxy is running.</summary>
+    /// <summary>Lists the proxies that must confirm before users change servers. Each proxy's name maps to true if that proxy is running.</summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     public async Task<IReadOnlyDictionary<string, bool>> MembersAsync(CancellationToken cancellationToken)
     {
@@ -91,7 +92,8 @@ public sealed class ServerAdmin
     }
 
     /// <summary>
-    /// Lets users change servers without the confirmation of a proxy. The proxy must be switched off, and its connections to the servers must have ended.
+    /// Removes a proxy from the list of those that must confirm before users change servers. The proxy must be switched off, and its connections to the servers
+    /// must have ended.
     /// </summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     public Task ForgetAsync(string node, CancellationToken cancellationToken) => _consul.Kv.DeleteAsync(_keys.Member(node), cancellationToken);

@@ -4,9 +4,9 @@ namespace MailProxy.Routing.Consul.Servers;
 public sealed class ServerOptions
 {
     /// <summary>
-    /// Program that prevents a server from writing, for example by revoking the server's NFS export or switching the server off. Its arguments are fence (or
-    /// lift, to let the server write again), the store, the server and a number. It must end with exit code 0 when that is done. If empty, a server that does
-    /// not answer counts as dead.
+    /// Program that prevents a server from writing, for example by revoking the server's NFS export or switching the server off. It gets four arguments: the
+    /// action, the store, the server and a number. The action is fence (stop the server from writing) or lift (let it write again). The program must exit with
+    /// code 0 when the action is done. If this setting is empty, a server that does not answer counts as dead.
     /// </summary>
     public string Fence { get; set; } = "";
 
@@ -16,8 +16,8 @@ public sealed class ServerOptions
     public TimeSpan FenceTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Maximum number of places that move to another server in a second, when a server is drained, added or used again. Places are groups of users, 4096 for
-    /// each store.
+    /// Maximum number of places that move to another server per second. A place is a group of users, and each store has 4096 places. Places move when a server
+    /// is drained, added or used again.
     /// </summary>
     /// <remarks>At 80 places (groups of users) a second, it takes 52 s to empty a server that has all 4,096 places.</remarks>
     [Range(1, 4096)]

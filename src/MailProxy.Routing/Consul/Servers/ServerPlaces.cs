@@ -3,15 +3,15 @@ using MailProxy.Routing.Places;
 namespace MailProxy.Routing.Consul.Servers;
 
 /// <summary>
-/// Keeps each user of a store with several servers on one server at a time, even if the user comes through several proxies. Does nothing while no store has
-/// several servers.
+/// In a store with several servers, keeps each user on one server at a time. This holds even if the user connects through several proxies. Does nothing while
+/// no store has several servers.
 /// </summary>
 internal sealed class ServerPlaces : IAsyncDisposable
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(2);
 
-    // When this proxy stops, it waits until its session count is zero, but not longer than this. After a connection has broken, its session is counted for
-    // another 10 s (PlaceUse.EndLater).
+    // The longest time that a stopping proxy waits for its session count to reach zero. It is above 10 s, because a session whose connection has broken stays
+    // counted for 10 s (PlaceUse.EndLater).
     private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(11);
 
     private readonly CancellationTokenSource _stop = new();
@@ -41,7 +41,8 @@ internal sealed class ServerPlaces : IAsyncDisposable
         new[] { _problem, _confirmer?.Problem, _coordinator?.Problem, _book.Problem }.OfType<string>();
 
     /// <summary>
-    /// Lets this proxy serve users of stores with several servers. Operators' commands do not call this, because they only read which server has which users.
+    /// Lets this proxy serve users of stores with several servers. Operators' commands do not call this. They serve no users, and only read the tables that
+    /// assign users to servers.
     /// </summary>
     /// <param name="savedRoutes">The file with the saved routes, or empty if the routes are not saved.</param>
     /// <param name="uncountedUsersOf">Returns the users whose sessions began when the store had only one server. These sessions are not counted.</param>
@@ -123,7 +124,7 @@ internal sealed class ServerPlaces : IAsyncDisposable
 
     private void OnBook() => _silence!.FollowOthers(_stop.Token);
 
-    // Reads which server has which users. Operators' commands use this method, because they serve no users.
+    // Only reads the tables that assign users to servers, without announcing a proxy in Consul. This is enough for operators' commands, which serve no users.
     private async Task ReadAsync(CancellationToken stop)
     {
         while (true)

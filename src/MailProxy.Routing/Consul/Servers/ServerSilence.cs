@@ -9,8 +9,8 @@ namespace MailProxy.Routing.Consul.Servers;
 internal sealed class ServerSilence(
     IConsulClient consul, ConsulKeys keys, PlaceBook book, Router router, string node, IServerProbe probe, TimeProvider time, ILogger logger)
 {
-    // A server that refuses connections may only be restarting, so it is tested again after this pause. A server that did not answer at all is not tested
-    // again, because the first test was long enough.
+    // A server that refuses connections may just be restarting, so it is tested again after this pause. A server that did not answer at all gets no second
+    // test, because the first test has already waited long enough.
     private static readonly TimeSpan SecondLook = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Quick = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
@@ -87,7 +87,7 @@ internal sealed class ServerSilence(
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // This proxy is stopping. The key need not be deleted, because the keys of stopped proxies do not count.
+            // This proxy is stopping. Its report of an unreachable server can stay in Consul, because reports from stopped proxies are ignored.
         }
         catch (ConsulException exception)
         {

@@ -23,14 +23,16 @@ public sealed record AgentService
 
     public ServiceWeights Weights { get; init => field = value ?? new(); } = new();
 
-    /// <summary>The Raft index at which the service was created, or 0 in answers of the agent.</summary>
+    /// <summary>The Raft index at which the service was created. Always 0 in answers from <c>/v1/agent</c>.</summary>
     public ulong CreateIndex { get; init; }
 
-    /// <summary>The Raft index of the last change, or 0 in answers of the agent.</summary>
+    /// <summary>The Raft index of the last change. Always 0 in answers from <c>/v1/agent</c>.</summary>
     public ulong ModifyIndex { get; init; }
 }
 
-/// <summary>An instance's share of the connections to its service, by the state of its checks.</summary>
+/// <summary>
+/// The weights that decide an instance's share of the service's connections. The state of the instance's checks decides which weight applies.
+/// </summary>
 public sealed record ServiceWeights
 {
     /// <summary>The share while all checks pass. Consul accepts no share below 1.</summary>

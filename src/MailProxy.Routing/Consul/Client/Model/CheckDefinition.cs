@@ -7,11 +7,11 @@ namespace MailProxy.Routing.Consul.Client.Model;
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record CheckDefinition
 {
-    /// <summary>The id of a check that is registered together with its service. If the id is null, the agent uses <c>service:ID</c>.</summary>
+    /// <summary>The check's id, used when the check is registered together with its service. If the id is null, the agent uses <c>service:ID</c>.</summary>
     [JsonPropertyName("CheckID")]
     public string? CheckId { get; init; }
 
-    /// <summary>The id of a check that is registered alone, with <c>/v1/agent/check/register</c>.</summary>
+    /// <summary>The check's id, used when the check is registered alone, with <c>/v1/agent/check/register</c>.</summary>
     [JsonPropertyName("ID")]
     public string? Id { get; init; }
 
@@ -19,7 +19,7 @@ public sealed record CheckDefinition
 
     public string? Notes { get; init; }
 
-    /// <summary>The service of a check that is registered alone, or null if the check belongs to the node.</summary>
+    /// <summary>For a check that is registered alone: the id of the service that it checks. Null if the check belongs to the node.</summary>
     [JsonPropertyName("ServiceID")]
     public string? ServiceId { get; init; }
 
@@ -41,7 +41,7 @@ public sealed record CheckDefinition
     /// <summary>The time limit for one run of the check. If the limit is null, Consul uses 10 s.</summary>
     public string? Timeout { get; init; }
 
-    /// <summary>True if the agent accepts any certificate of an HTTPS URL.</summary>
+    /// <summary>True if the agent does not verify the server's certificate when it requests an HTTPS URL.</summary>
     [JsonPropertyName("TLSSkipVerify"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool TlsSkipVerify { get; init; }
 

@@ -6,7 +6,7 @@ public sealed record KvPair
     /// <summary>The whole key, without percent-encoding and without a leading slash.</summary>
     public required string Key { get; init; }
 
-    /// <summary>The value, which JSON transfers as base64. For an empty value Consul sends <c>null</c>.</summary>
+    /// <summary>The value. In JSON it is encoded as base64. For an empty value Consul sends <c>null</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public byte[]? Value { get; init; }
 
