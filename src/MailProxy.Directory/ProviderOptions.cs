@@ -13,8 +13,8 @@ public class ProviderOptions
     public virtual string Provider { get; set; } = "file";
 
     /// <summary>
-    /// Characters that separate a user from a detail in an address, like Postfix's recipient_delimiter: with +, bob+shop@example.org is bob@example.org. If
-    /// empty, addresses have no details. If not set, a provider in a chain uses Directory:RecipientDelimiter, and any other provider uses +.
+    /// Characters that begin a subaddress, like Postfix's recipient_delimiter. With +, mail for bob+shop@example.org goes to bob@example.org. An empty value
+    /// turns subaddresses off. If the setting is missing, a provider in a chain uses Directory:RecipientDelimiter, and any other provider uses +.
     /// </summary>
     public string? RecipientDelimiter { get; set; }
 

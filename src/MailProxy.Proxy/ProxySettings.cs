@@ -28,7 +28,9 @@ public sealed record ProxySettings(
     /// <summary>What the proxy needs to connect to smarthosts: the trusted CAs and its own account. Smarthosts take mail for other domains.</summary>
     public RelayAccess RelayAccess { get; init; } = RelayAccess.None;
 
-    /// <summary>The text between the user and the master user in a <see cref="MasterName"/>, or empty if such names are not allowed.</summary>
+    /// <summary>
+    /// The separator in a <see cref="MasterName"/>, such as the <c>*</c> in <c>alice@example.org*admin</c>. Empty if such names are not allowed.
+    /// </summary>
     public string MasterSeparator { get; init; } = "";
 
     /// <summary>

@@ -13,8 +13,8 @@ internal static class RawHello
     public const ushort ForRsa = 0xC02F;
 
     /// <summary>
-    /// Builds a record with a ClientHello. It has the version, a random value, one cipher suite, the server names (RFC 6066 3), and P-256 with its signatures.
-    /// It has no session id and no compression.
+    /// Builds a record with a ClientHello. The ClientHello has the version, a random value, one cipher suite and the server names (RFC 6066 3). It offers the
+    /// curve P-256 and two signature algorithms. It has no session id and no compression.
     /// </summary>
     public static byte[] Of(ushort version, ushort cipher, params string[] names)
     {

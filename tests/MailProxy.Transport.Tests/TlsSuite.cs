@@ -212,7 +212,7 @@ public abstract class TlsSuite(Func<TimeProvider, IMailTransport> create) : Tran
     [Fact]
     public async Task A_session_of_a_lenient_listener_opens_no_strict_one()
     {
-        // CVE-2025-23419: the same certificate and name, but this listener requires a client certificate.
+        // CVE-2025-23419: two listeners have the same certificate and host name, but only the strict one requires a client certificate.
         var lenient = Authority.ServerSettings();
         var strict = lenient with { ClientAuthorities = Authority.Authorities, RequireClientCertificate = true };
         var without = Authority.ClientSettings();

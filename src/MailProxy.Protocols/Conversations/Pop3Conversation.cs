@@ -53,7 +53,8 @@ public struct Pop3Conversation : IConversation, IConversationSteps
 
     public int FromClient(ReadOnlySpan<byte> octets)
     {
-        // The client has sent a whole command and waits for an answer. The store cannot answer, because the proxy does not pass on the end of the command.
+        // The client has sent a whole command and waits for an answer. The proxy is ending the session and holds back the end of this command, so the store
+        // will not answer.
         if (_state.Has(ConversationFlags.IsEnding) && octets.Contains((byte)'\n'))
         {
             _state.Flags |= ConversationFlags.IsAsked;

@@ -31,7 +31,7 @@ public enum MilterVerb : byte
     /// <summary>Changes or deletes a header field.</summary>
     ChangeHeader = (byte)'m',
 
-    /// <summary>The protocol options that the milter has chosen. The MTA has offered them before.</summary>
+    /// <summary>The protocol options that the milter has chosen from the MTA's offer.</summary>
     Negotiate = (byte)'O',
 
     /// <summary>The milter is still working, so the MTA should wait longer.</summary>

@@ -10,8 +10,8 @@ namespace MailProxy.Protocols.Referrals;
 /// </code>
 /// </summary>
 /// <param name="User">
-/// The user's name on the server that has the mailbox. Empty if that server uses the same name as the refused login. Only ManageSieve referrals can leave out
-/// the name.
+/// The user's name on the server that has the mailbox. Empty if the name is the same as in the refused login. Only ManageSieve referrals can leave out the
+/// name.
 /// </param>
 /// <param name="Host">Host name or IP address, without brackets.</param>
 /// <param name="Port">The port; null if the store names none.</param>

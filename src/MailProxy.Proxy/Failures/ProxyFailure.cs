@@ -82,7 +82,7 @@ public enum ProxyFailure
 
     EndedByOperator,
 
-    /// <summary>The client broke the protocol, e.g. with HTTP on a mail port or with commands sent before the TLS handshake.</summary>
+    /// <summary>The client broke the protocol. For example, it spoke HTTP on a mail port, or sent commands when the TLS handshake was due.</summary>
     ClientProtocolError,
 
     ClientTlsFailed,

@@ -231,7 +231,7 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
         }
     }
 
-    // Returns true if this response ends the command. The tagged answer, BYE and an invalid response do so. The verdict is null if the response is invalid.
+    // Returns true if this response ends the command: it is the tagged answer, it is BYE, or it is invalid. The verdict is null if the response is invalid.
     private static bool TryTakeVerdict(WireRead<ImapStoreResponse> read, string tag, out ImapResponse? verdict, out ImapCapabilities? capabilities)
     {
         verdict = read.Status == WireStatus.Done ? read.Value!.Response : null;

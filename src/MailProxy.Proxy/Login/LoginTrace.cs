@@ -23,8 +23,8 @@ internal sealed class LoginTrace
     private LoginTrace(TimeProvider time, Activity login) => (_time, _login) = (time, login);
 
     /// <summary>
-    /// The value of the W3C header <c>traceparent</c>. The user directory adds it to its requests to other services during this login. Null after the directory
-    /// has answered.
+    /// The value of the W3C header <c>traceparent</c>. The user directory sends this header when it calls other services for this login. Null after the
+    /// directory has answered.
     /// </summary>
     public string? TraceParent => _directory?.Id;
 

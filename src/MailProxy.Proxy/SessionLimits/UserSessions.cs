@@ -2,8 +2,8 @@ namespace MailProxy.Proxy.SessionLimits;
 
 /// <summary>
 /// Limits the number of sessions of each user. One limit is for all of the user's sessions, and one for those from the same client network. A session counts
-/// from authentication to its end. The limits always apply to the sessions on this node. The nodes may also share a counter. While that counter answers, the
-/// limits apply to all nodes together.
+/// from authentication to its end. Each node always checks the limits against its own sessions. If the nodes share a counter and can reach it, the limits also
+/// apply to the total of all nodes.
 /// </summary>
 internal sealed class UserSessions(LimitOptions limits, ISharedSessions? shared)
 {

@@ -1,7 +1,7 @@
 namespace MailProxy.Proxy.SessionList;
 
 /// <param name="Live">The session at its store, or null before login and for sessions that deliver mail.</param>
-/// <param name="Deadline">The deadline of the session, or null when the session is logged in at a store.</param>
+/// <param name="Deadline">The deadline of the session. Null once the user has been logged in at a store.</param>
 internal readonly record struct SessionEntry(SessionContext Context, LiveSession? Live, SessionDeadline? Deadline)
 {
     public bool IsEnding => Live?.IsAsked ?? Deadline!.Cause > DeadlineCause.PhaseLimit;

@@ -4,7 +4,8 @@ namespace MailProxy.Store.Moves;
 
 /// <summary>
 /// Moves users to and from this store. A move changes the user's state in the engine, ends the user's sessions, and copies (pulls) the user's mail from another
-/// store. Every step has the id of its move. A refused step throws <see cref="StoreFaultException"/> of kind MoveConflict, with a sentence for the operator.
+/// store. The caller passes the move's id with every step. A refused step throws <see cref="StoreFaultException"/> of kind MoveConflict, with a sentence for
+/// the operator.
 /// </summary>
 /// <param name="engine">Stores the mail. The caller must dispose the engine.</param>
 /// <param name="newClient">Makes the HTTP client for one pull, with the current certificate of this store.</param>
@@ -171,7 +172,7 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
         return job.Progress;
     }
 
-    /// <summary>Stops copying mail, and ends the requests that wait for it. Mail that has already arrived is kept.</summary>
+    /// <summary>Stops copying mail, and ends the requests that are waiting for a copy to finish. Mail that has already arrived is kept.</summary>
     public async Task StopAsync()
     {
         await (_timer?.DisposeAsync() ?? ValueTask.CompletedTask);

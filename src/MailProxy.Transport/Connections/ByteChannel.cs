@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Connections;
 
 /// <summary>
-/// The stream of a connection's octets, below TLS. The stream never reads ahead, because it could otherwise take the ClientHello after STARTTLS for clear text.
-/// A read into an empty buffer waits for data without using memory.
+/// The stream of a connection's octets, below TLS. The stream never reads ahead. Otherwise, after STARTTLS, it could read the ClientHello as if it were clear
+/// text. A read into an empty buffer waits for data without using memory.
 /// </summary>
 /// <remarks>
 /// Operations throw <see cref="Microsoft.AspNetCore.Connections.ConnectionResetException"/> if the peer broke the connection. After <see cref="Abort"/> or

@@ -23,8 +23,8 @@ internal sealed class ConnectionPipes : IDuplexPipe
     public PipeWriter Output { get; }
 
     /// <summary>
-    /// Returns all octets that were received but not consumed. Release the octets with <c>Input.AdvanceTo</c>. <c>Input.TryRead</c> alone would leave out
-    /// octets that were already examined. The examined octets may include text that an attacker sent right after STARTTLS.
+    /// Returns all octets that were received but not consumed. Release the octets with <c>Input.AdvanceTo</c>. <c>Input.TryRead</c> alone would miss octets
+    /// that a reader has examined but not consumed. An attacker may have sent such octets right after STARTTLS.
     /// </summary>
     public bool TryTakeReadAhead(out ReadResult result)
     {

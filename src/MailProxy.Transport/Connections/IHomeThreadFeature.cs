@@ -2,8 +2,7 @@ namespace MailProxy.Transport.Connections;
 
 /// <summary>
 /// A feature of connections that belong to a single thread. All reads and writes of such a connection complete on its thread. After awaiting the user directory
-/// or DNS, a session can use this feature to return to the thread. The session does not have to return: a connection works from any thread, but is faster on
-/// its own.
+/// or DNS, a session can use this feature to return to the thread. Returning is optional: a connection works from any thread, but is faster on its own thread.
 /// </summary>
 public interface IHomeThreadFeature
 {

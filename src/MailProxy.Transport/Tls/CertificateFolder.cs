@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Tls;
 
 /// <summary>
-/// Reads the certificates in a folder. If a file becomes invalid, its last valid certificate stays in use, and the other files are not affected. The folder may
-/// have thousands of files, so only changed ones are loaded again.
+/// Reads the certificates in a folder. If a file becomes invalid, the certificate that was last loaded from it stays in use. The other files are not affected.
+/// The folder may have thousands of files, so only changed files are loaded again.
 /// </summary>
 internal sealed class CertificateFolder
 {

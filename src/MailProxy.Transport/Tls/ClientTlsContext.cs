@@ -1,6 +1,6 @@
 namespace MailProxy.Transport.Tls;
 
-/// <summary>SslStream's options for <see cref="TlsClientSettings"/>. The options live as long as the settings.</summary>
+/// <summary>SslStream's options for <see cref="TlsClientSettings"/>. The options stay in memory as long as that settings object does.</summary>
 internal sealed class ClientTlsContext
 {
     private static readonly ConditionalWeakTable<TlsClientSettings, ClientTlsContext> Known = [];

@@ -1,8 +1,8 @@
 namespace MailProxy.Commands;
 
 /// <summary>
-/// <c>mailproxy stores</c>: lists the stores from Consul or from a static configuration. Shows how many sessions each store has, and the addresses to which
-/// proxies cannot connect. The exit code is 1 if a proxy did not answer.
+/// <c>mailproxy stores</c>: lists the stores from Consul or from a static configuration. Shows how many sessions each store has, and which of its addresses the
+/// proxies cannot reach. The exit code is 1 if a proxy did not answer.
 /// </summary>
 internal static class StoresCommand
 {

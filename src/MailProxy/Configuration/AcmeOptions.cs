@@ -39,7 +39,7 @@ public sealed class AcmeOptions
     /// <summary>Folder for this proxy's encrypted copy of the certificate. With the copy, the proxy can start while Consul is down.</summary>
     public string Folder { get; set; } = "/var/lib/mailproxy/acme";
 
-    /// <summary>PEM file with the CA of the ACME server's own certificate. Empty: the system's CAs.</summary>
+    /// <summary>PEM file with the CA that signed the ACME server's HTTPS certificate. Empty: the system's CAs.</summary>
     public string Authorities { get; set; } = "";
 
     internal bool IsOn => Server.Length > 0;

@@ -25,7 +25,7 @@ public sealed class UnreadLogTests : IDisposable
         var port = HeldPort.Take();
         using var node = await StartAsync(store.Port, port, "exec \"$@\"");
 
-        // A pipe holds 64 kB. That is about 250 sessions at the default log level, and far fewer at Debug.
+        // A pipe holds 64 kB. The log lines of about 250 sessions fill it at the default log level. At Debug, far fewer sessions fill it.
         for (var login = 0; login < 300; login++)
         {
             Assert.StartsWith("a OK", await LogInAsync(port), StringComparison.Ordinal);
@@ -65,7 +65,7 @@ public sealed class UnreadLogTests : IDisposable
         Assert.Contains("Proxy small stops", node.Output, StringComparison.Ordinal);
     }
 
-    // Standard output is a pipe to this test, which never reads it, unless the command redirects it.
+    // Unless the command redirects standard output, the output goes into a pipe that this test never reads.
     private async Task<Process> StartAsync(int storePort, int port, string command)
     {
         var configuration = await SmallProxy.ConfigureAsync(_folder, "auto", storePort);

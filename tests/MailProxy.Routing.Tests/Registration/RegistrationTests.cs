@@ -50,8 +50,8 @@ public sealed class RegistrationTests : IDisposable
             Assert.Equal(TimeSpan.FromSeconds(3), await _ownTime.PassPauseAsync());
         }
 
-        // The store's reporting loop pauses only after Consul has answered its report, so wait for that pause. Do not end the pause, or another report would be
-        // in flight.
+        // Wait until the store's reporting loop pauses, which shows that Consul has answered the report. Do not end the pause, or the loop would send another
+        // report.
         await _ownTime.SeePauseAsync();
         Assert.Equal("passing", Status((await HealthAsync(reader))!));
 

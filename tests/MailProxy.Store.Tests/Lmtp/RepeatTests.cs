@@ -10,8 +10,8 @@ using Xunit;
 namespace MailProxy.Store.Tests.Lmtp;
 
 /// <summary>
-/// If a sender repeats a message because another recipient's store refused it, the message is stored only once. Identical messages that are not such repeats
-/// are all stored.
+/// A sender may send a message again because the store of one recipient refused it. Recipients who already have the message get no second copy. In all other
+/// cases, identical messages are all stored.
 /// </summary>
 public sealed class RepeatTests : IAsyncLifetime
 {

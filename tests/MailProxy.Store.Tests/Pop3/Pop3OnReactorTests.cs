@@ -62,7 +62,7 @@ public sealed class Pop3OnReactorTests
         return client;
     }
 
-    /// <summary>Records the calls that may block on the disk, if a reactor thread makes them. All such methods take a CancellationToken.</summary>
+    /// <summary>Records when a reactor thread calls a method that could wait for the disk. All such methods take a CancellationToken.</summary>
     public class Watched : DispatchProxy
     {
         private object _inner = null!;

@@ -100,7 +100,7 @@ public sealed class HttpUserDirectory : IDirectoryProvider
 
     public ValueTask DisposeAsync() => _services.DisposeAsync();
 
-    // Finds a user without checking the password. This uses the lookup of a mail recipient, because that is the only auth_http request that needs no password.
+    // Finds a user without checking the password. The user is looked up as a mail recipient, because every other auth_http request needs a password.
     private async ValueTask<AuthenticationResult> AnswerVouchedAsync(AuthenticationRequest request, CancellationToken cancellationToken)
     {
         var found = await LookUpAsync(request.AuthenticationId, cancellationToken);
@@ -129,8 +129,8 @@ public sealed class HttpUserDirectory : IDirectoryProvider
         }
     }
 
-    // If the address is an alias, the service returns the users behind the alias. If the service names a store, the address counts as local. Its domain then
-    // need not be among the configured domains.
+    // If the address is an alias, the service returns the users behind the alias. If the service names a store, the address counts as local, even if it is
+    // outside the configured domains.
     private LookupResult Found(HttpAnswer.Accepted accepted, string address, string url)
     {
         var names = accepted is { User: { } said, Home: null, Address: null }

@@ -7,8 +7,8 @@ namespace MailProxy.Routing.Consul.Membership;
 internal sealed class ConsulLease : IAsyncDisposable
 {
     /// <summary>
-    /// How long to wait for the lock of an operator's command that has crashed. The lock ends with that command's Consul session, at the latest after twice the
-    /// session's TTL.
+    /// How long to wait for a lock that a crashed command still holds. Consul releases the lock when that command's session expires, which takes at most twice
+    /// the session's TTL.
     /// </summary>
     public static readonly TimeSpan TakeOverPatience = TimeSpan.FromSeconds(35);
 

@@ -25,7 +25,7 @@ internal class MessageDraft(StoreFolders folders, IMessageAnalyzer analyzer, lon
     /// <summary>The content of a message that is in memory. Do not use it after the draft was disposed.</summary>
     public ReadOnlySpan<byte> Content => _buffer.AsSpan(0, _buffered);
 
-    /// <summary>The number that the draft's first link must get, or null if no number is reserved.</summary>
+    /// <summary>The number that is reserved for the first link to this message's content, or null if no number is reserved.</summary>
     public virtual ulong? ReservedLink => null;
 
     protected StoreFolders Folders => folders;
@@ -33,7 +33,7 @@ internal class MessageDraft(StoreFolders folders, IMessageAnalyzer analyzer, lon
     /// <summary>The file in tmp, or null if the message is in memory.</summary>
     protected (SafeFileHandle File, string Path)? Spilled { get; private set; }
 
-    /// <summary>The first failure. All later calls fail as well.</summary>
+    /// <summary>The first error that occurred in this draft, or null. After an error, all later calls fail as well.</summary>
     protected StoreFaultException? Fault { get; set; }
 
     public virtual bool WaitsForDisk(int octets) => Spilled is not null || _buffered + octets > memoryOctets;

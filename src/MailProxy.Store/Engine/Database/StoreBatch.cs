@@ -2,7 +2,7 @@ namespace MailProxy.Store.Engine.Database;
 
 /// <summary>
 /// Database writes that take effect together or not at all. Each write is: table (1 octet), length of the key (2), length of the value (4; -1 deletes the
-/// row), key, value. The heap's segments and the stream to a standby contain batches in this form.
+/// row), key, value. Batches are stored in this form in the heap's segments, and are sent in this form to a standby store.
 /// </summary>
 internal sealed class StoreBatch : IDisposable
 {

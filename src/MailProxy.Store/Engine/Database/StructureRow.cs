@@ -6,7 +6,7 @@ namespace MailProxy.Store.Engine.Database;
 /// </summary>
 internal static class StructureRow
 {
-    // Increase this number when the code writes the structure of a message differently. Version 1 of the format has no number.
+    // The format's version. Increase it when you change how a message's structure is written. Values in version 1 of the format contain no version number.
     private static ReadOnlySpan<byte> Version => " 2)"u8;
 
     public static byte[] Write(MessageStructure structure)

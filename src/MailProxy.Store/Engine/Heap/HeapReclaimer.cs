@@ -12,7 +12,7 @@ internal sealed class HeapReclaimer : IDisposable
     // Outside the configured quiet hours, a segment is compacted only if more than this percentage of it is deleted mail, so that there is little to copy.
     private const int BusyPercent = 90;
 
-    // One change moves about this many octets, so that the other changes in the same commit group do not wait long.
+    // Compaction copies about this many octets at a time, so that other writes in the same commit do not wait long.
     private const int OctetsPerChange = 512 * 1024;
 
     private const int RowsPerScan = 10_000;
@@ -134,8 +134,8 @@ internal sealed class HeapReclaimer : IDisposable
 
     private void WriteCheckpoint(CancellationToken stop)
     {
-        // A new segment is started, so that the checkpoint covers all earlier segments completely. Later batches may change rows during the scan. This is
-        // harmless, because a replay applies these batches again.
+        // A new segment is started, so that the checkpoint covers all earlier segments completely. Rows may change while they are copied into the checkpoint.
+        // This is harmless, because recovery replays the later segments, which contain these changes.
         TryEndSegment();
         var first = _heap.LastSegment;
         SyncIndex();

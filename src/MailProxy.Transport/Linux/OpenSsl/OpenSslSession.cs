@@ -84,7 +84,7 @@ internal sealed unsafe class OpenSslSession : IDisposable
         }
     }
 
-    /// <summary>Encrypts and sends octets. The result may be smaller than the number of octets given, but at least one octet is sent.</summary>
+    /// <summary>Encrypts and sends octets. On success, returns the number of octets sent: at least one, but possibly not all.</summary>
     public int Write(ReadOnlySpan<byte> octets)
     {
         ERR_clear_error();

@@ -2,7 +2,7 @@ using static MailProxy.Transport.Linux.OpenSsl.LibSsl;
 
 namespace MailProxy.Transport.Linux.OpenSsl;
 
-/// <summary>OpenSSL's callbacks for TLS servers during a handshake, which run on the thread that uses the session.</summary>
+/// <summary>The callbacks that OpenSSL calls during a server's TLS handshake. They run on the thread that uses the session.</summary>
 internal static unsafe class ServerCallbacks
 {
     /// <summary>Registers the callbacks for a context. The callbacks find the <see cref="OpenSslServerContext"/> by its number.</summary>
@@ -36,8 +36,8 @@ internal static unsafe class ServerCallbacks
         }
     }
 
-    // Selects the certificate. The client's ticket must be checked in the context of the requested host name. So the context is selected here, and not in the
-    // callback for server_name, which OpenSSL calls after the ticket check.
+    // Selects the certificate. The client's ticket must be checked with the SSL context that belongs to the requested host name. This callback therefore
+    // selects the context. The callback for server_name would be too late, because OpenSSL calls it after the ticket check.
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int OnClientHello(nint session, int* alert, nint target)
     {

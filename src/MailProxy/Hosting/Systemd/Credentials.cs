@@ -1,6 +1,6 @@
 namespace MailProxy.Hosting.Systemd;
 
-/// <summary>Files that systemd has copied for this service (LoadCredential= in systemd.exec(5)). The original files need to be readable only by root.</summary>
+/// <summary>Files that systemd has copied for this service (LoadCredential= in systemd.exec(5)). It is enough if root can read the original files.</summary>
 internal static class Credentials
 {
     /// <summary>

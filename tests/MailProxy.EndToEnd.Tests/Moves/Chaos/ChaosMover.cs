@@ -4,8 +4,8 @@ using MailProxy.Moves;
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 
 /// <summary>
-/// Simulates an operator who moves one user after another. Some of the operator's commands are interrupted or killed. Some resume unfinished moves. Others race
-/// with another operator's command for the same user.
+/// Simulates an operator who moves one user after another. Some of the operator's commands are interrupted or killed. Some commands resume unfinished moves.
+/// Others race with another operator's command for the same user.
 /// </summary>
 internal sealed class ChaosMover(ChaosOperator operators, IReadOnlyList<ChaosUser> users, ChaosDice dice, ChaosJournal journal)
 {
