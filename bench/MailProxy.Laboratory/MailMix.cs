@@ -4,9 +4,9 @@ using System.Text;
 namespace MailProxy.Laboratory;
 
 /// <summary>
-/// Generates messages with the sizes and recipient counts of a consumer ISP (based on SPECmail2001). The following figures are only assumptions. A message of
-/// 100 KB or more is an attachment in base64. Half of the attachments cannot be compressed, and a fifth were already sent in another message. A tenth of all
-/// messages have the body of an earlier message.
+/// Generates messages with the sizes and recipient counts of a consumer ISP (based on SPECmail2001). The content of the messages is based only on assumptions.
+/// A message of 100 KB or more has an attachment in base64. Half of the attachments cannot be compressed, and a fifth were already sent in another message. A
+/// tenth of all messages have the body of an earlier message.
 /// </summary>
 internal sealed class MailMix(int seed)
 {

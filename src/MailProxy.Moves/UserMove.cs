@@ -62,7 +62,7 @@ internal sealed class UserMove(MoveContext context, MoveReport report)
         return result.Outcome == MoveOutcome.Moved ? 0 : 1;
     }
 
-    // A move within one store copies nothing, so only the wait for the proxies is reported.
+    // A move to another server of the same store copies no mail. The only step that is reported is the wait for the proxies' confirmations.
     private Action<MoveProgress> ProgressOf(MoveRequest request) => request.Settings.Server is null
         ? report.Report
         : progress =>

@@ -11,7 +11,7 @@ public interface IReadinessCheck
     /// <summary>The reason why the node is not ready, for <c>/readyz?verbose</c>; null if the condition holds.</summary>
     string? Unreadiness { get; }
 
-    /// <summary>A note for the operator although the check succeeds, for example that the node uses old data; null if there is no note.</summary>
+    /// <summary>A note for the operator, for example that the node uses old data; null if there is none. A note does not make the check fail.</summary>
     string? Detail => null;
 
     /// <summary>True if <see cref="Detail"/> is a problem that the operator has to correct.</summary>

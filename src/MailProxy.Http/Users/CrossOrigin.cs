@@ -21,8 +21,8 @@ internal sealed class CrossOrigin(IReadOnlyCollection<string> origins)
     public bool Allows(string origin) => _origins.Contains(origin);
 
     /// <summary>
-    /// Handles CORS for a request. If the request's origin is allowed, its response will get the CORS headers. If such a request is a preflight (OPTIONS), this
-    /// method answers it and returns true. In all other cases it returns false.
+    /// Handles CORS for a request. If the request's origin is allowed, its response will get the CORS headers. A preflight (OPTIONS) from an allowed origin is
+    /// answered here, and the result is true. For every other request, the result is false.
     /// </summary>
     public bool Answer(HttpContext context)
     {

@@ -47,8 +47,8 @@ internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulL
             return;
         }
 
-        // If somebody else has changed the user's pin (per-user route), the move stops, except at its last step. At the last step the new store already serves
-        // the user, so the pin must name that store.
+        // If somebody else has changed the user's pin (per-user route), the move stops. The last step is an exception: the new store already serves the user,
+        // so the move continues and sets the pin to that store.
         if (next.Step != MoveStep.Finishing && pin.Pin?.Move != Move.Id)
         {
             throw new MoveException(

@@ -1,8 +1,8 @@
 namespace MailProxy.Routing.Consul;
 
 /// <summary>
-/// Checks that a proxy or store uses the datacenter of its own Consul agent. A proxy or store could read from another datacenter, but its registration and its
-/// Consul session would not appear there.
+/// Checks that a proxy or store uses the datacenter of its own Consul agent. Reading from another datacenter would work, but the node's registration and Consul
+/// session would not appear in that datacenter.
 /// </summary>
 public static class ConsulDatacenter
 {

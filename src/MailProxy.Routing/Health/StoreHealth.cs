@@ -15,7 +15,7 @@ public sealed class StoreHealth
     /// <summary>True if logins need not wait, because the store has not been down lately.</summary>
     public bool IsCalm => !_isBack && _ramp is null;
 
-    /// <summary>The number of logins that wait to begin after an outage.</summary>
+    /// <summary>The number of logins that are waiting for their turn, because logins are limited after an outage.</summary>
     public int Waiting
     {
         get

@@ -7,7 +7,7 @@ namespace MailProxy.Routing.Places;
 internal static class PlaceSettlement
 {
     /// <param name="server">The server to check. Empty for users who are not tied to one server.</param>
-    /// <param name="uses">Returns the number of this proxy's sessions and deliveries at the server for a place (group of users).</param>
+    /// <param name="uses">Takes a place (a group of users). Returns how many sessions and deliveries this proxy has at the server for these users.</param>
     /// <param name="isSilent">True if this proxy cannot log in to the server.</param>
     public static bool IsSettled(PlaceTable table, string server, Func<int, int> uses, bool isSilent)
     {
@@ -15,7 +15,7 @@ internal static class PlaceSettlement
         var state = index == PlaceTable.None ? ServerState.Up : table.Servers[index].State;
 
         // Sessions on a dead server do not matter, because the server does no more work for them. A server in the state Leaving counts as dead if it does not
-        // answer this proxy. The exception is a server that is to be fenced (kept from writing): it may only be frozen, and could still finish its work.
+        // answer this proxy. The exception is a server that is to be fenced (kept from writing): it might just be frozen, and could still finish its work.
         if ((server.Length > 0 && index == PlaceTable.None) || state == ServerState.Gone
             || (state == ServerState.Leaving && table.Servers[index].Fence == 0 && isSilent))
         {

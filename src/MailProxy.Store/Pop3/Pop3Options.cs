@@ -10,8 +10,8 @@ public sealed class Pop3Options
     public TimeSpan LoginDelay { get; set; }
 
     /// <summary>
-    /// What happens if a user logs in again before LoginDelay has passed. refuse: the login gets an error. stale: the login sees the same messages as the last
-    /// login, and the mailbox is not read.
+    /// What happens if a user logs in again before LoginDelay has passed. refuse: the login gets an error. stale: the user sees the same messages as at the
+    /// previous login, and the store does not read the mailbox again.
     /// </summary>
     public EarlyLogin EarlyLogin { get; set; }
 

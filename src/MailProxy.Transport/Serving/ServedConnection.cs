@@ -15,8 +15,8 @@ public sealed class ServedConnection : IThreadPoolWorkItem
     public ConnectionContext Connection { get; }
 
     /// <summary>
-    /// The client's endpoint, which decides the network for which this connection is counted. The connection's address may change later. This stored value
-    /// makes sure that the same network's counter is decremented at the end.
+    /// The client's endpoint. The connection counts against the limit of this endpoint's network. The endpoint is stored here because the connection's address
+    /// may change, and the same network's counter must be decremented at the end.
     /// </summary>
     internal EndPoint? Client { get; set; }
 
@@ -29,7 +29,7 @@ public sealed class ServedConnection : IThreadPoolWorkItem
     /// Tells the server that the peer is a proxy for this client, so that the connection counts against the limit of the client's network. Returns false if the
     /// client's network has reached its limit. In that case, the connection must not be served.
     /// </summary>
-    /// <param name="client">The client's IP endpoint. An endpoint without an IP address counts only in the total.</param>
+    /// <param name="client">The client's IP endpoint. Without an IP address, the connection counts only against the limit for all connections.</param>
     public bool TrySpeakFor(EndPoint? client) => _server.TryCount(this, client);
 
     /// <summary>

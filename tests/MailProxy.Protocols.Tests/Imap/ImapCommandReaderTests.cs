@@ -114,7 +114,7 @@ public sealed class ImapCommandReaderTests
     [InlineData(24, ImapReadStatus.TooLong)]
     public void Commands_have_a_total_limit(int last, ImapReadStatus expected)
     {
-        // The command has two lines of 8 and 7 octets, each followed by a literal of 20. Its final line has last + 2 octets. The limit is 80.
+        // The command's parts, in octets: a line (8), a literal (20), a line (7), a literal (20), and the final line (last + 2). The limit for the total is 80.
         var input = "a {20}\r\n" + new string('y', 20) + "{20+}\r\n" + new string('y', 20) + new string('x', last) + "\r\n";
         Assert.Equal(80 + last - 23, input.Length);
         AssertStatus(expected, input);

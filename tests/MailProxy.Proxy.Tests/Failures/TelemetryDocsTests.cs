@@ -62,7 +62,7 @@ public sealed class TelemetryDocsTests
         using var health = new StoreHealthMonitor(new StoreHealthOptions(), NullLogger.Instance, TimeProvider.System, new Random(1));
         using var transport = LinuxSupport.Problem is null ? new LinuxTransport(reactors: 1) : null;
 
-        // These metrics are normally created only when the first milter or the first TLS handshake is used.
+        // These metrics are normally created only when a milter is first used, or at the first TLS handshake.
         RuntimeHelpers.RunClassConstructor(typeof(MailProxy.Proxy.Milter.MilterMetrics).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(ServerTls).Assembly.GetType("MailProxy.Transport.Tls.TlsMetrics", throwOnError: true)!.TypeHandle);
         Instrument[] instruments;

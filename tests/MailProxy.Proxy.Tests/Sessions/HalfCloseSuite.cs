@@ -97,7 +97,7 @@ public abstract class HalfCloseSuite(RigTransport on)
         await client.ExpectUntilAsync("354 *");
         await client.ExpectAsync(answer);
 
-        // The proxy waits a second to see whether the client is still there. If the client had given up, the proxy would have to expect the same message again.
+        // The proxy waits a second to see whether the client is still there. A client that is gone may have missed the reply, and may send the message again.
         var goodbye = client.ExpectAsync("221 *");
         for (; !goodbye.IsCompleted; await Task.WhenAny(goodbye, Beat.WaitAsync(20)))
         {

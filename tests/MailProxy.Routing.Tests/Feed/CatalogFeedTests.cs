@@ -177,7 +177,7 @@ public sealed class CatalogFeedTests
         Assert.Equal(StoreState.Online, rig.Router.View.Stores["s2"].State);
         Assert.True(rig.Router.View.Stores["s2"].Candidates[0].MayDial(StoreService.Imap));
 
-        // Nothing changes in Consul. The next query notices that the vanished store has been kept long enough.
+        // Nothing changes in Consul. But s2 has now been unlisted for an hour, so the next query removes it.
         rig.Time.Advance(TimeSpan.FromSeconds(1));
         await rig.Catalog.ReadAsync(default, CancellationToken.None);
         Assert.Equal(["s1"], rig.Router.View.Stores.Keys);

@@ -17,7 +17,7 @@ public enum ModelRule
     /// <summary>An unresponsive server loses its users only after the fence command has cut it off from the storage.</summary>
     Fenced,
 
-    /// <summary>A server comes back only when every member proxy knows that its users are elsewhere.</summary>
+    /// <summary>A server comes back into use only when every member proxy knows that the server's users are now on other servers.</summary>
     Taken,
 
     /// <summary>Every write is a compare-and-set on the index of the table that was read.</summary>
@@ -29,7 +29,7 @@ public enum ModelRule
     /// <summary>The table is on disk before it is confirmed.</summary>
     Disk,
 
-    /// <summary>Changes need a proxy's confirmation as long as it is a member: until it has finished its sessions and left the cluster.</summary>
+    /// <summary>A proxy stays a member until it has finished its sessions and left the cluster. Until then, every change needs its confirmation.</summary>
     Member,
 
     /// <summary>Sessions that ran on a server before it was fenced do not continue after the fence is lifted.</summary>

@@ -9,7 +9,7 @@ namespace MailProxy.Routing.Tests.Servers;
 
 public sealed class ServerSilenceTests
 {
-    // A process that was frozen for nine of the last ten seconds has had only one second to finish its work.
+    // A server that was frozen may still have old commands to finish. It gets ten seconds for them, counted from the time when it answers again.
     [Fact]
     public async Task A_server_that_answers_again_counts_as_silent_for_ten_more_seconds()
     {

@@ -89,8 +89,8 @@ internal sealed class PasswordOctets
             return new StoredPassword(hash);
         }
 
-        // This password cannot be parsed, so it is a locked password. Any other invalid password would have caused the whole file to be rejected. Nobody can
-        // log in with a locked password.
+        // A password that cannot be parsed must be a locked one, because a file with any other invalid password is rejected when it is loaded. Nobody can log
+        // in with a locked password.
         _ = PasswordLock.IsLocked(stored, mayBeClear: false, out hash);
         return new StoredPassword(hash ?? DefaultDecoy.Value, IsLocked: true);
     }

@@ -28,8 +28,8 @@ internal sealed class SqlAddresses(
             await ExpandAsync(name, by, members, found, depth: 1, cancellationToken);
             if (by.Local.Length > 0)
             {
-                // Members of an alias that do not exist are logged, unless the alias is a catch-all. A catch-all can forward to a whole domain, where it is
-                // normal that most addresses do not exist.
+                // Logs the alias's members that do not exist. This is skipped for a catch-all: it can forward to a whole domain, in which most addresses
+                // normally do not exist.
                 left.Tell(by.ToString(), found.Left);
             }
 
@@ -84,8 +84,8 @@ internal sealed class SqlAddresses(
             : (name.CatchAll, all, ", by the catch-all address of the domain");
     }
 
-    // Returns true if the recipients in "found" come from a catch-all: the AddressQuery returns the same recipients for a made-up address in the domain. Mail
-    // for user+detail@domain must not go to a catch-all if user@domain exists, so the caller then looks up user@domain first.
+    // Returns true if the recipients in "found" come from a catch-all. That is the case if the AddressQuery returns the same recipients for a made-up address
+    // in the domain. The caller then tries user@domain first, because an existing user@domain must get the mail for user+detail@domain.
     private async Task<bool> IsForAllAsync(AddressName name, IReadOnlyList<SqlMember> found, CancellationToken cancellationToken) =>
         (await ExactlyAsync(name with { Local = _nobody }, cancellationToken)).Select(member => member.Name).ToHashSet() is { Count: > 0 } everybodys
             && everybodys.SetEquals(found.Select(member => member.Name));

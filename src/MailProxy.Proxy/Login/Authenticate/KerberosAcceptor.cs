@@ -4,8 +4,8 @@ namespace MailProxy.Proxy.Login.Authenticate;
 
 /// <summary>Sets the keytab with which clients' Kerberos tickets are checked, and maps Kerberos principals to user names.</summary>
 /// <param name="realms">
-/// The accepted realms. Each entry is <c>REALM=domain</c>, which names the mail domain of the realm's users, or only <c>REALM</c>. Without a domain, the realm
-/// in lower case is the mail domain.
+/// The accepted realms. Each entry is <c>REALM=domain</c> or only <c>REALM</c>. The domain is the mail domain of the realm's users. If the entry has no domain,
+/// the realm's name in lower case is used.
 /// </param>
 public sealed class KerberosAcceptor(IEnumerable<string> realms)
 {

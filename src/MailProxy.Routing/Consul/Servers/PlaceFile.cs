@@ -5,8 +5,8 @@ namespace MailProxy.Routing.Consul.Servers;
 
 /// <summary>
 /// Saves the tables that assign users to servers, in a file beside the saved routes. If Consul does not answer when the proxy starts, the proxy uses this file.
-/// A table is saved before the proxy confirms it, so the file is never older than the last confirmed table. The proxy writes the file before it serves users of
-/// stores with several servers. At shutdown, it deletes the file once it has no session left on these servers.
+/// A table is saved before the proxy confirms it, so the file is never older than the last confirmed table. The proxy writes the file before it serves any user
+/// of a multi-server store. At shutdown, the proxy deletes the file after its last session at such a store has ended.
 /// </summary>
 internal sealed class PlaceFile(string path)
 {

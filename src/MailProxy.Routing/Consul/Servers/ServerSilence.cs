@@ -18,7 +18,7 @@ internal sealed class ServerSilence(
     // The servers that are being tested. The value is true if this proxy cannot log in to the server.
     private readonly ConcurrentDictionary<(string Store, string Server), bool> _looking = new();
 
-    // For each server at which logins failed for a while: the time at which the server answered again.
+    // The time at which each server began to answer again, after logins had failed there.
     private readonly ConcurrentDictionary<(string Store, string Server), long> _returned = new();
 
     /// <summary>True if this proxy cannot log in to a server.</summary>

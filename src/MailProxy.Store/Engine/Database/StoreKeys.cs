@@ -13,15 +13,15 @@ internal static class StoreKeys
     public static readonly byte[] NextLink = "next-link"u8.ToArray();
 
     /// <summary>
-    /// The key of a link number. After a crash, the store searches from this number on for links that the database has not recorded. If the database lacks this
-    /// key, use the value of <see cref="NextLink"/>.
+    /// After a crash, the store searches for links that the database has not recorded. This key's value is the link number at which the search begins. If the
+    /// database lacks this key, use the value of <see cref="NextLink"/>.
     /// </summary>
     public static readonly byte[] OpenLink = "open-link"u8.ToArray();
 
     /// <summary>The key of the id that the next new mailbox gets.</summary>
     public static readonly byte[] NextMailbox = "next-mailbox"u8.ToArray();
 
-    /// <summary>The key of the sequence number of the last commit group that was written.</summary>
+    /// <summary>This key's value is the sequence number of the last commit group that was written.</summary>
     public static readonly byte[] LastGroup = "last-group"u8.ToArray();
 
     /// <summary>The key of the greatest UIDVALIDITY used so far.</summary>

@@ -13,7 +13,8 @@ internal static class MailboxName
 
     /// <summary>
     /// Converts a name to its normal form. A separator at the end is removed: it only says that the client will create child mailboxes (RFC 9051 6.3.4).
-    /// Returns false if the name is empty, too long or has too many levels. An empty level, a control character and half a surrogate pair are invalid too.
+    /// Returns false if the name is empty, too long or has too many levels. Also returns false if the name contains an empty level, a control character or half
+    /// a surrogate pair.
     /// </summary>
     public static bool TryNormalize(string name, out string normal)
     {

@@ -3,8 +3,8 @@ namespace MailProxy.Store.Engine.Transfer;
 /// <summary>Exports users' mail while the store continues to serve the users.</summary>
 internal sealed class MailExport(StoreParts parts)
 {
-    // The maximum number of passes over a user's mailboxes. Later passes read only new messages. With one pass, the export would miss a message that is moved
-    // into a mailbox that was already read.
+    // The maximum number of passes over a user's mailboxes. Later passes read only new messages. A single pass would miss a message if the user moved it into a
+    // mailbox that the export had already read.
     private const int Passes = 4;
 
     private const int UsersPerPage = 1_000;

@@ -5,8 +5,8 @@ namespace MailProxy.Store.Imap.Fetch;
 /// <summary>FETCH and UID FETCH (RFC 9051 6.4.5, 6.4.9).</summary>
 internal static class FetchCommand
 {
-    // The number of messages that are marked as \Seen in one change. A larger number saves writes. But if the client disconnects, more messages are left \Seen
-    // that the client never got.
+    // The number of messages that are marked as \Seen in one change. A larger number saves writes. But if the client disconnects, more messages are marked
+    // although the client never got them.
     private const int SeenBatch = 64;
 
     public static async ValueTask<ImapReply> RunAsync(ImapSession session, ImapCommand command)

@@ -10,7 +10,7 @@ internal sealed unsafe class EpollEvents
     public const uint PeerHangUp = 0x2000;
     public const uint EdgeTriggered = 1u << 31;
 
-    /// <summary>Data to read, room to write, and the end of the peer's sending direction. Errors are always reported.</summary>
+    /// <summary>The mask for three events: data can be read, data can be written, or the peer has stopped sending. Errors are always reported.</summary>
     public const uint AnyChange = In | Out | PeerHangUp;
 
     /// <summary>The largest size of struct epoll_event on any processor, in octets.</summary>

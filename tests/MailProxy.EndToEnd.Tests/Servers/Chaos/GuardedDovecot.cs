@@ -78,8 +78,8 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
     }
 
     /// <summary>
-    /// Sends SIGSTOP to all its processes except the log process. The log process adds the timestamps. If it were frozen too, the end of a session just before
-    /// the freeze would get the time of the thaw.
+    /// Sends SIGSTOP to all its processes except the log process. The log process adds the timestamps. If it were frozen too, a session that ended just before
+    /// the freeze would be logged as ending after the freeze.
     /// </summary>
     public void Freeze()
     {
