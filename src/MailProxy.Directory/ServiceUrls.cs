@@ -14,9 +14,7 @@ internal sealed class ServiceUrls<T>(IReadOnlyList<T> urls, Func<T, Cancellation
     /// <summary>The reason why no URL of the service can be used, or null if at least one can.</summary>
     public string? Unreadiness => urls.All(url => url.IsDown) ? Problems : null;
 
-    /// <summary>
-    /// The problems of the URLs that fail while the service is still usable. Null if no URL fails. Also null if all URLs are down, which Unreadiness reports.
-    /// </summary>
+    /// <summary>The problems of the failing URLs, or null if no URL fails. Also null if all URLs are down, because Unreadiness reports that case.</summary>
     public string? Notice => Unreadiness is null ? Problems : null;
 
     private string? Problems =>

@@ -65,6 +65,6 @@ internal sealed class MoveRunner(MoveContext context, MoveSettings settings, Tex
 
 /// <param name="Via">The command that copies the mail, or null if the stores copy it themselves.</param>
 /// <param name="Purge">True if the old store deletes its copy of the mail at the end of the move.</param>
-/// <param name="Hold">The longest time for which a user's logins may wait. If they have to wait longer, the move is undone.</param>
+/// <param name="Hold">The longest time that the move is allowed to make the user's logins wait. If the move needs longer, it is undone.</param>
 /// <param name="Server">The user's new server, if the user moves between two servers of one store. Null if the user moves to another store.</param>
 internal sealed record MoveSettings(string? Via, bool Purge, TimeSpan Hold, string? Server = null);

@@ -29,7 +29,7 @@ public sealed class MilterServerOptions
     [Range(typeof(TimeSpan), "00:00:00", "00:04:00", MinimumIsExclusive = true)]
     public TimeSpan ConnectTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long the proxy waits for each reply of the milter before the message itself is sent, e.g. for the reply to MAIL or RCPT.</summary>
+    /// <summary>How long the proxy waits for the milter's reply to each step that precedes the message's content, such as MAIL or RCPT.</summary>
     /// <remarks>The default is the same as for Postfix's milter_command_timeout.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:04:00", MinimumIsExclusive = true)]
     public TimeSpan CommandTimeout { get; set; } = TimeSpan.FromSeconds(30);

@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Milter;
 
 /// <summary>
-/// The dialogue with one milter about one SMTP transaction. When the connection opens, the milter names the steps that it will not answer. It must reply to all
-/// other steps. Every error is thrown as a <see cref="MilterException"/>.
+/// The dialogue with one milter about one SMTP transaction. The milter must reply to every step, except those that it opted out of when the connection opened.
+/// Every error is thrown as a <see cref="MilterException"/>.
 /// </summary>
 internal sealed class MilterSession : IAsyncDisposable
 {
@@ -10,8 +10,8 @@ internal sealed class MilterSession : IAsyncDisposable
         | MilterActions.DeleteRecipients
         | MilterActions.ChangeHeaders | MilterActions.Quarantine | MilterActions.ChangeFrom | MilterActions.AddRecipientsWithParameters;
 
-    // The offer includes the option to see refused recipients, because some milters fail without this option. Even so, the proxy shows milters only accepted
-    // recipients.
+    // The protocol options that the proxy offers to milters. The option to see refused recipients is offered only because some milters fail without it. In
+    // fact, the proxy sends milters only the accepted recipients.
     private const MilterSteps OfferedSteps = (MilterSteps)0x1F_FFFF;
 
     // A milter may make at most this many changes to one message. The limit stops a milter that sends changes without end.

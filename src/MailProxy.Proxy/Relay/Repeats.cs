@@ -1,14 +1,14 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>
-/// Makes sure that each recipient gets only one copy of a message that its sender repeats. The sender repeats a message for all recipients if only some stores
-/// accepted it. It does the same if it left before it read the answer. Stores that support <see cref="Xrepeat"/> are told that the message will come again, and
-/// do not store it twice. For all other stores, this node remembers who has the message (<see cref="PartialDeliveries"/>).
+/// Makes sure that each recipient gets only one copy of a message that its sender repeats. If only some stores accept a message, the sender repeats the message
+/// for all recipients. A sender that disconnects before it reads the answer also repeats the message. Stores that support <see cref="Xrepeat"/> are told that
+/// the message will come again, and do not store it twice. For all other stores, this node remembers who has the message (<see cref="PartialDeliveries"/>).
 /// </summary>
 internal sealed class Repeats : IDisposable
 {
-    // How long the proxy keeps trying to tell a store that the sender will repeat a message. A store can restart in this time. Few senders repeat a message
-    // before this time is over.
+    // How long the proxy keeps trying to tell a store that the sender will repeat a message. This is long enough for a store to restart, and few senders retry
+    // sooner.
     private static readonly TimeSpan TellLimit = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan TellPause = TimeSpan.FromSeconds(1);

@@ -22,7 +22,7 @@ internal sealed record RoutingView
     /// <summary>For each domain whose key cannot be read: the reason.</summary>
     public IReadOnlyDictionary<string, string> UnreadableDomains { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>The reasons why states that operators have set cannot be read, by store id.</summary>
+    /// <summary>Operators can set a store's state in Consul. For each store id whose state cannot be read: the reason.</summary>
     public IReadOnlyDictionary<string, string> UnreadableStates { get; init; } = new Dictionary<string, string>();
 
     /// <summary>The reason why the slot table cannot be used, or null if the table can be used or does not exist.</summary>

@@ -15,7 +15,7 @@ internal sealed class SplicePump(
 
     public long Moved { get; private set; }
 
-    /// <summary>True if the direction has ended cleanly and the end was passed on.</summary>
+    /// <summary>True if the sender has ended its data cleanly, and the pump has passed the end on to the receiver.</summary>
     public bool HasEnded { get; private set; }
 
     public async Task RunAsync()
@@ -33,7 +33,7 @@ internal sealed class SplicePump(
         }
         catch (OperationCanceledException)
         {
-            // Either a connection was aborted on this side, or the session was stopped. A stopped session keeps the cause that it has already recorded.
+            // Either this process aborted a connection, or the session was already stopped. In the second case, Stop keeps the original cause.
             session.Stop(SpliceEnd.Cancelled);
         }
         catch (Exception)
@@ -59,8 +59,8 @@ internal sealed class SplicePump(
         await from.Pipes.Input.CompleteAsync();
     }
 
-    // Waits for data and passes it on. Returns false if the sender has ended this direction. The first read waits without a buffer, so that an idle session
-    // needs none.
+    // Waits for data and passes it on. Returns false at the end of the sender's data. The first read waits without a buffer, so that an idle session needs
+    // none.
     private async ValueTask<bool> MoveAsync()
     {
         _isWriting = false;

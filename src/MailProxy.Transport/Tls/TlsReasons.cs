@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Tls;
 
 /// <summary>
-/// Phrases that say why a handshake failed. In these phrases, "it" means the peer. The numbers are OpenSSL's (sslerr.h). On Linux, SslStream reports the same
-/// numbers.
+/// Turns OpenSSL's error numbers (sslerr.h) into phrases that say why a handshake failed. In these phrases, "it" means the peer. On Linux, SslStream reports
+/// the same error numbers.
 /// </summary>
 internal static class TlsReasons
 {

@@ -27,7 +27,7 @@ public sealed class OperatorClient(IOperatorApi api, SharedAnswers shared, Authe
         return JsonSerializer.Deserialize<T>(text, Json) ?? throw new ApiException("The answer is empty.");
     }
 
-    /// <summary>Returns the stores that have several servers for the same mailboxes.</summary>
+    /// <summary>Returns the servers of each store that runs on more than one server.</summary>
     public async Task<IReadOnlyList<ServersAnswer>> ServersAsync()
     {
         try

@@ -7,7 +7,7 @@ internal sealed class DevConfigs(DevSettings settings, DevFiles files)
 {
     private const string Loopback = "127.0.0.1";
 
-    // On many systems, a process may open 20,000 files. A session needs three of them if proxy and store share the process: two in the proxy and one in the
+    // Many systems limit a process to 20,000 open files. If proxy and store share the process, each session needs three files: two in the proxy and one in the
     // store.
     private const int DevConnections = 6_000;
 

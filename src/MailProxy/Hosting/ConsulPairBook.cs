@@ -4,7 +4,7 @@ using MailProxy.Store.Pairs;
 namespace MailProxy.Hosting;
 
 /// <summary>
-/// For a store that runs on two nodes (a pair), keeps the record of which node serves and which is the standby. The record is stored in Consul, as JSON.
+/// Records which node of a pair is active and which is the standby. A pair is a store that runs on two nodes. The record is stored in Consul, as JSON.
 /// </summary>
 internal sealed class ConsulPairBook(StoreConfig config) : IPairBook, IDisposable
 {

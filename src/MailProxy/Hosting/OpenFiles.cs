@@ -1,8 +1,8 @@
 namespace MailProxy.Hosting;
 
 /// <summary>
-/// Warns at the start if the limit of open files is too low. Otherwise the node would fail later, when many clients connect. The .NET runtime has already
-/// raised the soft limit to the hard limit, so operators must raise the hard limit.
+/// Warns at startup if the limit of open files is too low. Without the warning, the problem would show only when many clients connect. The .NET runtime has
+/// already raised the soft limit to the hard limit, so operators must raise the hard limit.
 /// </summary>
 internal static class OpenFiles
 {

@@ -3,8 +3,8 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Rig;
 
 /// <summary>
-/// The tests of commands and APIs share one cluster. The tests of one collection run one after the other. There are three collections, so that some tests can
-/// run in parallel.
+/// The tests of commands and APIs share one cluster. This is one of three test collections. The collections can run in parallel, but the tests within a
+/// collection run one after the other.
 /// </summary>
 [CollectionDefinition(nameof(DevClusterCollection))]
 public sealed class DevClusterCollection : ICollectionFixture<DevClusterFixture>;

@@ -184,7 +184,7 @@ public abstract class UserSessionsSuite(RigTransport on)
         await store.AcceptImapLoginAsync();
         await second.ExpectAsync("a OK *");
 
-        // Keep a reference: if the store's side is garbage-collected, the session ends.
+        // The test must keep a reference to the store's end of the connection. Otherwise this garbage collection would end the session.
         GC.Collect();
         GC.WaitForPendingFinalizers();
         var third = await OpenAsync(rig, MailProtocol.Imap);

@@ -120,7 +120,7 @@ public sealed class HostileClientTests
         }
     }
 
-    // Sends data until it is stopped, even if a send is blocked then. Returns the number of pieces sent.
+    // Sends data until "stop" is cancelled, which also interrupts a blocked send. Returns the number of pieces sent.
     private static async Task<int> PourAsync(DialogueClient store, CancellationToken stop)
     {
         var piece = new byte[64 * 1024];

@@ -76,8 +76,8 @@ internal sealed class SoakSocket(Socket socket) : IDisposable
     }
 
     /// <summary>
-    /// Reads this many bytes. Returns null if they match the pattern, and otherwise describes what arrived. Throws <see cref="EndOfStreamException"/> at an
-    /// early end.
+    /// Reads this many bytes. Returns null if they match the pattern, and otherwise describes what arrived. Throws <see cref="EndOfStreamException"/> if the
+    /// connection ends first.
     /// </summary>
     public async Task<string?> ReadPatternAsync(int octets, CancellationToken cancellationToken)
     {

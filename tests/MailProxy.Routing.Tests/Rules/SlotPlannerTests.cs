@@ -43,7 +43,7 @@ public sealed class SlotPlannerTests
         var least = test.Table.Count - after.Sum(share => Math.Min(share.Value, before.GetValueOrDefault(share.Key)));
         Assert.Equal(least, moves.Count);
 
-        // Dividing the slots by weight leaves some slots over. Giving those to other stores would not have saved a move.
+        // Each store's share is rounded down, so some slots are left over. The planner must assign these slots in the way that needs the fewest moves.
         var sum = test.Weights.Values.Sum();
         var odd = test.Table.Count - test.Weights.Sum(weight => test.Table.Count * weight.Value / sum);
         var kept = test.Weights.Sum(weight => Math.Min(test.Table.Count * weight.Value / sum, before.GetValueOrDefault(weight.Key)));
@@ -79,7 +79,7 @@ public sealed class SlotPlannerTests
         Assert.All(moves, move => Assert.True(test.Weights[move.To] > 0));
         Assert.False(after.ContainsKey(Names[^1]));
 
-        // Relative to its weight, no receiving store is ahead of another store by more than one slot.
+        // Compare the slots per unit of weight. A store that received slots must not be ahead of any other store by more than one slot.
         var takers = moves.Select(move => move.To).ToHashSet();
         var least = test.Weights.Where(weight => weight.Value > 0).Min(weight => (after.GetValueOrDefault(weight.Key) + 1.0) / weight.Value);
         Assert.All(takers, taker => Assert.True((double)after[taker] / test.Weights[taker] <= least + 1e-9));

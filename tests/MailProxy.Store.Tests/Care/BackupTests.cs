@@ -170,8 +170,8 @@ public sealed class BackupTests
         Assert.Equal(names.Order(), Directory.GetFiles(folder.File(Alice), "1.eml", SearchOption.AllDirectories).Select(File.ReadAllText).Order());
     }
 
-    // Dumps the mail, but leaves out everything that a restore changes. A restore does not keep mod-sequences, \Recent, or names without a mailbox. Also, a new
-    // user always has the default mailboxes.
+    // Dumps the mail, but leaves out everything that a restore changes. A restore loses mod-sequences, \Recent, and names without a mailbox. It also adds the
+    // default mailboxes, which every new user gets.
     private static async Task<HashSet<string>> LinesAsync(TestStore store, string user) =>
     [
         .. (await MailDump.OfAsync(store, user)).Split('\n').Where(line => !line.StartsWith("MailboxInfo", StringComparison.Ordinal))

@@ -134,8 +134,8 @@ public sealed class WholeMoveTests : TwoStores
             await inbox.MoveAsync([1, 2, 3], "Archive", Stop);
         }
 
-        // The target fetches the first of the three moved messages. For the other two, it is cheaper to read the 300 digests and reuse the content that the
-        // target already has.
+        // Three messages were moved to Archive. The target downloads the first one again. For the other two, the target finds its existing copies by reading
+        // the 300 digests, which is cheaper.
         var second = await Target.PullWellAsync(Alice, Move, Source);
         Assert.Equal((1L, 2L, 3L), (second.Messages, second.Reused, second.Removed));
     }

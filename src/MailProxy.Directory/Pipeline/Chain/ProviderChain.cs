@@ -124,8 +124,8 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
             Detail = $"{result.Detail}; {knowing.Name}: {known.Detail}",
             GoodUntil = result.GoodUntil,
 
-            // Two sets of access rules must apply: those in the token, and those from the provider that looked up the user. So the token's user is set as
-            // Actor, whose rules are checked too.
+            // The token can contain access rules, which must apply in addition to those from the provider that looked up the user. The rules of an Actor are
+            // checked too, so the user from the token becomes the Actor.
             Actor = user.Attributes.Count > 0 ? user : null,
         };
     }

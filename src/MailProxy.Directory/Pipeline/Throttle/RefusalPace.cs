@@ -8,7 +8,7 @@ public sealed class RefusalPace(ILogger logger, TimeProvider time)
 {
     private const int LinesAMinute = 20;
 
-    // The maximum number of addresses that are counted separately. Each count takes about 100 octets. All other addresses share one count.
+    // The maximum number of addresses that are counted separately. All further addresses share one counter. Each counter takes about 100 octets of memory.
     private const int MostAddresses = 10_000;
 
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);

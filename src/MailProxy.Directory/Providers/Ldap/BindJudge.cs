@@ -13,7 +13,7 @@ internal static class BindJudge
     private const int UnwillingToPerform = 53;
 
     // 389 Directory Server returns code 53 for a disabled account, but also for problems of the connection or the server. If the error text contains one of
-    // these words, code 53 means such a problem, and says nothing about the account.
+    // these phrases, the problem is with the connection or the server, and not with the account.
     private static readonly string[] OfConnection = ["SSF", "secure connection", "restricted", "not allowed", "read-only", "read only", "shutting down"];
 
     /// <summary>Returns the result of the check, or null if the answer says nothing about the user.</summary>

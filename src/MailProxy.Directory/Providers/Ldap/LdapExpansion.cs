@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Providers.Ldap;
 
 /// <summary>
-/// Finds the users behind one address, even if there are groups within groups. An object of this class is used for only one lookup. The methods block, so they
-/// must be called on the LDAP provider's own threads.
+/// Finds the users who get the mail for one address, including the members of nested groups. An object of this class is used for only one lookup. The methods
+/// block, so they must be called on the LDAP provider's own threads.
 /// </summary>
 internal sealed partial class LdapExpansion(
     LdapName asked, LdapDirectoryOptions options, LdapQueries queries, LdapDomains domains, string delimiters, Deadline deadline)
@@ -138,7 +138,7 @@ internal sealed partial class LdapExpansion(
         AddressName.Elsewhere(written.StartsWith("smtp:", StringComparison.OrdinalIgnoreCase) ? written["smtp:".Length..] : written);
 
     // Recognises a distinguished name (RFC 4514 3), such as "uid=alice,dc=example,dc=org". The pattern requires at least two components, because no user is
-    // directly below the root. Among mail addresses, only quoted ones can match.
+    // directly below the root. A mail address can match the pattern only if it contains quotes.
     [GeneratedRegex("^[A-Za-z0-9.-]+=.+,[ ]*[A-Za-z0-9.-]+=")]
     private static partial Regex IsDn();
 }

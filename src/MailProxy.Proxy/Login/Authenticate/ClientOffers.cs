@@ -9,7 +9,7 @@ internal sealed class ClientOffers(ProxySettings settings)
 
     public SubmissionOffers Submission { get; } = new(settings.HostName, settings.Limits.MessageSize, settings.Mechanisms, ExtensionsOf(settings.Relay));
 
-    // The SMTP extensions that the proxy itself supports. They matter when the proxy relays a user's mail itself, and does not hand the session to a store.
+    // The SMTP extensions that the proxy itself supports. They matter when the proxy relays a user's mail instead of handing the session to a store.
     private static MailExtensions ExtensionsOf(Relay.RelayOptions relay) =>
         MailExtensions.Chunking | (relay.OfferSmtpUtf8 ? MailExtensions.Utf8 : 0) | (relay.OffersDsn(isSubmission: true) ? MailExtensions.Dsn : 0);
 }

@@ -70,7 +70,10 @@ internal sealed class ConnectAttempts(
         return limit;
     }
 
-    /// <summary>Watches for a server that sends no greeting. Call this when the store is connected, after setting the time limit for the greeting.</summary>
+    /// <summary>
+    /// Starts the timer that detects a server that sends no greeting. After connecting to the store, first set the time limit for the greeting, and then call
+    /// this.
+    /// </summary>
     public void WatchServer(long now)
     {
         if (ServerIsSlow is not null)

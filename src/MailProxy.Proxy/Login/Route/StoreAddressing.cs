@@ -3,8 +3,8 @@ using System.Collections.Frozen;
 namespace MailProxy.Proxy.Login.Route;
 
 /// <summary>
-/// Finds the store for an address that the directory names. If no known store has the address, the proxy treats the address as a separate store. A pin (a
-/// routing rule for one user) can still send the user to another store.
+/// Finds a user's store when the directory gives a network address instead of a store id. If no known store has the address, the proxy treats the address as a
+/// separate store. A pin (a routing rule for one user) can still send the user to another store.
 /// </summary>
 internal sealed class StoreAddressing(IRouter router, StoreLegOptions options)
 {
@@ -13,7 +13,7 @@ internal sealed class StoreAddressing(IRouter router, StoreLegOptions options)
 
     private readonly ConcurrentDictionary<(string Id, StoreService Service), StoreNode> _named = new();
 
-    /// <summary>Returns the store that the directory names for the user, as a store id or an address. Returns null if the directory names none.</summary>
+    /// <summary>Returns the id or network address of the store that the directory names for the user. Returns null if the directory names none.</summary>
     public string? HomeOf(DirectoryUser user, MailProtocol protocol)
     {
         if (user.Home is not null || user.Address is not { } address)

@@ -11,7 +11,7 @@ public sealed record StoreRegistrationOptions
     /// <summary>The host name or IP address to which proxies connect.</summary>
     public required string Address { get; init; }
 
-    /// <summary>The port of each service. The store does not offer services that are missing here.</summary>
+    /// <summary>The port of each service that the store offers.</summary>
     public required IReadOnlyDictionary<StoreService, int> Ports { get; init; }
 
     /// <summary>
@@ -21,8 +21,8 @@ public sealed record StoreRegistrationOptions
     public IReadOnlyList<IPEndPoint> Listening { get; init; } = [];
 
     /// <summary>
-    /// For a node of an active/standby pair: a number that grows with each takeover. It must be higher than the number of every node that was active earlier. 0
-    /// for other stores.
+    /// A number that grows with each takeover in an active/standby pair. A node must register a higher number than every node that was active before it. The
+    /// value is 0 if the store is not a pair.
     /// </summary>
     public ulong Term { get; init; }
 

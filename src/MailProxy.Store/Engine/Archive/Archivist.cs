@@ -56,8 +56,8 @@ internal sealed class Archivist : IDisposable
     /// <exception cref="IOException">The message cannot be read.</exception>
     public async Task<Stream?> OpenAsync(ArchiveEntry entry, CancellationToken stop)
     {
-        // The background cleanup does not remove content that is open. So the content is opened first. Then the entry is read again, to check that the message
-        // was not uploaded or deleted just before.
+        // Open the local content first, so that the background cleanup cannot remove it. Then read the entry again, because the message may have just been
+        // uploaded or deleted.
         var content = entry.Object.Length == 0 ? _parts.Readers.Open(entry.Link) : null;
         var now = _parts.Archive.Refresh(entry);
         if (now?.Object.Length == 0)

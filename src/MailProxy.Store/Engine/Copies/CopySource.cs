@@ -1,12 +1,14 @@
 namespace MailProxy.Store.Engine.Copies;
 
-/// <summary>Reads a store for a <see cref="StoreCopy"/>: the database rows page by page, and the message content that the copy asks for.</summary>
+/// <summary>
+/// Reads a store's data for a replica (<see cref="StoreCopy"/>): the database rows page by page, and the message content that the replica asks for.
+/// </summary>
 internal sealed class CopySource(StoreParts parts)
 {
     private const int RowsPerPage = 1_000;
 
-    // The maximum number of digests in the cache of recently sent content. The cache finds links that have the same content, so that the copy stores that
-    // content only once. Remembering recent content is enough, because such links usually have numbers that are close together.
+    // The maximum number of digests in the cache of recently sent content. The cache finds links (references to message content) whose content is the same, so
+    // that the replica stores it only once. Remembering recent content is enough, because such links usually have numbers that are close together.
     private const int RememberedContents = 200_000;
 
     private readonly Dictionary<byte[], ulong> _sent = new(KeyComparer.Instance);
@@ -68,8 +70,8 @@ internal sealed class CopySource(StoreParts parts)
             return null;
         }
 
-        // The copy may no longer have the earlier link, and then asks for this link again. This cannot go on for ever, because this method returns only links
-        // with lower numbers. The link with the lowest number is sent with its content.
+        // If the replica no longer has the earlier link, it asks for the current link again. An endless loop is impossible, because this method returns only a
+        // link with a lower number than the current one. So the link with the lowest number is always sent with its content.
         (var earlier, _sent[digest]) = (_sent[digest], link);
         return earlier < link ? earlier : null;
     }

@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Engine.Hashed;
 
 /// <summary>
-/// A message that is being received and will be stored as a file. A small message needs no file in tmp: its file is created directly under the name of its
-/// first link.
+/// A message that is being received and will be stored as a file. A small message needs no temporary file. Its file is created directly at the path of its
+/// first hard link.
 /// </summary>
 internal sealed class HashedDraft(StoreFolders folders, LinkNumbers numbers, IMessageAnalyzer analyzer, long maxOctets) :
     MessageDraft(folders, analyzer, maxOctets, SmallOctets)
@@ -25,8 +25,8 @@ internal sealed class HashedDraft(StoreFolders folders, LinkNumbers numbers, IMe
     public void WriteUnsynced(ulong link) => Attempt("writing a message", () => WriteFile(link).Dispose());
 
     /// <summary>
-    /// Syncs the message's file. After one failure, all later calls fail as well. After a failed fsync, the kernel marks the unwritten pages as clean, so a
-    /// second fsync would wrongly succeed.
+    /// Syncs the message's file. If one call fails, all later calls fail as well. A second fsync could not be trusted, because the kernel marks the unwritten
+    /// pages as clean when an fsync fails.
     /// </summary>
     /// <exception cref="StoreFaultException">The content is not durable.</exception>
     public void MakeDurable() => Attempt("making a message durable", () =>
@@ -54,7 +54,7 @@ internal sealed class HashedDraft(StoreFolders folders, LinkNumbers numbers, IMe
     });
 
     /// <summary>
-    /// If the message's file is the given link, returns true and transfers ownership of the file to the caller. The draft then does not delete the file.
+    /// Returns true if the message's file was created at the path of the given link. The caller then owns the file, and the draft does not delete it.
     /// </summary>
     public bool TryTakeLink(ulong link)
     {

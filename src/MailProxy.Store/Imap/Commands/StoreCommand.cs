@@ -44,8 +44,8 @@ internal static class StoreCommand
         return ImapReply.Done(command.Verb, isGone && !byUid);
     }
 
-    // Sends FETCH responses with the new flags. With .SILENT, responses are needed only for messages that another session has changed as well. A client that
-    // uses CONDSTORE gets a response for every message, because of the new mod-sequence (RFC 7162 3.1.3). Returns true if one of the messages no longer exists.
+    // Sends FETCH responses with the new flags. Returns true if one of the messages no longer exists. With .SILENT, responses are needed only for messages that
+    // another session has changed as well. But a CONDSTORE client always gets every response, because it needs the new mod-sequences (RFC 7162 3.1.3).
     private static async ValueTask<bool> AnswerAsync(
         ImapSession session, Request request, List<int> indexes, List<MessageEntry> before, HashSet<uint> unchanged, bool byUid)
     {

@@ -3,8 +3,8 @@ namespace MailProxy.Store.Imap.Sort;
 /// <summary>The threading algorithm REFERENCES. The step numbers in the comments are those of RFC 5256 3.</summary>
 internal sealed class ReferenceThreads
 {
-    // Before a child is linked to a parent, the parent's ancestors are checked for a loop. If the check passes this many levels, it stops and the link is not
-    // made. Without the limit, unusual references could make threading take hours.
+    // Before a child is linked to a parent, the parent's ancestors are checked for a loop. If there are more than this many ancestors, the check stops and the
+    // child is not linked. Without the limit, unusual references could make threading take hours.
     private const int DepthLimit = 1_000;
 
     private readonly Dictionary<string, Place> _places = new(StringComparer.Ordinal);

@@ -1,7 +1,7 @@
 namespace MailProxy.Transport.Linux.Sockets;
 
 /// <summary>
-/// The parts of a connection that are needed only while the proxy itself reads and writes. They are not needed while the connection is joined to another one (a
+/// The parts of a connection that the proxy needs only for its own dialogue with the peer. They are not needed while the connection is joined to another one (a
 /// splice). The parts are kept in one object, so that they can be dropped together. The object is created on first use.
 /// </summary>
 internal sealed class DialogueParts

@@ -21,7 +21,7 @@ internal sealed class ProxyAdmin(
     HttpTier http,
     KnownProxies? known) : IAdminNode
 {
-    // The maximum number of stores that one report tests. Only stores without sessions are tested, and a large cluster has hardly any.
+    // The maximum number of stores that the proxy tests for one status report. It tests only stores without sessions, which are rare in a large cluster.
     private const int MostTested = 20;
 
     private readonly UserInspection _users = new(name, proxy, directory);

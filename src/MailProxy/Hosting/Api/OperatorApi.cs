@@ -8,8 +8,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace MailProxy.Hosting.Api;
 
 /// <summary>
-/// The API below <c>/api/v1</c>: operators' commands over HTTP. Each request of <see cref="ApiRoute.All"/> runs a command and returns its JSON. <c>POST
-/// /api/v1/commands</c> runs any command line, for <c>mailproxy --api</c>.
+/// The API below <c>/api/v1</c>, which lets operators run commands over HTTP. Each route in <see cref="ApiRoute.All"/> runs one command and returns the
+/// command's JSON output. <c>POST /api/v1/commands</c> runs any command line, for <c>mailproxy --api</c>.
 /// </summary>
 internal sealed class OperatorApi(CommandRun commands)
 {
