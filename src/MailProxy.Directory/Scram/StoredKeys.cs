@@ -1,6 +1,6 @@
 namespace MailProxy.Directory.Scram;
 
-/// <summary>Finds the salt and the rounds for a SCRAM client among a user's stored passwords.</summary>
+/// <summary>Searches a user's stored passwords for the salt and the number of rounds that a SCRAM client needs.</summary>
 internal static class StoredKeys
 {
     /// <summary>
@@ -16,7 +16,7 @@ internal static class StoredKeys
     public static ChallengeResult Of(IEnumerable<StoredPassword> stored, ChallengeRequest request, string? userName) =>
         Of(stored.Where(password => password.IsFor(request.Protocol)).Select(password => password.Hash), request.Scheme, userName);
 
-    /// <summary>Returns the answer of a directory that has no SCRAM keys to give, because its server checks passwords itself.</summary>
+    /// <summary>Returns the result NoKeys, for a directory whose server checks passwords itself and does not reveal SCRAM keys.</summary>
     public static ChallengeResult NotShown(string who) => new(ChallengeOutcome.NoKeys, Detail: CannotJudge(who));
 
     /// <summary>

@@ -13,7 +13,7 @@ internal sealed class UserLogin(
     private static readonly TimeSpan FirstGreeting = TimeSpan.FromSeconds(3);
 
     // A server that closes the connection or sends an invalid answer may have just died. The proxy notices a dead server within five seconds, so the login is
-    // retried for this long. If the errors go on for longer, the server has another fault.
+    // retried for that long. If the errors last longer, the server is alive but faulty.
     private static readonly TimeSpan MayHaveDied = TimeSpan.FromSeconds(5);
 
     // A login follows at most this many referrals. Without a limit, a login would never end if stores referred to each other (docs/routing.md).
@@ -47,7 +47,7 @@ internal sealed class UserLogin(
     // The directory can specify a different user name for the login at the store.
     private string NameAtStore => User.Login?.Name ?? User.Name;
 
-    /// <summary>Asks the directory to check the credentials. Also counts the session if there is a limit for sessions per user.</summary>
+    /// <summary>Asks the directory to check the credentials. Also counts the session towards the user's session limit, if there is one.</summary>
     public async ValueTask<LoginStep> AuthenticateAsync()
     {
         if (attempt.Fault is { } fault)
@@ -184,8 +184,8 @@ internal sealed class UserLogin(
         var (store, addresses) = (_store!, _addresses!);
         var answer = default(Outcome<StoreWelcome>);
 
-        // If the store has several servers, the login's first attempt waits only briefly for the greeting. That is long enough for the proxies to notice a
-        // frozen server, and for another server to take over its users.
+        // If the store has several servers, the login's first attempt waits at most FirstGreeting for the greeting. By then, the proxies have noticed a frozen
+        // server, and another server can serve the user.
         var isFirstAtServer = addresses.Node.Server is not null && _serverFailedAt is null;
         var greetingLimit = isFirstAtServer && addresses.GreetingLimit > FirstGreeting ? FirstGreeting : addresses.GreetingLimit;
 
@@ -253,7 +253,7 @@ internal sealed class UserLogin(
     /// <summary>Closes what an interrupted login has left open. After a successful login, the connection to the store stays open.</summary>
     public void Dispose() => EndStoreLogin();
 
-    // The session is counted before the store is connected, so that the store never gets a session over the limit.
+    // The proxy counts the session before it connects to the store, so that a session that exceeds the limit never reaches the store.
     private async ValueTask<LoginStep> CountSessionAsync()
     {
         var refused = await services.UserSessions.EnterAsync(session);
@@ -285,7 +285,8 @@ internal sealed class UserLogin(
             return false;
         }
 
-        // _serverUse counts this session as using the store's server. LiveSession now owns it and will end it, so the login must not end it as well.
+        // _serverUse records that this session uses one of the store's servers. LiveSession now owns this record and will release it, so the login clears its
+        // own copy.
         (_live, _serverUse) = (live, default);
         return true;
     }
@@ -326,7 +327,7 @@ internal sealed class UserLogin(
 
         EndStoreLogin();
 
-        // A timeout of the greeting may have cancelled the deadline's CancellationToken. In that case, EndPhase creates a new token.
+        // If the wait for the greeting timed out, the deadline's CancellationToken may be cancelled. In that case, EndPhase creates a new token.
         deadline.EndPhase();
         await services.Routing.WaitForServerAsync(User.Name, session.DirectoryHome, session.Route!, deadline.Token);
         await session.Connection.ReturnHomeAsync();

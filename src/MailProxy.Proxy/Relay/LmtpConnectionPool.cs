@@ -6,8 +6,8 @@ namespace MailProxy.Proxy.Relay;
 /// </summary>
 internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
 {
-    // The time for which an idle connection is kept. Stores also close idle connections, but later (Dovecot after 5 minutes). The proxy therefore seldom tries
-    // to use a closed connection.
+    // The time for which an idle connection is kept. It is shorter than the stores' own idle timeouts (5 minutes in Dovecot), so the proxy seldom picks a
+    // connection that the store has closed.
     private static readonly TimeSpan IdleLimit = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan SweepPeriod = TimeSpan.FromSeconds(5);

@@ -13,7 +13,7 @@ internal static class MailboxText
 
     private static readonly IdnMapping Idn = new();
 
-    /// <summary>Returns the mailbox of a user: the user's name, with quotes around the local part if necessary.</summary>
+    /// <summary>Converts a user's name to SMTP's mailbox syntax, by quoting the local part if necessary.</summary>
     public static string Of(string user)
     {
         var at = user.LastIndexOf('@');
@@ -22,8 +22,8 @@ internal static class MailboxText
     }
 
     /// <summary>
-    /// Returns the mailbox of an address in another domain. Returns null if the address is invalid. Also returns null if the address needs SMTPUTF8, but the
-    /// message is sent without SMTPUTF8.
+    /// Converts an address in a foreign domain to SMTP's mailbox syntax. Returns null if the address is invalid. Also returns null if the address needs
+    /// SMTPUTF8, but the message is sent without SMTPUTF8.
     /// </summary>
     /// <param name="address">The address as the directory has it.</param>
     public static string? OfOutside(string address, bool isInternational)
@@ -46,7 +46,7 @@ internal static class MailboxText
         return isValid && (isInternational || Ascii.IsValid(mailbox)) ? mailbox : null;
     }
 
-    /// <summary>Returns the user's name for a mailbox. Quotes that only the SMTP command needs are removed.</summary>
+    /// <summary>Converts an address in SMTP's mailbox syntax back to a user name. Quotes that only the SMTP command needs are removed.</summary>
     public static string Plain(string mailbox)
     {
         if (!mailbox.StartsWith('"'))

@@ -10,8 +10,8 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
     {
         if (isSmarthost)
         {
-            // If no user has logged in, the mail comes from another server, and an alias forwards it to the smarthost. The proxy then does not send that
-            // server's IP address by XCLIENT, because smarthosts often accept mail only from IP addresses that they know.
+            // A session without a user carries incoming mail that an alias forwards to the smarthost. In that case, the proxy does not send the client's IP
+            // address by XCLIENT, because smarthosts often accept mail only from IP addresses that they know.
             var hop = services.Smarthost!.Hop;
             var opened = await ConnectAsync(node, hop with { TellsClient = hop.TellsClient && session.User is not null }, deadline);
             services.Smarthost.NoteLogin(opened.Report);
@@ -68,7 +68,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
         using var nothing = new Secret([]);
         var node = connection.Node;
 
-        // The proxy does not log in for a user here. Stores know the proxy by its certificate or network.
+        // The proxy does not log in on behalf of a user here. Stores recognise the proxy by its certificate or network.
         var leg = new StoreLeg(
             node, hop.Account?.User ?? "", hop.Account is null ? StoreLoginMethod.External : StoreLoginMethod.Password, null, hop.Account?.Password ?? nothing,
             connection.Connection.UpgradeWith, session.Number, session.Client, session.Local, session.TimeToLive, services.Settings.HostName, attempts)

@@ -3,8 +3,8 @@ namespace MailProxy.Proxy.Sessions;
 internal static partial class SessionLog
 {
     /// <summary>
-    /// Logs the summary line at the end of a session. For sessions without a login, such as health checks, the level is usually Debug. But such a session may
-    /// have hit a fault of this node or a store. If no other line reports that fault, the summary line gets the fault's log level.
+    /// Logs the summary line at the end of a session. For sessions without a login, such as health checks, the level is usually Debug. The exception is a fault
+    /// of this node or a store that no other line reports. The summary line then gets the log level of that fault.
     /// </summary>
     public static void Ended(ILogger logger, SessionContext session)
     {

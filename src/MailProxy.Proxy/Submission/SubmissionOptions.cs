@@ -31,7 +31,7 @@ public sealed class SubmissionOptions
     [Range(0, 1_000_000)]
     public int RecipientsPerHour { get; set; }
 
-    /// <summary>Name the user in the message's Received header. Every recipient can read it.</summary>
+    /// <summary>Put the user's login name into the message's Received header, where every recipient can read it.</summary>
     /// <remarks>
     /// By default the Received: field does not contain the user's name. The login name may differ from the user's mail address, and recipients need not know
     /// it.

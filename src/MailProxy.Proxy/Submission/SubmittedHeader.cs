@@ -2,7 +2,7 @@ namespace MailProxy.Proxy.Submission;
 
 /// <summary>
 /// Corrects the header of a message that a user sends (RFC 6409 8), as Postfix does. Adds fields that large mail providers require, and removes fields that
-/// recipients must not see. A header line that is not a valid field is treated as the first line of the body. The missing empty line is inserted before it.
+/// recipients must not see. A header line that is not a valid field is treated as the first line of the body, and an empty line is inserted before it.
 /// </summary>
 /// <remarks>Memory use is small for a header of any length. Only the current field's name and the leading blanks of its value are buffered.</remarks>
 /// <param name="missing">
@@ -23,8 +23,7 @@ internal sealed class SubmittedHeader(IReadOnlyList<KeyValuePair<string, string>
     private bool _isFirstLine = true;
     private bool _isDropped;
 
-    // The current field's index in the list "missing" (the required fields), as long as the field's value is empty. -1 for other fields, and once the field has
-    // a value.
+    // If the current field is required and its value is still empty, this is the field's index in the list "missing". Otherwise it is -1.
     private int _empty = -1;
 
     // The grammar of a header. Blanks may stand in front of the colon (RFC 5322 4.5.8).

@@ -29,7 +29,7 @@ internal sealed class PlaceChange
         return new PlaceTable(1, by, [.. servers.Select(name => new PlaceServer(name, ServerState.Up, now))], free, [.. free]);
     }
 
-    /// <summary>Returns the finished table. A server is left out if it has no users and <paramref name="isWanted"/> returns false for it.</summary>
+    /// <summary>Returns the finished table. A server without users is left out if <paramref name="isWanted"/> returns false for that server.</summary>
     public PlaceTable Done(Func<PlaceServer, bool>? isWanted = null)
     {
         for (var index = Servers.Count - 1; index >= 0; index--)

@@ -115,8 +115,8 @@ internal sealed class LmtpTransaction(LmtpSession session)
         }
     }
 
-    // The quota is checked only at RCPT, so one last message may take a user over the quota. A check after DATA would be too late: at that point, SMTP does not
-    // let the MX in front of this store refuse a single recipient.
+    // The quota is checked only at RCPT, so one last message may take a user over the quota. A check after DATA would be too late. At that point, the MX in
+    // front of this store can only accept or refuse the message for all recipients together.
     private async ValueTask CheckQuotaAsync(LmtpEnvelope envelope, LmtpReply reply)
     {
         var user = envelope.Recipients[^1];
@@ -218,7 +218,8 @@ internal sealed class LmtpTransaction(LmtpSession session)
             }
         }
 
-        // If the proxy disconnected before it got the reply, the sender will repeat the message.
+        // If the proxy disconnected before it got the reply, the sender will repeat the message. The store notes this, so that it does not deliver the message
+        // twice.
         if (reply.IsPositive && envelope.Attempt.Length > 0 && session.Peer.Connection.ConnectionClosed.IsCancellationRequested
             && !await session.Peer.FlushAsync())
         {

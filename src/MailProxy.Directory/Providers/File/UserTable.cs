@@ -11,8 +11,8 @@ internal sealed class UserTable(
     /// <summary>In the list of users on whose behalf a user may log in, this value means "all users".</summary>
     public const int Everybody = -1;
 
-    // The password for an unknown name is compared with a real user's hash (see Decoy). This key decides which user that is. The key is secret, so that clients
-    // cannot predict the choice.
+    // If a client logs in with an unknown name, its password is compared with a real user's hash (see Decoy). This key decides whose hash is used. The key is
+    // secret, so that clients cannot predict the choice.
     private readonly byte[] _decoyKey = RandomNumberGenerator.GetBytes(32);
 
     // The parsed passwords of users who have logged in. A password is parsed only once, because parsing takes longer than a comparison.
@@ -172,11 +172,12 @@ internal sealed class UserTable(
     }
 }
 
-/// <summary>A user's data. To save memory, the record has the index of each text, and not the text itself.</summary>
-/// <param name="Home">The index of the text with the store's id, or -1 if the file names no store.</param>
+/// <summary>A user's data. To save memory, texts are kept in shared tables, and the record has only their indexes.</summary>
+/// <param name="Home">The index of the store's id in the table of texts, or -1 if the file names no store.</param>
 /// <param name="Attributes">The user's attributes (see <see cref="AttributeOctets"/>), as the index of their text. -1 if the user has none.</param>
-/// <param name="MayActAs">This user may log in on behalf of the users in the list at this position. -1 if there is no such list.</param>
+/// <param name="MayActAs">The position of the list of users on whose behalf this user may log in. -1 if there is no such list.</param>
 /// <param name="IsInLetters">
-/// True if the users' file writes the user's domain in Unicode (see <see cref="DomainForms"/>). The stores know each user by the name in the users' file.
+/// True if the users' file writes the user's domain in Unicode (see <see cref="DomainForms"/>). The spelling matters, because the stores know each user by the
+/// name in that file.
 /// </param>
 internal readonly record struct UserEntry(int Name, int Passwords, int Home, int Attributes, int MayActAs, bool IsDisabled, bool IsInLetters);

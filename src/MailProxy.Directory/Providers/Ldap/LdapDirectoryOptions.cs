@@ -61,15 +61,17 @@ public sealed class LdapDirectoryOptions
     public string Disabled { get; set; } = "mailProxyDisabled";
 
     /// <summary>
-    /// Values of the attribute Disabled that mean that the account is disabled. Upper and lower case make no difference. &amp;2 means any number in which the
-    /// bit with the value 2 is set. Empty: TRUE, yes and 1.
+    /// An account is disabled if the attribute named in the setting Disabled has one of these values. Upper and lower case make no difference. &amp;2 matches
+    /// any number in which the bit with the value 2 is set. Empty: TRUE, yes and 1.
     /// </summary>
     public List<string> DisabledValues { get; set; } = [];
 
     /// <summary>Attribute that tells whether a password has expired. Empty: none.</summary>
     public string Expired { get; set; } = "mailProxyExpired";
 
-    /// <summary>Values of the attribute Expired that mean that the password has expired, in the same form as DisabledValues.</summary>
+    /// <summary>
+    /// A password has expired if the attribute named in the setting Expired has one of these values. The syntax is the same as for DisabledValues.
+    /// </summary>
     public List<string> ExpiredValues { get; set; } = [];
 
     /// <summary>Attribute with the user's quota. Empty: none.</summary>
@@ -94,8 +96,8 @@ public sealed class LdapDirectoryOptions
     public List<string> Attributes { get; set; } = [];
 
     /// <summary>
-    /// Number of threads for searches. Each thread has one connection to a server. In mode bind, the same number of further connections is used to check
-    /// passwords.
+    /// Number of threads for searches. Each thread has one connection to a server. In mode bind, a second set of connections, of the same size, is used to
+    /// check passwords.
     /// </summary>
     /// <remarks>
     /// One thread sends about 8,000 searches a second to OpenLDAP. A check of a password takes longer than a search, because the LDAP server must compute a
@@ -109,7 +111,7 @@ public sealed class LdapDirectoryOptions
     [Range(1, 100_000)]
     public int Waiting { get; set; } = 1024;
 
-    /// <summary>Timeout of one answer from one server, rounded up to full seconds.</summary>
+    /// <summary>How long the proxy waits for each answer from a server. The time is rounded up to full seconds.</summary>
     /// <remarks>The timeout is rounded up, because the LDAP library counts in whole seconds. A search with an index takes a millisecond.</remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "01:00:00")]
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(3);

@@ -9,8 +9,8 @@ internal sealed class KeyRing(Func<CancellationToken, Task<KeySet>> load, OAuthO
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
 
-    // A token with an unknown key causes a fetch of the issuer's keys, but only if the last fetch is at least this long ago. Until the next fetch, even a valid
-    // token with a new key is refused. Its user then has to log in again.
+    // A token with an unknown key causes a fetch of the issuer's keys, but only if this much time has passed since the last fetch. Until the next fetch, even a
+    // valid token is refused if its key is new. The user then has to log in again.
     private static readonly TimeSpan UnknownKeyPause = TimeSpan.FromSeconds(10);
 
     private readonly CancellationTokenSource _stop = new();
@@ -57,8 +57,8 @@ internal sealed class KeyRing(Func<CancellationToken, Task<KeySet>> load, OAuthO
             return new KeyAnswer([], $"the issuer's keys are not known: {Problem}");
         }
 
-        // An unknown key means that the token is not valid. But if the last attempt to fetch the keys failed, the key may be new, so the result is a temporary
-        // problem.
+        // Normally, a token with an unknown key is invalid. But if the last fetch of the keys failed, the proxy may have missed a new key. The result is then a
+        // temporary error.
         return keys.Knows(kid) || Problem is null
             ? new KeyAnswer(keys.Find(kid, algorithm, issuer))
             : new KeyAnswer([], $"the token's key is not known, and the keys cannot be fetched: {Problem}");

@@ -15,8 +15,8 @@ internal sealed class PostgresHost : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly TimeProvider _time;
 
-    // The maximum number of attempts for a query: one on each connection in the pool, and two on new connections. After a restart of the server, all
-    // connections in the pool are broken, and an attempt on a broken connection fails at once.
+    // The maximum number of attempts for a query: one on each connection in the pool, and two on new connections. So many are needed because a restart of the
+    // server breaks all pooled connections. An attempt on a broken connection fails at once.
     private readonly int _attempts;
     private readonly TimeSpan _patience;
     private volatile bool _prepares;
@@ -144,8 +144,8 @@ internal sealed class PostgresHost : IAsyncDisposable
 
         if (_prepares)
         {
-            // The query is prepared explicitly, once for each connection. With its automatic preparation, Npgsql would close the connection whenever the server
-            // refuses a query, for example after a REVOKE.
+            // The query is prepared explicitly, once for each connection. Npgsql's automatic preparation is not used, because it closes the connection whenever
+            // the server refuses a query, for example after a REVOKE.
             await command.PrepareAsync(cancellationToken);
         }
 

@@ -74,7 +74,7 @@ public sealed class StoreTokenVerifier : IDisposable
 
     /// <summary>Checks a token and marks it as used. The outcome is Unavailable if there is no room to remember another used token.</summary>
     /// <param name="token">The token as received, at most 8,192 characters.</param>
-    /// <param name="user">The user that the client names, or an empty string if only the token names the user.</param>
+    /// <param name="user">The user name that the client sent in addition to the token, or an empty string if it sent none.</param>
     /// <param name="protocol">The protocol of the login, e.g. <c>imap</c>. It must match the token's claim <see cref="StoreToken.Protocol"/>.</param>
     internal async ValueTask<AccessResult> VerifyAsync(string token, string user, string protocol)
     {

@@ -28,8 +28,8 @@ internal sealed class ContentDigests(StoreParts parts) : IDisposable
         return _computed[^1].Digest;
     }
 
-    // This method stores the digests, but does not wait for the write and ignores its failure. Lost digests can be computed again. If the write had to succeed,
-    // operators could not move users away from a full disk.
+    // This method stores the digests, but does not wait for the write. A failed write is ignored, so that operators can still move users away from a full disk.
+    // Lost digests can be computed again.
     public void Dispose()
     {
         if (_computed.Count > 0)

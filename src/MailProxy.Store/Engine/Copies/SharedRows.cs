@@ -22,7 +22,7 @@ internal static class SharedRows
     {
         StoreTable.Default => Numbers.Contains(key.ToArray(), KeyComparer.Instance),
 
-        // Garbage rows of links are not replicated, because each copy removes its links at its own pace.
+        // Rows that mark a link for deletion are not replicated, because each copy of the store deletes its links at its own pace.
         StoreTable.Garbage => StoreKeys.GarbageOf(key).Kind == GarbageKind.Mailbox,
         _ => Tables.Contains(table),
     };

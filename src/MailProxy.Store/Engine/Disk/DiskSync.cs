@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Engine.Disk;
 
 /// <summary>
-/// Writes and syncs many message files in parallel, because the file system's journal commits waiting syncs together. This class uses dedicated threads,
-/// because the thread pool has too few.
+/// Writes and syncs many message files in parallel, because the file system can then complete several syncs with one journal commit. This class uses dedicated
+/// threads, because the thread pool has too few.
 /// </summary>
 internal sealed class DiskSync : IDisposable
 {

@@ -4,8 +4,8 @@ namespace MailProxy.Store.Engine.Disk;
 
 /// <summary>
 /// A queue for the engine's own threads, which sleep while they wait. BlockingCollection is not used, because its waiting threads first spin, which takes a
-/// third of the store's CPU time. The queue needs no maximum length. Each session waits for its change before it adds the next one, and the entries for deleted
-/// mail are small.
+/// third of the store's CPU time. The queue needs no maximum length, because a session queues only one change at a time, and the entries for deleted mail are
+/// small.
 /// </summary>
 internal sealed class WorkQueue<T>
 {

@@ -9,19 +9,21 @@ internal sealed class FilterRows(StoreDatabase database)
     private const byte ScriptsKind = (byte)'S';
     private const byte AnsweredKind = (byte)'V';
 
-    // The users who may have an active script. A user stays in this set until the store stops, even if the script is removed. The removal could still fail to
-    // be written, and the script would then stay active.
+    // The users who may have an active script. Removing a script does not take the user out of this set, because the script stays active if the database write
+    // fails. So the set only grows until the store stops.
     private readonly ConcurrentDictionary<string, bool> _active =
         new(database.ReadAll(StoreTable.Sieve, [ActiveKind], (key, _) => KeyValuePair.Create(Encoding.UTF8.GetString(key[1..]), true)), StringComparer.Ordinal);
 
-    /// <summary>False if the user has no active script. This method does not read the database.</summary>
+    /// <summary>A quick check that does not read the database. If it returns false, the user certainly has no active script.</summary>
     public bool MayHaveScript(string user) => _active.ContainsKey(user);
 
     /// <summary>Returns a user's scripts, or null if the user has none.</summary>
     public UserScripts? ReadScripts(string user) =>
         database.Get(StoreTable.Sieve, Key(ScriptsKind, user)) is { } value ? JsonSerializer.Deserialize(value, FilterJson.Default.UserScripts) : null;
 
-    /// <summary>Returns a list in the form of <see cref="AnsweredSenders"/>, or null if there is none.</summary>
+    /// <summary>
+    /// Returns the senders who got a vacation reply, in the format of <see cref="AnsweredSenders"/>. Returns null if the user has no such list.
+    /// </summary>
     public byte[]? ReadAnswered(string user) => database.Get(StoreTable.Sieve, Key(AnsweredKind, user));
 
     public static void WriteAnswered(CommitGroup group, string user, byte[]? answered) => group.SetRow(StoreTable.Sieve, Key(AnsweredKind, user), answered);

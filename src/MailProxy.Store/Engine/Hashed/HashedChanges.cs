@@ -5,7 +5,7 @@ internal sealed class HashedChanges(StoreFolders folders, StoreDatabase database
 {
     private readonly HashSet<string> _folderSyncs = [];
 
-    // Messages whose files are not synced, by link. The database batch contains their content.
+    // The messages whose files are not yet synced, by link number. Their content is also written to the database, as part of the batch.
     private readonly Dictionary<ulong, HashedDraft> _unsynced = [];
 
     public void Add(ulong link, MessageDraft draft)
@@ -35,8 +35,8 @@ internal sealed class HashedChanges(StoreFolders folders, StoreDatabase database
     {
         if (_unsynced.ContainsKey(source) || deferredSync.Has(source))
         {
-            // After a crash, an unsynced file is restored only if the original message still exists. If the original was deleted, the copied message would lose
-            // its content. To prevent this, the file is synced before the copy gets its hard link.
+            // Sync the original's file before the copy gets its hard link. After a crash, an unsynced file is restored only if the original message still
+            // exists. Without the sync, the copy could lose its content if the original is deleted.
             folders.Files.Sync(folders.LinkPath(source));
         }
 

@@ -5,8 +5,8 @@ internal static class StartRecovery
 {
     /// <summary>
     /// Removes hard links that the database has not recorded. This is safe, because their messages were never acknowledged. A link is unrecorded if its number
-    /// is <paramref name="next"/> or higher, or if the database has no message structure for it. Only folders that can have unrecorded links are read, so the
-    /// work does not grow with the store.
+    /// is <paramref name="next"/> or higher, or if the database has no message structure for it. This method reads only the folders that can have such links,
+    /// so it takes no longer in a large store.
     /// </summary>
     /// <param name="next">A number that is higher than those of all recorded links.</param>
     public static void RemoveUnrecordedLinks(StoreFolders folders, StoreDatabase database, ulong next, ILogger logger)

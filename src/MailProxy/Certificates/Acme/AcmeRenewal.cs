@@ -128,7 +128,7 @@ internal sealed class AcmeRenewal : IAsyncDisposable
             return null;
         }
 
-        // If the state says that this proxy is ordering, then its previous run ended in the middle of an order. The proxy may then order again at once.
+        // If the shared state says that this proxy is ordering, the proxy was stopped in the middle of an order. It is then allowed to order again at once.
         var mayOrder = state.NotBefore <= _time.GetUtcNow() || state.Orderer == _config.Node.Name || (isAsked && state.Orderer is null);
         state = mayOrder ? await OrderAsync(state, index) : state;
         Take(state);
@@ -173,8 +173,8 @@ internal sealed class AcmeRenewal : IAsyncDisposable
             // The certificate is saved locally before it is written to Consul. That write may fail, and ordering again would count against the CA's rate limit.
             Take(done);
 
-            // The next order must wait for a third of the certificate's lifetime. If this machine's clock is wrong, the new certificate could otherwise seem
-            // due for renewal at once.
+            // No new order is allowed until a third of the certificate's lifetime has passed. Without this pause, a wrong clock on this machine could cause
+            // another renewal at once.
             done = done with { NotBefore = _time.GetUtcNow() + Third };
         }
         catch (Exception exception) when (!_stop.IsCancellationRequested)

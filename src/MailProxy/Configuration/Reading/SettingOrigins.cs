@@ -18,7 +18,7 @@ internal sealed class SettingOrigins(ConfigFile file, IReadOnlyDictionary<string
     /// <summary>Returns the setting at the beginning of an error or warning, such as <c>Listeners:0:Port</c>.</summary>
     public static string PathOf(string sentence) => sentence.Split(": ", 2)[0];
 
-    // Errors in other files begin with a file name instead of a setting, so they have no line in the configuration file.
+    // An error message about another file begins with that file's path instead of a setting. Such an error has no line in the configuration file.
     private int LineOf(string path) => path.Contains('/', StringComparison.Ordinal) || path.Contains('\\', StringComparison.Ordinal) ? 0 : file.LineOf(path);
 
     private string Prefix(string path, int line)
