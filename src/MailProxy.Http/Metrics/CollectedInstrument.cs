@@ -47,8 +47,8 @@ internal sealed class CollectedInstrument
     public string Help { get; }
 
     /// <summary>
-    /// True if the values outlive their meter. A meter is disposed, for example, when a reload of the settings replaces the user directory. If a counter lost
-    /// its value then, Prometheus would interpret the drop as a restart.
+    /// True if the values are kept after their meter is disposed. That happens, for example, when a reload of the settings replaces the user directory. If a
+    /// counter fell to zero then, Prometheus would assume a restart.
     /// </summary>
     public bool IsKept => !IsObservable && Kind != MetricKind.Gauge;
 

@@ -17,8 +17,8 @@ internal sealed class SlotLedger(RetryingConsul consul)
 
         if (SlotTableParser.TryParse(pair.Value, out var table, out var problem))
         {
-            // Check that the proxies accept this table. If they refuse it, they keep routing by an older table, and a plan based on this table would move the
-            // wrong users.
+            // Check that the proxies accept this table. If the proxies refuse the table, they keep routing by an older table, and a plan based on this table
+            // would move the wrong users.
             problem = LiveProxies.SlotProblem(await consul.ListAsync(consul.Keys.Proxies, cancellationToken), table);
         }
 

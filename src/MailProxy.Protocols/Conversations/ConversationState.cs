@@ -33,8 +33,8 @@ internal struct ConversationState<TClientPlace, TStorePlace>
         : ConversationStand.Busy;
 
     /// <summary>
-    /// Returns how many octets the proxy may send on without looking at them. Within a literal or chunk, these are its remaining octets. If the proxy cannot
-    /// follow the conversation, there is no limit.
+    /// Returns how many octets the proxy may send on without looking at them. During a literal or chunk, the result is the number of its remaining octets. If
+    /// the proxy cannot follow the conversation, there is no limit.
     /// </summary>
     public readonly long Unseen(bool isCounted, ulong left) =>
         Has(ConversationFlags.IsOpaque) ? long.MaxValue : isCounted ? (long)Math.Min(left, long.MaxValue) : 0;

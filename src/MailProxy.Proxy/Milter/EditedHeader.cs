@@ -2,8 +2,8 @@ namespace MailProxy.Proxy.Milter;
 
 /// <summary>
 /// A message's header, with the changes that milters have made. Fields that no milter has changed stay the same, byte for byte. The <c>Received:</c> field of
-/// this server is not in <see cref="Fields"/>, and milters do not see it. But that field counts when a milter inserts a new one, as in Postfix. Position 0 is
-/// before this server's <c>Received:</c> field, and position 1 is after it.
+/// this server is not in <see cref="Fields"/>, and milters do not see it. But when a milter inserts a field at a position, the <c>Received:</c> field is
+/// counted, as in Postfix. Position 0 is before this server's <c>Received:</c> field, and position 1 is after it.
 /// </summary>
 internal sealed class EditedHeader(List<HeaderField> fields)
 {

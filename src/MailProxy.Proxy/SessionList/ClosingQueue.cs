@@ -1,9 +1,9 @@
 namespace MailProxy.Proxy.SessionList;
 
 /// <summary>
-/// The sessions that a stopping node must still end. The node ends them in many small steps, which all use the same list. On a full node, a new list for each
-/// step would produce megabytes of garbage per second. Once every session in the list has been asked to end, the node makes a new list. It holds the sessions
-/// that have begun in the meantime.
+/// The sessions that a stopping node must still end. The node ends them in many small steps, which all use the same list. With many sessions, a new list for
+/// each step would produce megabytes of garbage per second. Once every session in the list has been asked to end, the node makes a new list. The new list holds
+/// the sessions that have begun in the meantime.
 /// </summary>
 public sealed class ClosingQueue
 {

@@ -106,8 +106,8 @@ internal static class PlaceBalance
     private static short? Least(Dictionary<short, int> takers, int[] counts) =>
         takers.OrderBy(taker => (counts[taker.Key] + 1.0) / taker.Value).ThenBy(taker => taker.Key).Select(taker => (short?)taker.Key).FirstOrDefault();
 
-    // Computes each server's share of the places (groups of users), rounded down. Rounding leaves some places over. They go first to servers that already have
-    // more than their share.
+    // Computes each server's share of the places (groups of users), rounded down. After rounding, some places remain. They go first to servers that already
+    // have more than their share.
     private static Dictionary<short, int> Quotas(Dictionary<short, int> takers, int[] counts, int all)
     {
         var sum = takers.Values.Sum(weight => (long)weight);

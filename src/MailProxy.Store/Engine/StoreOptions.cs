@@ -78,8 +78,8 @@ public sealed class StoreOptions
 
     /// <summary>A message that a proxy delivers again within this time is acknowledged, but not stored a second time. 0: every copy is stored.</summary>
     /// <remarks>
-    /// If a sender gets no reply, it sends the message again within hours (RFC 5321 4.5.4.1). The proxy tells the store about the missing reply, so that the
-    /// store can skip the second copy. The store recognizes the copy by its sender and by its content below the trace fields. Each remembered message takes
+    /// If a sender gets no reply, it sends the message again within hours (RFC 5321 4.5.4.1). The proxy tells the store that the sender got no reply, so that
+    /// the store can skip the second copy. The store recognizes the copy by its sender and by its content below the trace fields. Each remembered message takes
     /// about 200 bytes of the database.
     /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "7.00:00:00")]

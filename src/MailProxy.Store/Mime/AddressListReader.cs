@@ -20,8 +20,8 @@ internal sealed class AddressListReader
 
     private readonly string _text;
 
-    // The positions of the last quote, the last closing parenthesis and the last closing bracket. An opening quote, parenthesis or bracket after the matching
-    // position is never closed, so it is ignored.
+    // The positions of the last quote, the last closing parenthesis and the last closing bracket. They show which opening characters are never closed, and so
+    // are ignored. An example is a "(" after the last ")".
     private readonly int _lastQuote;
     private readonly int _lastParenthesis;
     private readonly int _lastBracket;

@@ -1,9 +1,9 @@
 namespace MailProxy.Store.Moves;
 
 /// <summary>
-/// Deletes abandoned copies of users' mail. A copy is left here if its move is undone while this store cannot be reached. Before a copy is deleted, the source
-/// store is asked for the user's state. If the source store still refuses the user because of the move, the copy is kept, because the move may be resumed. If
-/// the source store does not answer, the copy is kept as well.
+/// Deletes abandoned copies of users' mail. A copy is left here if its move is undone while this store cannot be reached. Before deleting a copy, this class
+/// asks the source store about the user. The copy is kept if the source store does not answer. It is also kept if the source store still blocks the user for
+/// the move, because somebody might resume the move.
 /// </summary>
 /// <param name="options">Contains the time for which an interrupted copy is kept.</param>
 /// <param name="isPulling">Returns true if this user's mail is being copied here.</param>

@@ -38,7 +38,7 @@ public sealed class CertificateWatch : IDisposable
         }
     }
 
-    /// <summary>The time until each certificate expires, which is negative if it has expired.</summary>
+    /// <summary>The time until each certificate expires. The time is negative for an expired certificate.</summary>
     public IReadOnlyList<(string Name, TimeSpan Time)> Remaining
     {
         get

@@ -174,8 +174,8 @@ public sealed class ServerTlsFiles : IDisposable
         return _folder.Problems.Count == 0 ? null : string.Join(" ", _folder.Problems.Take(NamesTold));
     }
 
-    // Throws if clients would refuse one of the new certificates. Such a certificate is allowed only if each of its host names already has a certificate that
-    // clients refuse.
+    // Throws if clients would refuse one of the new certificates. Such a certificate is allowed only if it makes nothing worse: for each of its host names,
+    // clients already refuse a current certificate.
     private void RequireNoWorse(IReadOnlyList<ServerCertificate> next)
     {
         var now = _time.GetUtcNow();

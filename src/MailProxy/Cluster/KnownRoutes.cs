@@ -1,8 +1,8 @@
 namespace MailProxy.Cluster;
 
 /// <summary>
-/// A fallback for commands when Consul does not answer: asks a running proxy for users' routes. The command reads a proxy's configuration file, and asks that
-/// same proxy.
+/// A fallback for commands when Consul does not answer: asks a running proxy for users' routes. The proxy that is asked is the one whose configuration file the
+/// command has read.
 /// </summary>
 internal static class KnownRoutes
 {

@@ -2,7 +2,7 @@ using MailProxy.Routing.Places;
 
 namespace MailProxy.Commands;
 
-/// <summary><c>mailproxy servers</c>: lists the servers of stores that have several servers for the same mailboxes. See docs/shared-storage.md.</summary>
+/// <summary><c>mailproxy servers</c>: lists the servers that share a store's mailboxes. See docs/shared-storage.md.</summary>
 internal static class ServersCommand
 {
     public static Command Create()

@@ -1,7 +1,7 @@
 namespace MailProxy.Commands;
 
 /// <summary>
-/// <c>mailproxy slots rebalance</c>: gives each store its share of the slots (groups of users), and moves each user whose slot changes its store. See
+/// <c>mailproxy slots rebalance</c>: gives each store its share of the slots (groups of users), and moves the users of each slot that gets a new store. See
 /// docs/moving-users.md.
 /// </summary>
 internal static class SlotsRebalanceCommand

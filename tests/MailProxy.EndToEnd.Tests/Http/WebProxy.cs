@@ -13,7 +13,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Http;
 
-/// <summary>A proxy that serves HTTPS for example.org, two stores with a web service, and Consul.</summary>
+/// <summary>Runs Consul, two stores with a web service, and a proxy that serves HTTPS for example.org.</summary>
 internal sealed class WebProxy : IAsyncDisposable
 {
     public const string User = "alice@example.org";

@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
-/// <summary>An IMAP store with implicit TLS that only sends a greeting, to clients that accept its certificate.</summary>
+/// <summary>An IMAP store with implicit TLS. If a client accepts its certificate, the store sends a greeting and nothing else.</summary>
 internal sealed class CertifiedStore : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);

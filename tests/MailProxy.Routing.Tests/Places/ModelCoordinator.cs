@@ -2,7 +2,7 @@ using MailProxy.Routing.Places;
 
 namespace MailProxy.Routing.Tests.Places;
 
-/// <summary>The proxy of a <see cref="PlaceModel"/> that changes the table of user groups and their servers. Any proxy can have this role.</summary>
+/// <summary>The coordinator in a <see cref="PlaceModel"/>: the proxy that changes which server has which users. Any proxy can have this role.</summary>
 internal sealed class ModelCoordinator(ModelTables tables, int proxies, bool hasFence, bool isPinned, ModelRule without)
 {
     private static readonly DateTimeOffset Later = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);

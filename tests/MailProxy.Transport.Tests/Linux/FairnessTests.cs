@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MailProxy.Transport.Tests.Linux;
 
-/// <summary>Busy work on a reactor lets other connections run after a limited number of steps.</summary>
+/// <summary>A reactor (a thread that serves many connections) must turn to its other connections after a limited number of steps of one task.</summary>
 public sealed class FairnessTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);

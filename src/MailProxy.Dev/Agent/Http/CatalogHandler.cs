@@ -1,6 +1,6 @@
 namespace MailProxy.Dev.Agent.Http;
 
-/// <summary>Lists services and nodes, and registers services on other nodes, such as the servers of a mail store.</summary>
+/// <summary>Lists services and nodes. Also registers services that run on other nodes, for example on the servers of a mail store.</summary>
 internal sealed class CatalogHandler(AgentState state, NodeInfo node) : IAgentEndpoint
 {
     public string Path => "/v1/catalog/";

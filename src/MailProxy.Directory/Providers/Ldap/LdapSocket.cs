@@ -4,8 +4,8 @@ namespace MailProxy.Directory.Providers.Ldap;
 
 /// <summary>
 /// Finds the socket of an LDAP connection. Shutting this socket down aborts a search that hangs. The library's own timeouts do not work:
-/// System.DirectoryServices.Protocols passes two ints to libldap, which expects two longs. This class works with a copy of the socket's descriptor (dup(2)).
-/// After the original descriptor is closed, another connection may get the same number.
+/// System.DirectoryServices.Protocols passes two ints to libldap, which expects two longs. This class uses a copy of the socket's descriptor (dup(2)). The
+/// original is not safe to use: once it is closed, another connection may get its number.
 /// </summary>
 internal static class LdapSocket
 {

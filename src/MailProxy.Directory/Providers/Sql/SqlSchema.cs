@@ -15,7 +15,7 @@ internal static class SqlSchema
         """;
 
     // Follows aliases that lead to other aliases, up to 16 in a row. Aliases in the users file have the same limit. UNION removes duplicates, so that a cycle
-    // of aliases does no harm. Besides users and aliases, the result can contain foreign addresses, users who do not exist, and whole domains.
+    // of aliases does no harm. Besides users and aliases, the result can contain external addresses, users who do not exist, and whole domains.
     private const string AddressQuery = """
         WITH RECURSIVE found (name, depth) AS (
           SELECT {1}, 0

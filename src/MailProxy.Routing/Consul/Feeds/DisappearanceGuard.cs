@@ -16,8 +16,8 @@ internal sealed class DisappearanceGuard(string name, IConsulKv kv, TimeProvider
     /// <summary>The time for which a folder must be empty before its entries count as deleted.</summary>
     public static readonly TimeSpan ConfirmAfter = TimeSpan.FromSeconds(30);
 
-    // While entries are missing, the watch asks Consul every second. A longer gap than this between two answers means that Consul was unreachable. Perhaps an
-    // operator stopped Consul to import a backup. The wait for ConfirmAfter then starts again from zero.
+    // While entries are missing, the watch asks Consul every second. If two answers are further apart than this, Consul was unreachable. Perhaps an operator
+    // stopped Consul to import a backup. The wait for ConfirmAfter then starts again from zero.
     private static readonly TimeSpan LongestGap = TimeSpan.FromSeconds(10);
 
     private long _doubtedSince;
@@ -25,7 +25,7 @@ internal sealed class DisappearanceGuard(string name, IConsulKv kv, TimeProvider
     private volatile string? _doubt;
 
     /// <summary>
-    /// For /readyz: says why the proxy still uses entries that are missing from Consul. Null if it uses no such entries. Null if no missing entries are in use.
+    /// For /readyz: says why the proxy still uses entries that are missing from Consul. Null if it uses no such entries.
     /// </summary>
     public string? Doubt => _doubt;
 

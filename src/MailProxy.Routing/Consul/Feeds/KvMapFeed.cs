@@ -7,8 +7,8 @@ namespace MailProxy.Routing.Consul.Feeds;
 internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
     where T : notnull
 {
-    // The name of a fallback key for testing the token's right to read the folder. DisappearanceGuard normally tests this with a key that has disappeared. It
-    // uses the fallback if no such key can be read by URL. The fallback key need not exist, because the right covers the whole folder.
+    // DisappearanceGuard tests whether the token is allowed to read the folder. It normally does so by reading a key that has disappeared. If none of those
+    // keys can be put in a URL, it reads the key with this name. That key need not exist, because the permission covers the whole folder.
     private const string ProbeName = "probe";
 
     private readonly KvMap<T> _map;
@@ -41,9 +41,9 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
     public IEnumerable<string> Problems => FeedProblems.Of(_map.Name, _watch.Status, _guard.Doubt).Concat(_reader.Problems);
 
     /// <summary>
-    /// The Consul index of the last answer whose content had changed. An answer with unchanged content must not update this value, because that would start an
-    /// endless loop. The proxy writes each new value to a Consul key. Any write changes the index of every empty folder, so the next answer would bring a new
-    /// index again.
+    /// The Consul index of the last answer whose content had changed. Other answers must not update this value, or there would be an endless loop: (1) The
+    /// proxy writes each new value to a Consul key. (2) Any write changes the index of every empty folder. (3) So the next answer brings a new index, and the
+    /// proxy writes again.
     /// </summary>
     public ulong Applied => Volatile.Read(ref _applied);
 

@@ -9,9 +9,11 @@ internal static class StoreLayout
     /// <summary>The layout of the engine <c>hashed</c>. Older versions of the store know only this engine, and can still open data in this layout.</summary>
     public const uint Hashed = 3;
 
-    // The oldest layout that can be used. Data in layouts 1, 2 and 4 needs no conversion. The layouts after them only keep older programs out. A program for
-    // layout 1 knows no moves, so it would serve users who have moved away. A program for layout 2 knows no rows for unsynced messages, so it would lose these
-    // messages after a crash. A program for layout 4 cannot read blobs that are compressed with LZ4.
+    // The oldest layout that can be used. Data in layouts 1, 2 and 4 needs no conversion. Its layout number is raised only to keep older programs from opening
+    // it:
+    // - A program for layout 1 knows no moves, so it would serve users who have moved away.
+    // - A program for layout 2 knows no rows for unsynced messages, so it would lose these messages after a crash.
+    // - A program for layout 4 cannot read blobs that are compressed with LZ4.
     private const uint Oldest = 1;
 
     /// <summary>Checks a database's layout version. If the database is new or has an older version, writes the current version for the engine.</summary>

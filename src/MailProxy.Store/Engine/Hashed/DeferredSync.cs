@@ -1,9 +1,9 @@
 namespace MailProxy.Store.Engine.Hashed;
 
 /// <summary>
-/// Syncs the files of small messages together. The file of a small message is written without a sync, because a synced database row has the same content. About
-/// once a second, the whole file system is synced. After each sync, the database rows of the synced files are deleted. After a crash, the next start writes the
-/// files again from the remaining rows.
+/// Syncs the files of small messages together. Each small message is stored twice at first: in a database row, which is synced at once, and in a file, which is
+/// not. About once a second, the whole file system is synced. After each sync, the database rows of the synced files are deleted. After a crash, the next start
+/// writes the files again from the remaining rows.
 /// </summary>
 internal sealed class DeferredSync : IDisposable
 {
@@ -13,8 +13,8 @@ internal sealed class DeferredSync : IDisposable
     /// </summary>
     public const long MostOctets = 64L << 20;
 
-    // A sync begins when this many octets are unsynced. This is also the size of one write buffer of the database. The database writes its buffers to a table
-    // file only when three are full. So most rows with message content are deleted before they reach a table file.
+    // A sync begins when this many octets are unsynced. One write buffer of the database has the same size, and the database writes a table file only when
+    // three buffers are full. So most rows with message content are deleted before they reach a table file.
     private const long SyncOctets = 8L << 20;
 
     // A sync begins after this time at the latest, so that message content does not stay in the database for long when little mail arrives.
@@ -62,7 +62,10 @@ internal sealed class DeferredSync : IDisposable
         }
     }
 
-    /// <summary>Adds a hard link whose file must be synced. Call this when the database row with the message's content is durable.</summary>
+    /// <summary>
+    /// Adds a message's file, by the number of its hard link, to the files that must be synced. Call this when the database row with the message's content is
+    /// durable.
+    /// </summary>
     public void Add(ulong link, int length)
     {
         lock (_gate)

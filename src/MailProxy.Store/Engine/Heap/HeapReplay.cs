@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Engine.Heap;
 
 /// <summary>
-/// At startup, replays the batches in the heap that the database lacks. An empty database is first loaded from the last checkpoint. Replaying a batch twice is
-/// harmless, because all later batches are replayed after it.
+/// At startup, finds the batches that are in the heap but not in the database, and replays them. An empty database is first loaded from the last checkpoint.
+/// Replaying a batch twice is harmless, because all later batches are replayed after it.
 /// </summary>
 internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogger logger)
 {

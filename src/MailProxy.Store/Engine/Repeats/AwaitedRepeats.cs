@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Engine.Repeats;
 
 /// <summary>
-/// Remembers the deliveries that a sender will repeat because it got no reply. For all other deliveries, the store can skip the database's check for a repeat.
-/// Only the committer's thread may use this class.
+/// Remembers the deliveries that a sender will repeat because it got no reply. For all other deliveries, the store need not ask the database whether the
+/// message is a repeat. Only the committer's thread may use this class.
 /// </summary>
 internal sealed class AwaitedRepeats
 {

@@ -10,7 +10,7 @@ namespace MailProxy.Store.Imap.Session;
 internal sealed class ImapConnection : IDisposable
 {
     // RFC 7162 4 recommends 8,192 octets for a line, but mbsync and phones send lists of UIDs that are ten times as long. The limit for literals is small,
-    // because they hold only names and search strings. The message of an APPEND may exceed this limit, because it is not buffered.
+    // because they hold only names and search strings. It does not apply to the message of an APPEND, which is not buffered.
     private static readonly ImapReadLimits Limits = new(Line: 65_536, Literal: 8_192, Total: 131_072, Literals: 64);
 
     // Buffered output is sent when it has this many octets: half of what a pipe holds before it blocks the writer.

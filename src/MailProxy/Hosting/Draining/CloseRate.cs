@@ -19,8 +19,8 @@ internal sealed class CloseRate(int leastRate)
         _due += Math.Max(left * (step / time), leastRate * step.TotalSeconds);
         var count = Math.Min(left, (int)_due);
 
-        // _due is the number of sessions that may be ended. If a step ends fewer, at most 1 carries over to the next step. Otherwise _due would grow while
-        // there are no sessions, and many would then be ended at once.
+        // _due is the number of sessions that this step is allowed to end. At most 1 of the unused number carries over to the next step. Otherwise _due would
+        // grow while there are no sessions, and a later step would end many at once.
         _due = Math.Min(_due - count, 1);
         return count;
     }

@@ -129,7 +129,7 @@ public sealed class FileUserDirectoryTests : IAsyncLifetime
     [Fact]
     public async Task A_password_is_compared_for_unknown_users_too()
     {
-        // The hash takes about ten milliseconds. Without a comparison the answer would take microseconds.
+        // Checking a password against this hash takes about ten milliseconds. If unknown users skipped that check, their answer would take microseconds.
         var stored = MailProxy.Directory.Passwords.Pbkdf2Writer.Write("secret"u8, 60_000);
         var path = _folder.File("slow.json");
         await System.IO.File.WriteAllTextAsync(
