@@ -37,7 +37,7 @@ public sealed class HttpTier : IAsyncDisposable
     /// <param name="signOuts">Tells all proxies who has signed out on the sign-in page; null if there is no Redis.</param>
     /// <param name="transport">Handles the connections of users' traffic; null for .NET's sockets.</param>
     /// <param name="mail">
-    /// The protocols and ports of the proxy's mail listeners, which autoconfig tells to mail programs; null if there are no mail listeners.
+    /// The protocols and ports of the proxy's mail listeners, for the autoconfiguration of mail programs. Null if there are no mail listeners.
     /// </param>
     public HttpTier(
         HttpOptions options,
@@ -66,7 +66,7 @@ public sealed class HttpTier : IAsyncDisposable
 
         if (EndPointOf(options.Admin) is { } admin)
         {
-            // Metrics are collected only if this listener exists to serve them, because collecting costs CPU time.
+            // Collecting metrics costs CPU time, so it is done only if there is an admin listener to serve them.
             _metrics = new MetricsCollector();
             _admin = CreateAdmin(admin, checks, _metrics, directory, loggers);
         }

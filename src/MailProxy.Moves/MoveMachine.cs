@@ -1,10 +1,10 @@
 namespace MailProxy.Moves;
 
 /// <summary>
-/// The steps of a move in their order, as pure functions. Three rules hold even if a command dies at any point. Rule 1: before the new store serves the user,
-/// the old store must refuse the user permanently (the user is "fenced"). Two stores therefore never serve the same user. Rule 2: the user's route changes only
-/// when the new store serves the user. Rule 3: a move can be undone only while the new store does not serve the user. To undo a move, the copy at the new store
-/// is deleted first, so that the new store can never serve the copy.
+/// The steps of a move in their order, as pure functions. Three rules hold even if a command dies at any point.
+/// (1) The old store must block the user permanently (a "fence") before the new store serves the user. So two stores never serve the same user.
+/// (2) The user's route changes only when the new store serves the user.
+/// (3) A move can be undone only until the new store serves the user. The undo first deletes the copy of the mail, so that the new store can never serve it.
 /// </summary>
 internal static class MoveMachine
 {
@@ -26,9 +26,11 @@ internal static class MoveMachine
         step == MoveStep.Fencing ? [.. Actions(MoveStep.Freezing), .. Actions(MoveStep.Fencing)] : Actions(step);
 
     /// <summary>
-    /// The actions that undo a move, in this order. (1) The new store deletes its copy of the mail, so that it can never serve the user. (2) The old store ends
-    /// its hold (a temporary refusal of the user). (3) The old store removes the fence (a permanent refusal of the user), if one was set. The hold must end
-    /// before the fence is removed: during a hold, a delayed request from a crashed command could set the fence again.
+    /// The actions that undo a move, in this order:
+    /// (1) The new store deletes its copy of the mail, so that it can never serve the user.
+    /// (2) The old store ends its hold, which blocks the user for a limited time.
+    /// (3) The old store removes its fence, if one was set. A fence blocks the user permanently.
+    /// The hold must end first: while it lasts, a delayed request from a crashed command could set the fence again.
     /// </summary>
     public static IReadOnlyList<MoveAction> UndoActions(MoveStep step) => step switch
     {
@@ -46,10 +48,11 @@ internal static class MoveMachine
     public static bool MayUndo(MoveStep step) => step != MoveStep.Finishing;
 
     /// <summary>
-    /// True if undoing a move may continue although this action has failed. Two actions may fail. (1) Deleting the copy of the mail may fail before the step
-    /// <see cref="MoveStep.Activating"/>, because the copy only takes disk space. (2) Ending the old store's hold (a temporary refusal of the user) may fail
-    /// before the step <see cref="MoveStep.Fencing"/>, because the hold expires by itself. From <see cref="MoveStep.Fencing"/> on, the hold must really be
-    /// ended. Otherwise a delayed request from a crashed command could make the old store refuse the user permanently, and nobody would undo that.
+    /// True if the undoing of a move can go on although this action has failed. Two failures are harmless:
+    /// (1) The copy of the mail was not deleted, and the step is before <see cref="MoveStep.Activating"/>. The copy then only takes disk space.
+    /// (2) The old store still blocks the user (a hold), and the step is before <see cref="MoveStep.Fencing"/>. The hold expires by itself.
+    /// From <see cref="MoveStep.Fencing"/> on, the hold must really be ended. Otherwise a delayed request from a crashed command could make the old store block
+    /// the user permanently, and nobody would undo that.
     /// </summary>
     public static bool MayFailInUndo(MoveAction action, MoveStep step) => action switch
     {

@@ -24,7 +24,7 @@ public sealed class ProxyNode : IDisposable
     /// <param name="sharedSessions">Counts each user's sessions on all nodes. If null, only the sessions on this node are counted.</param>
     /// <param name="health">The monitor that knows which stores are down. If null, the node creates its own monitor.</param>
     /// <param name="sharedRates">Counts the messages that each user sends through all nodes. If null, only the messages through this node are counted.</param>
-    /// <param name="relays">The smarthosts to use if the settings name none. Smarthosts take mail for other domains.</param>
+    /// <param name="relays">The smarthosts (servers that take mail for other domains) to use if the settings name none.</param>
     public ProxyNode(
         ProxySettings settings, IMailTransport transport, IUserDirectory directory, IRouter router, ILogger<ProxyNode> logger, TimeProvider time, Random random,
         ISharedSessions? sharedSessions = null, StoreHealthMonitor? health = null, ISharedRates? sharedRates = null, IRelayPool? relays = null)
@@ -70,7 +70,7 @@ public sealed class ProxyNode : IDisposable
     /// </summary>
     public IDisposable Busy(string user) => _services.Activity.Count(user);
 
-    /// <summary>Tests a single server of a store, for stores that have several servers and assign each user to one of them.</summary>
+    /// <summary>Tests a single server. It is used for stores that have several servers and assign each user to one of them.</summary>
     public IServerProbe ServerProbe => new ServerProbe(Health);
 
     public LiveSessions Sessions { get; }
@@ -99,8 +99,7 @@ public sealed class ProxyNode : IDisposable
     public string? RelayNotice => _services.Smarthost?.Notice;
 
     /// <summary>
-    /// Sessions are counted for each server of a store. Sessions that began while the store had only one server are missing from these counts. Returns the
-    /// users of those sessions.
+    /// Returns the users whose sessions began while the store had only one server. These sessions are missing from the counters for each server.
     /// </summary>
     public IEnumerable<string> UncountedUsersOf(string store) => _services.Registry.UncountedUsersOf(store);
 

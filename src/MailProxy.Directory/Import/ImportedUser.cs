@@ -22,7 +22,7 @@ public sealed record ImportedUser(int Line, string Name)
 
     internal bool HadDomain { get; init; }
 
-    /// <summary>Returns a text for messages, which must not contain the password.</summary>
+    /// <summary>Returns a text without the password, because the text may be shown to the operator.</summary>
     public override string ToString() => $"{Name} (line {Line})";
 }
 

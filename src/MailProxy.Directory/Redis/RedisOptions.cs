@@ -1,6 +1,6 @@
 namespace MailProxy.Directory.Redis;
 
-/// <summary>The settings in the section <c>Shared</c>: a Redis server in which all proxies count wrong passwords and sessions together.</summary>
+/// <summary>The settings in the section <c>Shared</c>: a Redis server in which all proxies keep shared counts of wrong passwords and of sessions.</summary>
 public sealed class RedisOptions
 {
     internal const int DefaultPort = 6379;

@@ -107,8 +107,8 @@ internal sealed class BulkMove : IDisposable
         }
     }
 
-    // Deletes the pins (per-user routes) that are no longer needed. A moved user needs no pin if the user's slot (group of users) is assigned to the store that
-    // the pin names. Keeps the pins that an operator wrote.
+    // Deletes the pins (per-user routes) that are no longer needed. A pin is not needed if the user's slot (group of users) now leads to the same store. Pins
+    // that an operator wrote are kept.
     private async Task DeletePinsAsync(CancellationToken stop)
     {
         var moved = Queue.Done.Where(user => user is { IsBySlot: true, HasHome: false } && _checkedPins.Add(user.User)).ToList();

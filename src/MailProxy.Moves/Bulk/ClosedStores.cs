@@ -1,8 +1,8 @@
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>
-/// Prevents stores from taking new users until this object is disposed. A command lists the users of a slot (group of users) before it moves the slot. A user
-/// who came to the old store after that would be missing from the list, and would not be moved.
+/// Prevents stores from taking new users until this object is disposed. This is needed to move a slot (group of users), because the command first makes a list
+/// of the slot's users. A user who came to the old store after that would be missing from the list, and would not be moved.
 /// </summary>
 internal sealed class ClosedStores : IAsyncDisposable
 {

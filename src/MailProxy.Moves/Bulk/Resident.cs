@@ -18,8 +18,8 @@ internal sealed record Resident(string User, string Store, RouteDecision Decisio
         new(User, Store, store) { Messages = Messages, Octets = Octets, IsBySlot = isBySlot, HasHome = Home is not null };
 
     /// <summary>
-    /// Returns the move with which the user follows their slot (group of users) to its new store. Returns null in three cases: the slot does not move, the user
-    /// is not routed by the slot, or the user cannot be moved.
+    /// If the user's slot (group of users) gets a new store, returns the move that takes the user there. Returns null in three cases: the slot does not move,
+    /// the user is not routed by the slot, or the user cannot be moved.
     /// </summary>
     /// <param name="targets">The new store of each slot that moves.</param>
     public Relocation? MoveWithSlot(IReadOnlyDictionary<int, string> targets, int slotCount) =>

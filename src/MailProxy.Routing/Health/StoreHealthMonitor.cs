@@ -1,8 +1,8 @@
 namespace MailProxy.Routing.Health;
 
 /// <summary>
-/// Marks an address of a store as down after several failed connections, and probes it until it works again. When the address works again, the logins of the
-/// returning users are limited for some seconds.
+/// Marks an address of a store as down after several failed connections, and probes it until it works again. For some seconds after that, the number of
+/// simultaneous logins at the store is limited.
 /// </summary>
 public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logger, TimeProvider time, Random random) : IDisposable
 {
@@ -73,8 +73,8 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
     }
 
     /// <summary>
-    /// Probes an address that may be dead, because it has closed an idle session. A dead address is thus marked as down before logins fail there. The probe
-    /// runs in the background. An address is tested at most once in two seconds, and a test that would come sooner is postponed.
+    /// Probes an address in the background. Call this when the server there has closed an idle session, and so might be dead. A dead address is thus marked as
+    /// down before logins fail there. An address is probed at most once in two seconds; a probe that would come sooner is postponed.
     /// </summary>
     public void Suspect(StoreNode store, EndpointHealth endpoint)
     {
@@ -89,8 +89,8 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
     }
 
     /// <summary>
-    /// Probes all addresses of a store in the background. Call this if this proxy has no session at the store. Without a session, the proxy would not notice
-    /// that the store has died.
+    /// Probes all addresses of a store in the background. Call this method when this proxy has no session at the store. Without a session, the proxy would not
+    /// notice that the store has died.
     /// </summary>
     public void Suspect(StoreNode store)
     {

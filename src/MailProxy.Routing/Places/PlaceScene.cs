@@ -23,7 +23,7 @@ internal sealed record PlaceScene(
     /// </summary>
     public IReadOnlySet<(string Server, long Epoch)> Fenced { get; init; } = Nothing;
 
-    /// <summary>The commands that have lifted a fence and ended with exit code 0, by server and epoch (the version of the table).</summary>
+    /// <summary>The successful (exit code 0) commands that allow a fenced server to write again, by server and epoch (the version of the table).</summary>
     public IReadOnlySet<(string Server, long Epoch)> Lifted { get; init; } = Nothing;
 
     /// <summary>The time since the table was last changed.</summary>
@@ -53,5 +53,5 @@ internal sealed record PlaceScene(
     public bool IsHealthy(string server) => Listed.TryGetValue(server, out var listed) && !listed.IsOut && !Silent.ContainsKey(server);
 }
 
-/// <param name="IsOut">True if the server must give up its users, because a check is critical or it is in maintenance.</param>
+/// <param name="IsOut">True if the server must give up its users, because it is in maintenance or one of its checks is critical.</param>
 internal sealed record ListedServer(int Weight, bool IsOut);

@@ -16,8 +16,8 @@ public enum ServerState
     Returning,
 
     /// <summary>
-    /// The server is drained or missing in Consul, and has only the users who are pinned to it. New logins of these users wait until the open sessions on this
-    /// server have ended.
+    /// The server is drained, or Consul does not list it. It has only the users who are pinned to it. New logins of these users wait until the open sessions on
+    /// this server have ended.
     /// </summary>
     Closing,
 }

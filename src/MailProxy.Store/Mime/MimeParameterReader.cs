@@ -5,8 +5,8 @@ namespace MailProxy.Store.Mime;
 /// <code>
 /// value *(";" attribute "=" (token / quoted-string))
 /// </code>
-/// Senders forget quotes and semicolons, so an unquoted value ends only at a semicolon or the next <c>attribute=</c>. File names without quotes therefore keep
-/// their spaces.
+/// Senders often forget quotes and semicolons. So an unquoted value does not end at a space, but at a semicolon or the next <c>attribute=</c>. File names
+/// without quotes therefore keep their spaces.
 /// </summary>
 internal sealed class MimeParameterReader
 {

@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Pairs;
 
 /// <summary>
-/// Stores the pair's record, which says which node serves and which node is its standby. The serving node acknowledges a change only after the standby named in
-/// the record has the change too. Only that standby may take over. Writes are compare-and-swap, so if both nodes try to continue alone, only one succeeds.
+/// Stores the pair's record, which says which node serves and which node is its standby. The serving node acknowledges a change only after that standby has it
+/// too. Only that standby may take over. Writes are compare-and-swap, so if both nodes try to continue alone, only one succeeds.
 /// </summary>
 public interface IPairBook
 {

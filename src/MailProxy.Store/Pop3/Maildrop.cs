@@ -10,8 +10,8 @@ internal sealed class Maildrop : IAsyncDisposable
     private readonly HashSet<int> _deleted = [];
     private readonly HashSet<int> _retrieved = [];
 
-    // Null until the INBOX is opened. If a user logs in again before LoginDelay has passed, the session uses a cached snapshot. It opens the INBOX only when it
-    // needs a message.
+    // Null until the INBOX is opened. If a user logs in again before LoginDelay has passed, the session uses a cached snapshot. Such a session opens the INBOX
+    // only when it needs a message.
     private IMailbox? _inbox;
     private bool _isReleased;
 

@@ -269,7 +269,8 @@ internal sealed class StoreHost : INode
         _ => StoreService.Lmtp,
     };
 
-    // In Consul, a store has only one TLS mode for all its ports. The mode of the least secure listener is used, so that proxies can use every port.
+    // In Consul, a store has only one TLS mode for all its ports. The store registers the mode of its least secure listener, so that proxies can use every
+    // port.
     private StoreTlsMode TlsMode()
     {
         var modes = _config.Listeners.Where(listener => listener.Protocol != StoreProtocol.Http).Select(listener => listener.Tls).Distinct().ToList();

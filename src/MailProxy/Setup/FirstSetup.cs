@@ -48,7 +48,7 @@ internal sealed class FirstSetup(InitAnswers answers, SetupFolder folder)
         }
         catch (ListenFailedException exception)
         {
-            // "Access denied" is ignored, because the service may bind ports below 1024 even if the operator may not.
+            // "Access denied" is ignored, because the service is allowed to bind ports below 1024 even if the operator is not.
             return exception.InnerException is SocketException { SocketErrorCode: SocketError.AccessDenied } ? null
                 : exception.InnerException is SocketException { SocketErrorCode: SocketError.AddressNotAvailable } ? exception.Message
                 : $"{exception.Message} If that is your mail server, give it one IP address of this machine, and the proxy another (--listen).";

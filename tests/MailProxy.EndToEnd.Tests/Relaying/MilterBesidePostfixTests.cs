@@ -85,7 +85,7 @@ public sealed class MilterBesidePostfixTests : IDisposable
         return (Compared(ours), Compared((await node.InboxAsync("carol@example.org"))[^1]), told, OfLastSession(notes()));
     }
 
-    // Keeps only the last session. The earlier sessions come from the test's checks whether a server listens yet.
+    // Keeps only the last session. The test opened the earlier sessions only to check whether a server was listening.
     private static List<string> OfLastSession(IReadOnlyList<string> notes)
     {
         var all = notes.ToList();

@@ -115,7 +115,7 @@ internal sealed class PostfixServer : WatchedProcess
     }
 
     // Removes duplicate settings. Each Postfix daemon logs a warning about a duplicate, and so does the log daemon itself. The log daemon's socket holds only
-    // 10 lines, so that daemon could deadlock on its own warnings.
+    // 10 lines. If the socket is full, that daemon could wait forever to send its own warning.
     private static IEnumerable<string> EachOnce(IEnumerable<string> settings) => settings.DistinctBy(setting => setting.Split('=')[0].Trim());
 
     private async Task ListenAsync()

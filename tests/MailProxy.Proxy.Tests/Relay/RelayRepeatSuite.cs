@@ -145,8 +145,8 @@ public abstract class RelayRepeatSuite(RigTransport on)
         await proxy.SendAsync("250 2.1.5 stored\r\n552 5.2.2 Mailbox full\r\n");
         await client.ExpectAsync("451 4.4.0 *");
 
-        // On the retry, the proxy defers the recipient with the full mailbox to a separate transaction. Alice already has the message, so the proxy does not
-        // send the final dot to her store.
+        // On the retry, the proxy answers 452 for postmaster, whose mailbox was full, so that postmaster gets a separate transaction. Alice already has the
+        // message, so the proxy does not send the final dot to her store.
         await client.SendAsync("MAIL FROM:<me@example.net>\r\nRCPT TO:<alice@example.org>\r\nRCPT TO:<postmaster@example.org>\r\n");
         await proxy.ExpectAsync("MAIL FROM:<me@example.net>");
         await proxy.SendLineAsync("250 OK");

@@ -5,7 +5,7 @@ using MailProxy.Routing.Consul.Servers;
 
 namespace MailProxy.Routing.Tests.Servers;
 
-/// <summary>A probe for which every server answers, unless the test has silenced it.</summary>
+/// <summary>A fake probe. It reports that a server answers, unless the test has silenced that server.</summary>
 internal sealed class ScriptedServerProbe : IServerProbe
 {
     private readonly ConcurrentDictionary<string, bool> _silent = new();

@@ -89,7 +89,7 @@ internal sealed class KvEndpoint(ConsulHttp http, IConsulTxn txn) : IConsulKv
         if (found is null)
         {
             // The key may exist although "get-tree" did not return it, because "get-tree" silently leaves out keys that the token may not read. "check-index"
-            // tells the two cases apart: it throws if the token lacks the right.
+            // tells a hidden key from a missing one: it throws if the token lacks the right.
             await AppliesAsync(new TxnKvOperation { Verb = "check-index", Key = key }, cancellationToken);
         }
 

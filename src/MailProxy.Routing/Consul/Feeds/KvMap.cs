@@ -7,8 +7,8 @@ namespace MailProxy.Routing.Consul.Feeds;
 /// <param name="NameProblem">Says why a name cannot be used, or returns null if the name is valid.</param>
 /// <param name="Write">Writes a value in the form that <paramref name="Parse"/> reads.</param>
 /// <param name="KeepsLastGood">
-/// True if a key keeps its last good value when its new value cannot be read. False for pins (keys that assign one user to a store). Proxies could have
-/// different last good values, and would then send the user to different stores.
+/// True if a key keeps its last good value when its new value cannot be read. False for pins (keys that assign one user to a store). For a pin, proxies could
+/// have different last good values, and would then send the user to different stores.
 /// </param>
 /// <param name="Moves">Names the users whose route may change when these keys change.</param>
 internal sealed record KvMap<T>(

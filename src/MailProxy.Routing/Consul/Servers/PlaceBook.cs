@@ -12,8 +12,8 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
     private readonly Lock _gate = new();
 
     // A cache for IsSettled. For each store, it holds the current table and the servers that are known to be settled. A server is settled if all of this
-    // proxy's sessions there belong to users whom the table assigns to that server. No other session can begin there until the table changes. Without the
-    // cache, all places (groups of users) would be checked each time a session ends.
+    // proxy's sessions there belong to users whom the table assigns to that server. It stays settled until the table changes, because no other user can begin a
+    // session there. Without the cache, all places (groups of users) would be checked each time a session ends.
     private readonly Dictionary<string, (PlaceTable Table, HashSet<string> Servers)> _settled = new(StringComparer.Ordinal);
     private Dictionary<string, KnownTable> _tables = new(StringComparer.Ordinal);
     private Dictionary<(string Store, string Server), Dictionary<string, string>> _silences = [];
@@ -51,8 +51,8 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
     public int Uses => _uses.Values.Sum(uses => uses.Total);
 
     /// <summary>
-    /// Returns a function that takes the number of a place (group of users). The function counts this proxy's sessions of these users, on all of the store's
-    /// servers together.
+    /// Returns a function that counts this proxy's sessions for one place (group of users), on all of the store's servers together. The function's argument is
+    /// the number of the place.
     /// </summary>
     public Func<int, int> SessionsOf(string store)
     {
@@ -132,7 +132,9 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
         Changed?.Invoke();
     }
 
-    /// <summary>Returns the users whose sessions began when the store had only one server. These sessions are not counted.</summary>
+    /// <summary>
+    /// Returns the users whose sessions began when the store had only one server. These sessions are missing from the counters for each server.
+    /// </summary>
     public Func<string, IEnumerable<string>> UncountedUsersOf { get; set; } = _ => [];
 
     /// <summary>Returns true if this proxy cannot log in to a server of a store.</summary>

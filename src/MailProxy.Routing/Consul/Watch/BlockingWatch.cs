@@ -2,9 +2,8 @@ namespace MailProxy.Routing.Consul.Watch;
 
 /// <summary>
 /// Watches Consul with repeated blocking queries, which wait until the data has changed since a given index. The first query has no index, so Consul answers it
-/// at once. A later query also omits the index if the previous query failed, returned early without a change, or returned a lower index than before. Each of
-/// these cases can mean that Consul was restarted or restored from a backup. There is always a pause between two queries, so that no answer can cause a busy
-/// loop.
+/// at once. The index is also left out after a query that failed, that returned early without a change, or that returned a lower index. Each of these cases can
+/// mean that Consul was restarted or restored from a backup. There is always a pause between two queries, so that no answer can cause a busy loop.
 /// </summary>
 internal sealed class BlockingWatch<T>(IWatchSource<T> source, WatchOptions options, TimeProvider time, Random random, ILogger logger)
 {

@@ -20,7 +20,7 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, str
 
     private ILogger Logger => parts.Base.Logger;
 
-    /// <summary>The scripts store at most this many extra copies of the message. A copy is extra if the same user already gets one.</summary>
+    /// <summary>The maximum number of extra copies that the scripts store. For each user, every copy of the message after the first is extra.</summary>
     public int ExtraCopies => _outcomes.Values.Sum(outcome => Math.Max(0, outcome.Filings.Count - 1));
 
     /// <summary>Returns the mailboxes that get the message, for each user. Only the committer's thread may call this method.</summary>
