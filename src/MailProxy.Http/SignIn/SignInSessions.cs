@@ -17,7 +17,7 @@ internal sealed class SignInSessions(SignInCookies cookies, CrossOrigin origins,
     /// <param name="user">The user's name in the directory.</param>
     public void Begin(HttpContext context, string user, DateTimeOffset end)
     {
-        // Unless the same user was signed in at this browser before, the web application's cookies are deleted. They may belong to another user.
+        // The web application's cookies may belong to another user, so they are deleted. They are kept only if the same user was signed in at this browser.
         if (cookies.Read(context.Request.Cookies[SignInCookies.Name])?.User != user)
         {
             DeleteCookies(context);

@@ -21,8 +21,8 @@ internal sealed class SlotShift(MoveContext context, ResidentList residents)
         var table = RequireUnchanged(current, moves);
         var targets = moves.ToDictionary(move => move.Slot, move => move.To);
 
-        // The users who are already known get their pins (per-user routes) first, before the stores are closed to new users. This keeps the time short in which
-        // the stores are closed and new users must wait.
+        // The users who are already known get their pins (per-user routes) first, before the stores are closed to new users. The stores are then closed only
+        // briefly, so new users do not wait long.
         var users = known.Select(resident => resident.MoveWithSlot(targets, table.Count)).OfType<Relocation>()
             .ToDictionary(user => user.User, StringComparer.Ordinal);
         var pins = await PinAsync(users.Values, stop);

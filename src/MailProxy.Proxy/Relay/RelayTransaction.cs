@@ -21,7 +21,7 @@ internal sealed class RelayTransaction(
     /// <summary>The accepted recipients, in order. An address may occur twice.</summary>
     public List<Recipient> Recipients { get; } = [];
 
-    /// <summary>The transactions with those stores and smarthosts that have a recipient.</summary>
+    /// <summary>The transactions with stores and smarthosts. Transactions without a recipient are left out.</summary>
     public IReadOnlyList<StoreTransaction> Stores => _stores.WithRecipients;
 
     private IEnumerable<(DirectoryUser User, RouteDecision Route)> Users => Recipients.SelectMany(static recipient => recipient.Users);
@@ -54,8 +54,8 @@ internal sealed class RelayTransaction(
     }
 
     /// <summary>
-    /// Call this when the client begins to send the message. Until the message is delivered, its recipients are not moved to other stores. A recipient may have
-    /// moved since RCPT, or a move may be under way. The message is then refused for all recipients, and the sender will repeat it.
+    /// Call this when the client begins to send the message. From then on, no recipient is moved to another store until the message is delivered. If a
+    /// recipient has moved since RCPT, or is being moved, the message is refused for all recipients. The sender will repeat it.
     /// </summary>
     /// <returns>The reply if the message is refused, otherwise null.</returns>
     public RelayReply? BeginMessage()
@@ -120,7 +120,8 @@ internal sealed class RelayTransaction(
         {
             if (!replies[i].IsPositive && (replies[i].IsTemporary || isNeeded(addresses[i], replies[i])))
             {
-                // The store accepted this recipient a moment ago, so the problem may be gone when the sender tries again.
+                // The client always gets a temporary refusal. The store accepted this recipient a moment ago, so the problem may be gone when the sender
+                // retries.
                 return replies[i].IsTemporary ? replies[i] : RelayReply.Of(ProxyFailure.StoreTemporaryFailure);
             }
         }
@@ -192,8 +193,8 @@ internal sealed class RelayTransaction(
         }
     }
 
-    // Refuses a recipient if one of its stores is not among the stores of the transaction's first recipient. The first recipient is never refused here, even if
-    // it is an alias that leads to several stores. Such an alias can therefore still get mail.
+    // The first recipient decides which stores the transaction uses. A later recipient who needs any other store is refused. The first recipient is never
+    // refused here, even if it is an alias that leads to several stores. Such an alias can therefore still get mail.
     private RelayReply? RefuseOtherStores(Recipient recipient, IReadOnlyList<Recipient> recipients)
     {
         var first = Recipients.Count > 0 ? Recipients[0] : recipients.First(static other => other.State != RecipientState.Refused);
@@ -202,9 +203,9 @@ internal sealed class RelayTransaction(
             : new(452, "4.5.3 This recipient is on another server: please send to it in a transaction of its own.");
     }
 
-    // Asks the sender to use a separate transaction for a recipient that refused an earlier message which others accepted. The sender then learns each
-    // recipient's answer. With one answer for all recipients, the sender would repeat the message for days. In the end it would tell its user that nobody got
-    // the message.
+    // Some recipients may have refused an earlier message that the others accepted. This method asks the sender to use a separate transaction for each
+    // recipient who refused. The sender then learns each recipient's answer. With one answer for all recipients, the sender would repeat the message for days.
+    // In the end it would tell its user that nobody got the message.
     private void AskForSeparateTransactions(IReadOnlyList<Recipient> recipients)
     {
         var open = recipients.Where(static recipient => recipient.State == RecipientState.Named).ToList();

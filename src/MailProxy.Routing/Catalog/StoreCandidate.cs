@@ -43,15 +43,15 @@ public sealed class StoreCandidate
     public bool MayDial(StoreService service) => !IsOut && _endpoints[(int)service] is { IsDown: false };
 
     /// <summary>
-    /// Returns true if this login is chosen to test the address. The caller must then try the address. Only an address that is down because it did not answer
-    /// logins is tested in this way.
+    /// Returns true if this login is chosen to test the address. The caller must then try the address. Such tests are made only while the address is marked as
+    /// down for not answering logins.
     /// </summary>
     internal bool TakeTrial(StoreService service, string key, bool isOnlyWay) =>
         !IsOut && _endpoints[(int)service] is { } endpoint && endpoint.TakeTrial(key, isOnlyWay);
 
     /// <summary>
-    /// Returns this address, marked as usable even if its checks in Consul are critical. The users who are assigned to this server need that, because no other
-    /// server may serve them until the proxies have reassigned them.
+    /// Returns this address, marked as usable even if its checks in Consul are critical. The users who are assigned to this server still need the address. No
+    /// other server is allowed to serve them until the proxies have reassigned them.
     /// </summary>
     internal StoreCandidate Usable(StoreHealth health) => IsOut ? new StoreCandidate(Address, Ports, health, Weight, isOut: false, Detail, Server) : this;
 

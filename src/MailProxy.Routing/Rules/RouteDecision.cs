@@ -21,8 +21,8 @@ public sealed record RouteDecision(RouteOutcome Outcome, string? StoreId, StoreN
     public bool IsPlaceMoving { get; init; }
 
     /// <summary>
-    /// The session counters of the server to which the user is pinned. Set only while that server is out of use and another server serves the user. Both
-    /// servers then count the user's sessions. Otherwise null.
+    /// The session counters of the server to which the user is pinned. The value is null, except while that server is out of use and another one serves the
+    /// user. During that time, the user's sessions are counted for both servers.
     /// </summary>
     internal PlaceUses? PinnedUses { get; init; }
 
@@ -46,7 +46,7 @@ public sealed record RouteDecision(RouteOutcome Outcome, string? StoreId, StoreN
         ? placement.Decide(user, null, Reason, Detail) : this;
 
     /// <summary>
-    /// After a referral: the store that the routing rule names, and that sent the session on to <see cref="StoreId"/>. Null if there was no referral.
+    /// The store that referred the session to <see cref="StoreId"/>. The routing rule names the referring store. Null if there was no referral.
     /// </summary>
     public string? ReferredBy { get; init; }
 }

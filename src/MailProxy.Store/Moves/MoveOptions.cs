@@ -30,8 +30,8 @@ public sealed class MoveOptions
     public int MaxPulls { get; set; } = 4;
 
     /// <summary>
-    /// How long this store keeps the mail that an interrupted move has copied here. After this time, the copy is deleted. Exception: the copy is kept as long
-    /// as the move makes the source store refuse the user.
+    /// How long this store keeps the mail that an interrupted move has copied here. After this time, the copy is deleted. Exception: the copy is kept while the
+    /// source store still refuses the user because of the move.
     /// </summary>
     /// <remarks>The default is a day, so that a move that was interrupted in the evening can be continued in the morning.</remarks>
     [Range(typeof(TimeSpan), "00:10:00", "365.00:00:00")]

@@ -267,7 +267,7 @@ public sealed class ConnectionServer(
     }
 
     /// <summary>
-    /// Returns the client's endpoint, which decides the network for which a new connection is counted. Returns null if the peer is a load balancer, because it
+    /// Returns the client's endpoint. A new connection counts against the limit of this endpoint's network. Returns null if the peer is a load balancer, which
     /// sends the client's address later.
     /// </summary>
     internal EndPoint? CountedAs(ConnectionContext connection) => options.PeersSpeakForClients ? null : connection.RemoteEndPoint;

@@ -4,8 +4,8 @@ namespace MailProxy.Transport.Splice;
 /// Joins two connections (a splice), with a pump for each direction. Records the reason why the splice ended; later events do not change this reason.
 /// </summary>
 /// <param name="follower">
-/// Reads the octets before they are passed on, to find the boundaries between commands or messages, where the splice can be stopped. Null if nobody needs to
-/// know the boundaries.
+/// Reads the octets before they are passed on, and finds the boundaries between commands or messages. The splice can be stopped at such a boundary. Null if
+/// nobody needs to know the boundaries.
 /// </param>
 [SuppressMessage("Design", "CA1001", Justification = "The token source has no timer, and Stop may be called after the end.")]
 internal sealed class SpliceSession(MailConnection client, MailConnection store, SpliceSettings settings, SpliceSweep sweep, ISpliceFollower? follower) :

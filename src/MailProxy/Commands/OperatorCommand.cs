@@ -23,8 +23,9 @@ internal static class OperatorCommand
     /// printed on standard error as one sentence.
     /// </summary>
     /// <param name="run">Runs the command and returns the exit code. The third argument is true if <c>--json</c> was given.</param>
-    /// <param name="isChange">True if the command changes something. If the operator did not name the configuration file, such a command prints the file's
-    /// path.</param>
+    /// <param name="isChange">
+    /// True if the command changes something. Such a command prints the path of the configuration file, unless the operator named the file.
+    /// </param>
     /// <param name="config">The options --config and --set. Pass them if the command's own code reads them too; otherwise pass null.</param>
     public static Command WithConfig(
         Command command, Func<ParseResult, ProxyConfig, bool, CancellationToken, Task<int>> run, bool isChange = false, ConfigArguments? config = null)

@@ -15,7 +15,7 @@ internal static class Cuts
 
     public static IEnumerable<ReadOnlySequence<byte>> Of(string text) => Of(Octets(text));
 
-    /// <summary>Returns the octets in one segment, cut in two at every position, and as one segment per octet.</summary>
+    /// <summary>Returns several versions of the octets: uncut, cut in two (once for each position), and cut into single octets.</summary>
     public static IEnumerable<ReadOnlySequence<byte>> Of(byte[] octets)
     {
         yield return new ReadOnlySequence<byte>(octets);

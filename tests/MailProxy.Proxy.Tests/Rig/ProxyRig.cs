@@ -147,7 +147,7 @@ internal sealed class ProxyRig : IAsyncDisposable
     /// <summary>Returns the store's <c>host:port</c>, as written in the proxy's configuration.</summary>
     public string HostAndPortOf(string id, int port) => $"{AddressOf(id)}:{_ports.GetValueOrDefault((id, port), port)}";
 
-    /// <summary>Returns the store's address in the form that a directory returns if it knows no store ids.</summary>
+    /// <summary>Returns the store's host and port. A directory that knows no store ids names a store in this form.</summary>
     public StoreAddress StoreAddressOf(string id, int port) => new(AddressOf(id), _ports.GetValueOrDefault((id, port), port));
 
     /// <summary>Advances the clock until the task is done, but by no more than <paramref name="most"/>.</summary>

@@ -316,8 +316,8 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
         }
     }
 
-    // Returns the user's record if the user has recently logged in from this address. For a login with a token, the record is searched under the token and then
-    // under the user's name. Clients get a new token every hour, so the earlier login may have used another token.
+    // Returns the user's record if the user has recently logged in from this address. For a login with a token, the record is looked up by the token and then
+    // by the user's name. Clients get a new token every hour, so the earlier login may have used another token.
     private Visitor? Known(ThrottledAttempt attempt, double now) =>
         attempt.HasAddress
         && ((_known.TryGet(attempt.Key, out var visitor) && visitor.IsKnown(now, _limits))

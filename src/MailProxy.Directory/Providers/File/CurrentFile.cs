@@ -7,8 +7,8 @@ namespace MailProxy.Directory.Providers.File;
 internal sealed class CurrentFile(string path, string defaultDomain, string delimiters, UserFile? read, ILogger logger, TimeProvider time)
 {
     /// <summary>
-    /// If the file's last modification is more recent than this, the file is read again, even if its time stamp is unchanged. Some file systems (FAT) store
-    /// times in steps of two seconds, so two changes may have the same time stamp.
+    /// For this long after a modification, the file is read again even if its time stamp is unchanged. Some file systems (FAT) store times in steps of two
+    /// seconds, so two changes may have the same time stamp.
     /// </summary>
     private static readonly TimeSpan StampDoubt = TimeSpan.FromSeconds(2);
 

@@ -34,7 +34,7 @@ internal sealed class ProxyMembership(
     private AppliedRoutes? _told;
     private long _written;
 
-    /// <summary>Completes when the proxy is listed, or when Consul refuses to list it because the token lacks the right.</summary>
+    /// <summary>Completes when the proxy is listed in Consul. Also completes if Consul refuses that, because the token lacks the permission.</summary>
     public Task ListedAsync => _listed.Task;
 
     /// <summary>For /readyz: the reason why the proxy cannot be listed in Consul. Null if the proxy is listed.</summary>

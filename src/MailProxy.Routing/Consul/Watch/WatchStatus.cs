@@ -85,7 +85,7 @@ internal sealed class WatchStatus(TimeProvider time)
 
     /// <summary>
     /// Records a failure. Returns true if the failure must be logged, because it is the first one or differs from the last one. All failures in which Consul
-    /// gave no answer count as the same failure. Behind a load balancer, their reason may change with each attempt.
+    /// gave no answer count as the same failure. Their reasons are not compared, because behind a load balancer the reason may change with each attempt.
     /// </summary>
     /// <param name="text">The request, and what went wrong.</param>
     /// <param name="reason">The reason why Consul did not answer, or null if Consul answered.</param>

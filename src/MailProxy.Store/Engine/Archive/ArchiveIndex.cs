@@ -18,8 +18,8 @@ internal sealed class ArchiveIndex(StoreBase store)
     public int LinksFor(int users) => Target == ArchiveTarget.None ? users : 2 * users;
 
     /// <summary>
-    /// Archives a message for its users. The delivery must make its links (references to the content) for the mailboxes before this call. If one of those links
-    /// failed afterwards, the archive would have a message that was never delivered.
+    /// Archives a message for its users. Call this only after the links (references to the content) for the mailboxes have been made. Otherwise making a link
+    /// could still fail, and the archive would have a message that was never delivered.
     /// </summary>
     public void Add(CommitGroup group, MessageDraft draft, List<string> users) => Add(group, [draft], users);
 

@@ -26,8 +26,8 @@ internal abstract class StoreDatabase : IDisposable
     public abstract void Scan(StoreTable table, byte[] start, byte[]? end, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> each);
 
     /// <summary>
-    /// After a write has failed on a full disk, opens the database again. Returns false if there is no room for that. The database can then only be read, until
-    /// a later call succeeds.
+    /// Opens the database again after a write has failed on a full disk. Returns false if the disk is still too full. The database is then read-only until a
+    /// later call succeeds.
     /// </summary>
     /// <exception cref="DatabaseException">The database could not be opened at all and stays closed.</exception>
     public abstract bool TryReopen();

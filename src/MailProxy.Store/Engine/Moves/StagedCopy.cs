@@ -2,8 +2,8 @@ namespace MailProxy.Store.Engine.Moves;
 
 /// <summary>
 /// A copy of a user's mail from another store. This store does not serve the copy yet. The database keeps the copy under a special user name that begins with
-/// U+0001. No protocol allows such a name. A copied mailbox is named after its id at the source store. Its HIGHESTMODSEQ is written at the end of a pull
-/// (transfer of mail), so that the next pull fetches only later changes. After a crash, UIDs and digests show which messages have already arrived.
+/// U+0001. No protocol allows such a name. A copied mailbox is named after its id at the source store. The mailbox's HIGHESTMODSEQ is written at the end of a
+/// pull (transfer of mail), so that the next pull fetches only later changes. After a crash, UIDs and digests show which messages have already arrived.
 /// </summary>
 internal sealed class StagedCopy : IDisposable
 {
@@ -11,8 +11,8 @@ internal sealed class StagedCopy : IDisposable
     // need not be fetched again, as long as it is in the index.
     private const int IndexLimit = 200_000;
 
-    // Fetching a message takes about 1 ms, plus 1 ms for each 64 KiB. In 1 ms, the store can read 200 digests of copied messages (5 us each). Building the
-    // index means reading the digests of all copied messages. So the index is built only if that is faster than fetching the wanted messages.
+    // The index of copied messages is built only if that is faster than fetching the wanted messages. Building the index reads the digest of every copied
+    // message, at 200 digests per ms (5 us each). Fetching a message takes about 1 ms, plus 1 ms for each 64 KiB.
     private const int DigestsForAFetch = 200;
     private const int OctetsForAFetch = 65_536;
 

@@ -22,7 +22,7 @@ internal abstract class KernelQueue : IDisposable
     /// <summary>Closes a watched descriptor, immediately or before the next wait.</summary>
     public abstract void Close(int descriptor, ulong number);
 
-    /// <summary>Notifies targets of their events. If <paramref name="mayBlock"/> is true, first waits until there is an event.</summary>
+    /// <summary>Passes each event to the object that it is meant for. If <paramref name="mayBlock"/> is true, first waits until there is an event.</summary>
     public abstract void Wait(bool mayBlock);
 
     public abstract void Dispose();

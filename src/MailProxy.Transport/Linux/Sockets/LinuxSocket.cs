@@ -86,7 +86,7 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
         WriteWaiter = WriteWaiter == waiter ? null : WriteWaiter;
     }
 
-    /// <summary>Called when TLS begins. With TLS, OpenSSL reads the descriptor, so every change must be reported.</summary>
+    /// <summary>Called when TLS begins. OpenSSL reads the descriptor itself, so the kernel must then report every change of the socket's state.</summary>
     public virtual void StartWatching()
     {
     }
@@ -303,7 +303,7 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
             _sawPeerEnd = true;
             if (ReadWaiter is null)
             {
-                // A waiting read would notice the end, but no read is waiting.
+                // No read is waiting that could notice the end, so the owner is told directly.
                 Owner.OnPeerGone();
             }
         }

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 namespace MailProxy.Hosting.Api;
 
 /// <summary>Runs operators' commands in this process, with the configuration of this node. Logs each command that changes something.</summary>
-/// <param name="configuration">The options that name the configuration file, which some commands print.</param>
+/// <param name="configuration">The command-line options that name the configuration file. Some commands print the file's path.</param>
 /// <param name="running">
 /// Returns the configuration in use. The file may differ from it, because the file may have errors or changes that need a restart.
 /// </param>

@@ -8,7 +8,7 @@ namespace MailProxy.EndToEnd.Tests.Servers.Chaos;
 /// <summary>One chaos run, from the cluster's start to the last check.</summary>
 internal static partial class ServerChaosRunner
 {
-    /// <summary>Performs the run. Returns the counters and the problems. The problems are empty if all went well.</summary>
+    /// <summary>Performs the run. Returns the counters and the problems. The text of the problems is empty if all went well.</summary>
     public static async Task<(string Summary, string Problems)> RunAsync(ServerChaosSize size, int seed)
     {
         var journal = new ChaosJournal();
@@ -53,7 +53,7 @@ internal static partial class ServerChaosRunner
         return (summary.ToString(), journal.Violations.Count == 0 ? "" : journal.Explain(stretches));
     }
 
-    // Servers that were killed or drained must get users again without a command.
+    // Waits until the servers that were killed or drained have their share of users again. This must happen without an operator's command.
     private static async Task SettleAsync(ServerCluster cluster, ChaosJournal journal)
     {
         var began = ChaosClock.Now;
