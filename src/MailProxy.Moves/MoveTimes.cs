@@ -3,8 +3,8 @@ namespace MailProxy.Moves;
 internal sealed record MoveTimes
 {
     /// <summary>
-    /// The longest time for which the user's logins may wait. If they have to wait longer, the move is undone. The last steps of a move cannot be undone. In
-    /// those steps, failed requests to the stores are retried for this long.
+    /// How long a move is allowed to keep the user's logins waiting. After this time, the move is undone. The last steps of a move cannot be undone, so there
+    /// the value has a second use: it is how long failed requests to the stores are retried.
     /// </summary>
     public TimeSpan Hold { get; init; } = TimeSpan.FromSeconds(60);
 
@@ -18,7 +18,8 @@ internal sealed record MoveTimes
 
     /// <summary>
     /// The maximum number of passes that copy a mailbox while the user can still log in. Each pass copies the mail that is still missing. One pass is not
-    /// enough for users who get a lot of mail. For example, a mailbox of one gigabyte got 20 new messages a second. Its three passes took 20, 1.5 and 0.3 s.
+    /// enough for users who get a lot of mail. For example, a mailbox of one gigabyte got 20 new messages a second. Copying it needed three passes, which took
+    /// 20, 1.5 and 0.3 s.
     /// </summary>
     public int Rounds { get; init; } = 5;
 

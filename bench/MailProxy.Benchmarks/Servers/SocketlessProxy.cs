@@ -135,7 +135,7 @@ internal sealed class SocketlessProxy : IDisposable
 
     public void Dispose() => _registry.Dispose();
 
-    // Logs in the users whose sessions ended with the dead server. Users who were moved to another server when the dead server came back also log in again.
+    // Logs in two groups of users again: those who lost their sessions when the server died, and those who were reassigned when it came back.
     private void LogInAgain(List<Session> ended)
     {
         var gone = ended.ToHashSet();

@@ -39,8 +39,8 @@ internal sealed class RequestReader(PipeReader input, CancellationTokenSource en
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ReadResult> WaitAsync(ValueTask<ReadResult> reading) => Seen(await reading);
 
-    // YARP reuses its cancellation tokens for later requests. The transport registers a callback only if a read has another token than the previous read. So
-    // the transport would miss the cancellation of a reused token. Each read therefore gets a new, linked token.
+    // YARP reuses its cancellation tokens for later requests. The transport registers its cancellation callback only when a read's token differs from the
+    // previous read's token. So the transport would miss the cancellation of a reused token. Each read therefore gets a new, linked token.
     private async ValueTask<ReadResult> ReadCancellableAsync(CancellationToken cancellationToken)
     {
         using var own = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

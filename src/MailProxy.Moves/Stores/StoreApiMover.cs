@@ -109,7 +109,8 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         {
             await AskAsync(move.To, client => client.DropStagedAsync(move.User, move.Id, cancellationToken));
 
-            // Check again. An earlier run of this move may have asked the store to activate the copy, and then crashed. That request may have arrived late.
+            // Check again. An earlier run of this move may have asked the store to activate the copy, and then crashed. That request may have reached the store
+            // after the first check.
             return (await StateAsync(move.To, move, cancellationToken)).ActivatedMove != move.Id;
         }
 

@@ -1,9 +1,8 @@
 namespace MailProxy.Proxy.Imap;
 
 /// <summary>
-/// A proxy in front of this node can name its client in the IMAP command ID (RFC 2971). This class reads those fields of the command. Dovecot's proxy and
-/// MailProxy send the same fields: <c>("x-originating-ip" "192.0.2.7" "x-originating-port" "52011" "x-connected-ip" ... "x-session-id" ... "x-proxy-ttl"
-/// "4")</c>.
+/// Reads the fields of the IMAP command ID (RFC 2971) in which a proxy in front of this node names its client. Dovecot's proxy and MailProxy send the same
+/// fields: <c>("x-originating-ip" "192.0.2.7" "x-originating-port" "52011" "x-connected-ip" ... "x-session-id" ... "x-proxy-ttl" "4")</c>.
 /// </summary>
 internal static class ImapClientId
 {

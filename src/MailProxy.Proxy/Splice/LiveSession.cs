@@ -13,7 +13,7 @@ internal sealed class LiveSession(
 {
     private const string NodeStops = "this node stops";
 
-    // The time limit for a server to close its connection at the end of a session. Most servers need only milliseconds.
+    // How long the proxy waits at the end of a session for the store's server to close the connection. Most servers need only milliseconds.
     private static readonly TimeSpan StoreCloses = TimeSpan.FromSeconds(3);
 
     private SessionDeadline? _deadline = deadline;
@@ -32,7 +32,7 @@ internal sealed class LiveSession(
     public bool IsCounted => use.IsCounted;
 
     /// <summary>
-    /// The number of the user's place. A store's users are divided into 4,096 groups, called places. -1 if the session is not counted at a server.
+    /// The number of the user's place, or -1 if the session is not counted at a server. A store's users are divided into 4,096 groups, called places.
     /// </summary>
     public int Place => use.Place;
 

@@ -19,8 +19,8 @@ public sealed record PlaceServer(string Name, ServerState State, DateTimeOffset 
     public long Lift { get; init; }
 
     /// <summary>
-    /// The version (epoch) of the table in which the server's last users went to other servers. The server returns only when every proxy has confirmed this
-    /// version. The value is 0 if the server has returned.
+    /// The epoch (version of the table) in which this server lost its last users to other servers. The server is put back into use only after every proxy has
+    /// confirmed this epoch. The value is 0 once the server is back in use.
     /// </summary>
     public long Taken { get; init; }
 

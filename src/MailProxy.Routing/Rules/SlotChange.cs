@@ -7,8 +7,8 @@ internal static class SlotChange
     public static string? Problem(SlotTable inForce, SlotTable next) => CountProblem(inForce.Count, next) ?? LossProblem(inForce, next);
 
     /// <summary>
-    /// Checks only the new table's number of slots, and returns null if that number is accepted. A caller needs only the current number of slots, not the whole
-    /// current table.
+    /// Checks only the new table's number of slots, and returns null if that number is accepted. This check also works for a caller that knows the current
+    /// number of slots but not the current table.
     /// </summary>
     public static string? CountProblem(int inForce, SlotTable next) => next.Count == inForce || next.CountWas == inForce
         ? null

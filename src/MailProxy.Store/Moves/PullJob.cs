@@ -13,7 +13,7 @@ internal sealed class PullJob(string move, TimeProvider time, CancellationToken 
     public string Move => move;
 
     /// <summary>
-    /// The time from which the move's next pull copies the records of recent deliveries, in seconds since 1970. The time is 0 if no pull has succeeded yet.
+    /// The move's next pull copies only the records of deliveries made since this time. The time is in seconds since 1970, or 0 if no pull has succeeded yet.
     /// </summary>
     public long DeliveriesSince { get; set; }
 

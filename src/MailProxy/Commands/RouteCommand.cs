@@ -2,8 +2,8 @@ namespace MailProxy.Commands;
 
 /// <summary>
 /// <c>mailproxy route USER</c>: shows the store of a user, the result of every routing rule, and how the proxy connects to the store. The command asks the
-/// directory and Consul as a proxy does. The exit code is 0 if the user could log in, else 1. The exit code is also 1 if the directory or Consul did not
-/// answer.
+/// directory and Consul as a proxy does. The exit code is 0 if the user would be able to log in. It is 1 if the user would not, or if the directory or Consul
+/// did not answer.
 /// </summary>
 internal static class RouteCommand
 {

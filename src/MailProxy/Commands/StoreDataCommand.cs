@@ -71,8 +71,8 @@ internal static class StoreDataCommand
             return running;
         }
 
-        // This store runs on two nodes (a pair), and this node is stopped. At its next start it copies the other node's mail, which would delete any mail added
-        // here.
+        // This store runs on two nodes (a pair), and this node is stopped. At its next start, this node replaces its mail with a copy of the other node's mail.
+        // Any mail added here would be lost.
         if (addsMail && config.Pair.Role != PairRole.None)
         {
             throw new StoreUnusableException(NotServing);

@@ -28,8 +28,8 @@ public sealed class DevClusterFixture : IAsyncLifetime, IMailCluster
     public int Port(int standard) => Base + standard;
 
     /// <summary>
-    /// Removes a killed proxy from the list in Consul. Otherwise it would stay there until its Consul session expires, and other tests would wait for it or be
-    /// told that it does not answer.
+    /// Removes a killed proxy from the list in Consul. Otherwise the proxy would stay listed until its Consul session expires. Other tests would then wait for
+    /// the proxy, or be told that it does not answer.
     /// </summary>
     internal async Task ForgetProxyAsync(string name)
     {

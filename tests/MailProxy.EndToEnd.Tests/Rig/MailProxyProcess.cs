@@ -36,8 +36,8 @@ internal sealed class MailProxyProcess : WatchedProcess
             start.Environment["MAILPROXY__Rehearsal"] = "00:00:00";
         }
 
-        // AsShortLived stops .NET from compiling often-used methods again with optimization. Only the packaged program is fast enough without that. A test of
-        // the warm-up needs the optimization too, because the warm-up exists to trigger it.
+        // Normally .NET recompiles often-used methods with optimization. AsShortLived turns this off, but only the packaged program is then fast enough. Tests
+        // of the warm-up always leave recompiling on, because the warm-up exists to trigger it.
         var warmsUp = arguments.Any(argument => argument.StartsWith("Rehearsal=", StringComparison.Ordinal));
         return new MailProxyProcess(Packed is null || warmsUp ? start : start.AsShortLived());
     }

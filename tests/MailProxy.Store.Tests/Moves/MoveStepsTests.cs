@@ -69,7 +69,7 @@ public sealed class MoveStepsTests : TwoStores
         await ConflictAsync("not complete", () => Target.Client.ActivateAsync(Alice, new ActivateRequest("m-1", "made-up"), Stop));
         await HoldAsync("m-1", 60);
 
-        // The hold (temporary lock on the user) belongs to another move, so it does not count.
+        // The hold (temporary lock on the user) belongs to move m-1, so it does not count for move m-2.
         var other = await MoveNode.OpenAsync("store-3", _time);
         await using (other)
         {

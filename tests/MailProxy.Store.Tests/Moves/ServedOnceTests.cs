@@ -73,7 +73,7 @@ public sealed class ServedOnceTests(ITestOutputHelper output)
     {
         var store = (await node.Client.GetAsync(Alice, Stop)).Store;
 
-        // Before the first move, a login or delivery at the second store would create the user there.
+        // Wait for the first move. An earlier login or delivery at the second store would create the user there.
         while (store == "store-2" && await node.Client.GetAsync(Alice, Stop) is { Staged: null, ActivatedMove: null })
         {
             await Beat.WaitAsync(5, Stop);

@@ -23,7 +23,7 @@ public sealed class LinuxForeignTicketTests() : TransportSuite(LinuxTransports.C
     [InlineData("-tls1_3")]
     public async Task A_ticket_resumes_under_its_own_name_and_under_no_other(string version)
     {
-        // CVE-2025-23419: a client may request any name with any ticket.
+        // CVE-2025-23419: a client can present a ticket from one server name while it requests another name.
         var settings = new TlsServerSettings([Authority.Server(), Authority.Server("a.example.org"), Authority.Server("b.example.org")], []);
         await using var listener = await Transport.BindAsync(NewEndPoint);
         Assert.False(await ConnectAsync(listener, settings, version, "-servername", "a.example.org", "-sess_out", Ticket("a")));

@@ -44,8 +44,8 @@ internal sealed class AddressRecord
     /// <param name="now">The current time in seconds.</param>
     /// <param name="wait">The seconds to wait before the attempt, or before another call of this method.</param>
     /// <returns>
-    /// True if the attempt can begin after the wait. If the result is false, <paramref name="wait"/> tells why. A wait of 0 means that the attempt is refused.
-    /// A longer wait means that too many attempts are running: call this method again after the wait.
+    /// True if the attempt can begin after the wait. False with a <paramref name="wait"/> of 0 means that the attempt is refused. False with a longer wait
+    /// means that too many attempts are running: call this method again after the wait.
     /// </returns>
     public bool TryEnter(double now, ThrottleLimits limits, Chance chance, out double wait)
     {

@@ -4,7 +4,8 @@ namespace MailProxy.Directory.Providers.File;
 /// The users who get the mail for an address in the users' file. This struct takes only four octets, because a file can have a million addresses.
 /// </summary>
 /// <param name="index">
-/// The index of the user. For an alias with several members, it is instead the position at which they begin in the list that all such aliases share.
+/// The index of the user. Aliases with several members keep their members in one shared list. For such an alias, this is the position of its first member in
+/// that list.
 /// </param>
 internal readonly struct AddressMeaning(AddressKind kind, int index)
 {

@@ -3,9 +3,9 @@ using MailProxy.Routing.Consul.Membership;
 namespace MailProxy.Routing.Consul.Feeds;
 
 /// <summary>
-/// Reads the slot table, which names a store for each group of users. If the table's key is missing, the table counts as deleted only after a while, because
-/// many users depend on the table. A new table that would move nearly all users is refused. The proxy detects this by comparing the new table with the previous
-/// one. If it has no previous table, it checks that the new table has as many slots as the other proxies report.
+/// Reads the slot table, which names a store for each group of users. Many users depend on the table, so it counts as deleted only after its key has been
+/// missing for a while. The proxy compares each new table with the previous one, and refuses a table that would move nearly all users. A proxy without a
+/// previous table checks instead that the number of slots is the one that the other proxies report.
 /// </summary>
 internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
 {

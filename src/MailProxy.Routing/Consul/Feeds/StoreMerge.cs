@@ -16,8 +16,8 @@ internal static class StoreMerge
 
         if (!instances.All(instance => instance.IsSilent))
         {
-            // If a Consul agent does not answer, its machine may be gone and the store may run elsewhere. Such a machine is therefore not used, as long as the
-            // agent on another of the store's machines answers.
+            // If a Consul agent does not answer, its machine may be gone and the store may run elsewhere. Such a machine is therefore not used. Exception: if
+            // none of the store's agents answers, no machine is left out for this reason.
             instances = [.. instances.Select(instance => instance.IsSilent ? instance with { IsOut = true, Detail = "its Consul agent is silent" } : instance)];
         }
 

@@ -14,8 +14,8 @@ internal static class UnsyncedMessages
             return;
         }
 
-        // Even files that look complete are written again: after a failed disk write, their content may be only in the page cache. Expunged messages have no
-        // structure and are left out.
+        // Even files that look complete are written again: after a failed disk write, their content may be only in the page cache. Expunged messages are left
+        // out. They are recognised by their missing row in the table Structures.
         foreach (var link in links.Where(link => database.Get(StoreTable.Structures, StoreKeys.Number(link)) is not null))
         {
             Write(folders, link, database.Get(StoreTable.Unsynced, StoreKeys.Number(link))!);

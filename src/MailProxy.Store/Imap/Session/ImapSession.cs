@@ -82,8 +82,8 @@ internal sealed class ImapSession(
         Mail is not null ? string.Create(CultureInfo.InvariantCulture, $"{AfterLogin} APPENDLIMIT={options.MessageLimit}") : BeforeLogin();
 
     /// <summary>
-    /// Returns a message's MIME tree if this message was the last one fetched, otherwise null. Clients often fetch the parts of a message one after the other,
-    /// and each FETCH needs the tree.
+    /// Returns the cached MIME tree of a message, or null. Only the tree of the last fetched message is cached. Clients often fetch the parts of a message one
+    /// after the other, and each FETCH needs the tree.
     /// </summary>
     public MimeNode? TreeOf(uint uid) => Selected is not null && _treeUid == uid ? _tree : null;
 
@@ -98,8 +98,8 @@ internal sealed class ImapSession(
 
     /// <summary>
     /// Writes all changes as untagged responses. Returns the mod-sequence that must be sent as HIGHESTMODSEQ, or null. A client with QRESYNC needs
-    /// HIGHESTMODSEQ after VANISHED, and also while a VANISHED is delayed. Without HIGHESTMODSEQ, the client would remember a mod-sequence that is higher than
-    /// that of the delayed expunge. After reconnecting, it would never learn of that expunge (RFC 7162 3.2.7 and 6).
+    /// HIGHESTMODSEQ after VANISHED, and also while a VANISHED is delayed. Otherwise the client would remember a mod-sequence from after the delayed expunge.
+    /// After reconnecting, the client would ask only for later changes, and would never learn of that expunge (RFC 7162 3.2.7 and 6).
     /// </summary>
     public async ValueTask<ulong?> WriteChangesAsync(bool mayExpunge)
     {
