@@ -46,7 +46,8 @@ public sealed class DirectoryOptions : ProviderOptions
     }
 
     /// <summary>
-    /// Returns the first alias in each users' file that forwards mail to a foreign domain. Call <see cref="Validate"/> first, so that the files have been read.
+    /// Finds aliases that forward mail to a foreign domain, and returns the first such alias of each users' file. Call <see cref="Validate"/> first, so that
+    /// the files have been read.
     /// </summary>
     public IEnumerable<string> FindForwards() => UsersFiles.Select(file => file.Elsewhere).OfType<string>();
 

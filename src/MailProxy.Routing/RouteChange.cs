@@ -14,10 +14,10 @@ public sealed record RouteChange(IReadOnlyCollection<string>? Users)
     /// <summary>No user has moved to another store: only the list of stores or their states have changed.</summary>
     public static readonly RouteChange Nobody = new([]);
 
-    /// <summary>The store whose users have changed servers, or null if the change is of another kind.</summary>
+    /// <summary>The store within which users have moved to another server. Null for every other kind of change.</summary>
     public string? Store { get; private init; }
 
-    /// <summary>The places (groups of users) that have changed servers.</summary>
+    /// <summary>The places (groups of users) that have moved to another server of the store.</summary>
     private BitArray? Places { get; init; }
 
     /// <summary>

@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace MailProxy.Store.KillTarget;
 
 /// <summary>
-/// Delivers and changes many numbered messages concurrently until the process is killed. After each acknowledged step, it prints a line with the message's
-/// number and its count of steps. Meanwhile it continuously reclaims space in the heap engine, or writes Maildirs.
+/// Delivers and changes many numbered messages concurrently until the process is killed. After each acknowledged step, the program prints the message's number
+/// and how many of its steps are done. Meanwhile the program continuously reclaims space in the heap engine, or writes Maildirs.
 /// </summary>
 public static class MixedWork
 {
@@ -27,7 +27,10 @@ public static class MixedWork
 
     public static IReadOnlyList<string> UsersOf(int number) => [.. NumberedMessage.Recipients(number).Take(number % 6 < 2 ? 2 : 1)];
 
-    /// <summary>Some messages are too large to be kept in memory. Each of these consists of several blobs, and one blob is the same in all of them.</summary>
+    /// <summary>
+    /// Returns a message's content. Some messages are too large to be kept in memory, and consist of several blobs. All these large messages have one blob in
+    /// common.
+    /// </summary>
     public static byte[] ContentOf(int number) => [.. NumberedMessage.Content(number), .. new byte[number % 37 == 0 ? 600_000 : 0]];
 
     /// <summary>The settings of the store. The heap's segments are small, so that there are many of them.</summary>

@@ -128,7 +128,7 @@ public abstract class ConnectionLimitSuite(Func<TimeProvider, IMailTransport> cr
         var gone = Task.WhenAll(waiting.Select(client => client.ExpectGoneAsync()));
         while (!gone.IsCompleted)
         {
-            // A refusal's timeout may start only after the clock was advanced, so advance it repeatedly.
+            // A refused connection might start its timeout after the clock was advanced. So advance the clock repeatedly.
             Time.Advance(TimeSpan.FromSeconds(6));
             await Beat.WaitAsync(5);
         }

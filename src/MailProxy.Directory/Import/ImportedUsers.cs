@@ -1,7 +1,7 @@
 namespace MailProxy.Directory.Import;
 
 /// <summary>
-/// Collects the users and errors while a file of another product is read. Names and passwords are checked in the same way for all file formats.
+/// Collects the imported users, and any errors, while another product's file is read. Names and passwords are checked in the same way for all file formats.
 /// </summary>
 internal sealed class ImportedUsers(ImportOptions options, ImportText text)
 {

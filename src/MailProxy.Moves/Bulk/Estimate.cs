@@ -5,8 +5,8 @@ namespace MailProxy.Moves.Bulk;
 /// <param name="Elapsed">The time since the first move began.</param>
 internal readonly record struct Estimate(int Users, long Octets, int Done, int Failed, long OctetsDone, TimeSpan Elapsed)
 {
-    // Moving a user who has no mail still takes about 0.4 s. In this time, a store copies 10 MB (25 MB/s, docs/performance.md). So each user counts as if they
-    // had 10 MB more mail.
+    // Moving a user who has no mail still takes about 0.4 s. A store could copy 10 MB in that time (25 MB/s, docs/performance.md). So the estimate adds 10 MB
+    // to the size of each user's mail.
     private const double OctetsOfUser = 10_000_000;
 
     public int Left => Math.Max(0, Users - Done - Failed);

@@ -93,7 +93,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
         }
     }
 
-    // Lists the users whom an interrupted command left behind: it had planned or begun to move them with their slot, but did not finish.
+    // Lists the users whom an interrupted command left behind. That command had planned or begun to move these users together with their slot.
     private async Task<IReadOnlyList<Relocation>> InterruptedAsync(BulkMove run, CancellationToken stop)
     {
         var begun = await run.InterruptedAsync(move => move.Planned, stop);

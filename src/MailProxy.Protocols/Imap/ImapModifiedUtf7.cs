@@ -33,7 +33,8 @@ public static class ImapModifiedUtf7
     }
 
     /// <summary>
-    /// Decodes a mailbox name. Returns false for 8-bit or control octets, for an invalid or unclosed <c>&amp;base64-</c>, and for printable ASCII in base64.
+    /// Decodes a mailbox name. Returns false if the name has 8-bit octets, control octets, or an invalid or unclosed <c>&amp;base64-</c>. Base64 that encodes
+    /// printable ASCII is invalid too.
     /// </summary>
     public static bool TryDecode(ReadOnlySpan<byte> octets, out string name)
     {

@@ -11,7 +11,9 @@ namespace MailProxy.Protocols.Milter;
 /// replace body                                                             octets
 /// </code>
 /// </summary>
-/// <param name="Index">For an inserted header: its position, counted from 0. For a changed header: which header of this name is meant, counted from 1.</param>
+/// <param name="Index">
+/// For an inserted header: its position, counted from 0. For a changed header: its position among the headers with the same name, counted from 1.
+/// </param>
 /// <param name="Text">An address, a reason, the text of a reply, or the name of a header.</param>
 public sealed record MilterReply(MilterVerb Verb, uint Index, string Text, string More, byte[] Octets)
 {

@@ -1,8 +1,8 @@
 namespace MailProxy.Protocols.Milter;
 
 /// <summary>
-/// The steps of a message that a milter does not need to see or answer (libmilter's SMFIP_*). Most flags turn off a step or its answer. The other flags turn on
-/// an option.
+/// Flags by which a milter chooses its protocol steps (libmilter's SMFIP_*). Most flags say that the milter does not need to see a step, or does not answer it.
+/// The other flags turn on an option.
 /// </summary>
 [Flags]
 public enum MilterSteps : uint

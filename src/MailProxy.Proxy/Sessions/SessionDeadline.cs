@@ -41,7 +41,9 @@ internal sealed class SessionDeadline : IDisposable
     /// <summary>The index of this object in the list of <see cref="SessionDeadlines"/>.</summary>
     public int SweepIndex { get; set; }
 
-    /// <summary>The session that this deadline belongs to. Operators' session lists use it. Null if the deadline is not for a client's session.</summary>
+    /// <summary>
+    /// The session that this deadline belongs to. It is needed to list the sessions for an operator. Null if the deadline is not for a client's session.
+    /// </summary>
     public SessionContext? Session { get; }
 
     public DeadlineCause Cause { get; private set; }

@@ -58,8 +58,8 @@ internal static class SmtpStoreOpening
         read is { Reply.Code: 250 } ? read.Extensions : Fault(read?.Reply, hello);
 
     /// <summary>
-    /// Tells the store the client's IP address with XCLIENT. This happens only if <paramref name="tellClientAddress"/> is true and the store offers XCLIENT.
-    /// The connection must also use TLS. After XCLIENT the session begins again: the store sends another greeting, and needs EHLO or LHLO again.
+    /// Tells the store the client's IP address with XCLIENT. This happens only over TLS, and only if <paramref name="tellClientAddress"/> is true and the store
+    /// offers XCLIENT. After XCLIENT the session begins again: the store sends another greeting, and needs EHLO or LHLO again.
     /// </summary>
     public static ValueTask<Outcome<SmtpExtensions>> IdentifyAsync(
         ProtocolConnection store, StoreLeg leg, string hello, SmtpExtensions offered, bool tellClientAddress, CancellationToken cancellationToken) =>

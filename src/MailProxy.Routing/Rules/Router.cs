@@ -83,7 +83,8 @@ internal sealed class Router(string prefix, Func<TimeSpan> viewAge, Func<IEnumer
         Announce(isFirst ? RouteChange.Anybody : moved);
     }
 
-    // Limits the first logins at stores that have come back. The limit must exist before the new routes are published, so that no login begins too early.
+    // When a store is no longer offline, simultaneous logins there are limited for some seconds. This method sets that limit. Call it before the new routes are
+    // published, so that no login escapes the limit.
     private static void MarkBack(RoutingView before, RoutingView next)
     {
         foreach (var (id, store) in next.Stores)

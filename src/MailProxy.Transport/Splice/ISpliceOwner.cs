@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Splice;
 
 /// <summary>
-/// Gets a callback when a splice (two joined connections) has ended. A callback saves memory: awaiting a task would take several times as much as the idle
-/// session itself needs. This matters, because idle sessions last for days.
+/// Gets a callback when a splice (two joined connections) has ended. A callback saves memory: awaiting a task would need several times as much memory as the
+/// idle session itself. This matters, because idle sessions last for days.
 /// </summary>
 public interface ISpliceOwner
 {

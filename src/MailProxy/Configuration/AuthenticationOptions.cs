@@ -42,7 +42,7 @@ public sealed class AuthenticationOptions
     /// Capabilities that IMAP clients are told before login, separated by spaces, e.g. ID ENABLE IDLE SORT. After login, clients get the capabilities of their
     /// store. The proxy itself adds or removes IMAP4rev1, SASL-IR, LITERAL+, STARTTLS, LOGINDISABLED and AUTH=.
     /// </summary>
-    /// <remarks>Some clients never ask for capabilities after login. With this setting, these clients can still use what their store offers.</remarks>
+    /// <remarks>Some clients ask for capabilities only before login. List the store's capabilities here, so that these clients can use them too.</remarks>
     public string ImapCapabilities { get; set; } = "ID ENABLE";
 
     /// <param name="takes">The kinds of credentials that the directory can check.</param>

@@ -21,8 +21,8 @@ public sealed class ProxyConfig : INodeConfig
 
     /// <summary>Time limit for the warm-up. Before the node listens, it runs test sessions against itself until its code is compiled. 0: no warm-up.</summary>
     /// <remarks>
-    /// Without test sessions before the start, a login in the first seconds costs several times as much CPU time as a later one (docs/performance.md). On an
-    /// idle machine the test sessions take some seconds, so a limit above 5 minutes would be a mistake.
+    /// Without a warm-up, a login in the first seconds costs several times as much CPU time as a later one (docs/performance.md). On an idle machine the
+    /// warm-up takes only seconds, so a limit above 5 minutes would be a mistake.
     /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:05:00"), RestartOnly]
     public TimeSpan Rehearsal { get; set; } = TimeSpan.FromSeconds(10);

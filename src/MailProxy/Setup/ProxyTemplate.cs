@@ -3,7 +3,7 @@ namespace MailProxy.Setup;
 /// <summary>The text of a first proxy.json, with comments for the operator who changes it later.</summary>
 internal static class ProxyTemplate
 {
-    // The proxy listens for a protocol only if the store offers one of the services that are listed for this protocol.
+    // The proxy gets one of these listeners only if the store offers a service from that listener's Services.
     private static readonly (string Protocol, int Port, string Tls, string[] Services)[] Listeners =
     [
         ("imap", 143, "starttls", ["imap", "imaps"]),

@@ -43,8 +43,8 @@ public sealed class StoresDrainTests
             Assert.Equal(["newcomer"], await cluster.IdsAsync(ManyCluster.NameOf(number)));
         }
 
-        // Only users who are not routed by slots still have a route of their own (a pin). These are the users with a home in the directory, and one user whom
-        // the operator pinned.
+        // After the drain, only these users have a pin (a route of their own): the users with a home in the directory, and one user whom the operator pinned.
+        // All other users are routed by slots.
         Assert.Equal(Enumerable.Range(1, WithHome + 1).Select(ManyCluster.NameOf), (await cluster.KeysAsync("users")).Order(StringComparer.Ordinal));
         Assert.Equal((0, "draining", false), await StatusAsync(cluster));
         var slots = await cluster.AskAsync(0, "slots");

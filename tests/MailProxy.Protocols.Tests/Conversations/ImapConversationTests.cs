@@ -16,7 +16,7 @@ public sealed class ImapConversationTests
     [InlineData("S: * 1 FETCH (BODY[] {0}\\r\\n\nS: )\\r\\n", "-B")]
     [InlineData("S: * 1 FETCH (BODY[] ~{3}\\r\\nabc BODY[1] {2}\\r\\nde\nS: )\\r\\n", "-B")]
     [InlineData("S: * LIST () \"/\" {3}\\r\\na\\rb\nS: \\r\\n", "-B")]
-    // Invalid literal headers: too many digits, none, a sign in the wrong place, not at the end.
+    // Invalid literal headers: too many digits, no digits, a plus sign in the wrong place, or a header that is not at the end of the line.
     [InlineData("S: * X {12345678901234567890}\\r\\n", "B")]
     [InlineData("S: * X {}\\r\\n\nS: * X {+}\\r\\n\nS: * X {1+2}\\r\\n\nS: * X {1} \\r\\n\nS: * X {1\\r\\n\nS: * X 1}\\r\\n", "BBBBBB")]
     [InlineData("S: * X {0000000000000000003}\\r\\n\nS: abc\nS: \\r\\n", "--B")]

@@ -25,7 +25,7 @@ public abstract class MilterTimeSuite(RigTransport on) : MilterRig(on)
         await first.SeeUntilAsync('E');
         rig.Time.Advance(rig.Milter.MessageTimeout + Little);
 
-        // A failure of the first milter is tolerated. The second is required, and it has no time left.
+        // The first milter has used up the shared time limit, and its failure is tolerated. The second milter is required, but has no time left.
         await client.ExpectAsync("451 4.7.1 *");
         await store.AssertCutAsync();
         Assert.Equal(

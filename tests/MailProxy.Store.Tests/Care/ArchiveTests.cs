@@ -87,7 +87,7 @@ public sealed class ArchiveTests
         }.Validate("Store")),
         StringComparison.Ordinal);
 
-    // Alice gets three messages and deletes them all. One of them is sent twice. Bob keeps one message.
+    // Alice gets three messages, one of which is sent twice. Then she deletes all her messages. Bob keeps one message.
     private async Task FillAsync(TestStore store)
     {
         await store.DeliverAsync("one", Alice, Bob);

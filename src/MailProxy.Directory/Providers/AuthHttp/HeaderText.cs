@@ -28,7 +28,9 @@ internal static class HeaderText
 
     public static string Escape(string text) => Escape(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>Prepares a text for a header whose values have no escapes. Control characters become spaces, because a line end would end the header.</summary>
+    /// <summary>
+    /// Prepares a text for a header that does not support escaping. Control characters become spaces, because a line end would end the header.
+    /// </summary>
     public static string Plain(string text) =>
         Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(string.Concat(text.Select(character => char.IsControl(character) ? ' ' : character))));
 

@@ -13,8 +13,8 @@ internal static class LdapBind
     // The control "password expired" (draft-vchu-ldap-pwd-policy), which 389 Directory Server sends after a login with an expired password.
     private const string ExpiredOid = "2.16.840.1.113730.3.4.4";
 
-    // The control that asks for the state of the password policy. All requests share this control. The control's memory is never freed, because libldap only
-    // reads it.
+    // The control that asks for the state of the password policy. All requests can share this control, because libldap only reads it. The control's memory is
+    // never freed.
     private static readonly nint Request = PolicyRequest();
 
     /// <summary>Checks the password, and blocks until the server answers.</summary>

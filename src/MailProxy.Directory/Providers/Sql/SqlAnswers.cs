@@ -68,8 +68,8 @@ internal static class SqlAnswers
     }
 
     /// <summary>
-    /// Reads the rows of the DomainQuery. The domain is local if the first column of any row has a value other than false, 0 or NULL. So the DomainQuery can
-    /// have forms such as <c>SELECT EXISTS (...)</c> and <c>SELECT count(*)</c>.
+    /// Reads the rows of the DomainQuery. The domain is local if the first column of any row has a value other than false, 0 or NULL. This allows queries such
+    /// as <c>SELECT EXISTS (...)</c> and <c>SELECT count(*)</c>.
     /// </summary>
     public static bool IsOurs(SqlRows rows) => rows.Values.Any(values => values.Length > 0 && values[0] switch
     {

@@ -13,8 +13,8 @@ public sealed class SaslMechanisms
     public static SaslMechanisms Passwords { get; } = new(["PLAIN", "LOGIN"]);
 
     /// <param name="takes">
-    /// The kinds of credentials that the directory can check. If the directory checks only tokens, no password mechanism is offered. Otherwise clients would
-    /// ask their users for a password that cannot be checked.
+    /// The kinds of credentials that the directory can check. If the directory checks only tokens, no password mechanism is offered. Such a mechanism would
+    /// make clients ask their users for a password that cannot be checked.
     /// </param>
     public static SaslMechanisms For(CredentialKinds takes) => takes switch
     {

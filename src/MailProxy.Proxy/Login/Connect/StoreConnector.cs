@@ -42,7 +42,7 @@ internal sealed class StoreConnector(
     }
 
     /// <summary>Connects to the next address that accepts the connection. If the store uses STARTTLS, the connection is not encrypted yet.</summary>
-    /// <param name="client">The client's connection. When the store is connected, the session continues on the thread of the client's connection.</param>
+    /// <param name="client">The client's connection. After the proxy has connected to the store, the session continues on this connection's thread.</param>
     /// <param name="toldOf">The session whose client address is sent to the store in a PROXY header, or null to send none.</param>
     public async ValueTask<Outcome<StoreConnection>> ConnectAsync(ConnectAttempts attempts, ConnectionContext client, SessionContext? toldOf)
     {

@@ -60,7 +60,7 @@ internal sealed class FullDiskRecovery(StoreDatabase database, StoreSequences se
             throw new StoreFaultException("The database cannot be opened again.", error);
         }
 
-        // If the failed batch is on the disk after all, the store must be restarted, because the callers were told that their changes had failed.
+        // The callers were told that their changes had failed. If the batch with these changes has reached the disk after all, the store must be restarted.
         if (database.GetNumber(StoreKeys.LastGroup) == sequences.LastGroup)
         {
             throw new StoreFaultException("The disk contains a change that was refused.");

@@ -111,7 +111,7 @@ internal sealed class RocksDatabase : StoreDatabase
             .SetKeepLogFileNum(LogFiles);
 
         // RocksDB opens a database only if the caller names all its tables. The names are read from the disk, because a newer version of the store may have
-        // added tables. The database must open even then, so that this version can read the layout's number and report that the layout is too new.
+        // added tables. This older version must still open such a database, to read the layout's number and report that the layout is too new.
         RocksDb.TryListColumnFamilies(options, folder, out var present);
         var cache = Cache.CreateLru(BlockCacheOctets);
         var families = new ColumnFamilies(FamilyOptions(cache, ColumnFamilies.DefaultName));

@@ -11,7 +11,7 @@ internal sealed class DiskRoom
     /// </summary>
     private const long ToWrite = 1L << 20;
 
-    /// <summary>Opening the database needs as much free space as the size of its log, plus this many octets.</summary>
+    /// <summary>The free space that is needed to open the database, in octets, in addition to the size of the database's log.</summary>
     private const long ToOpen = 2L << 20;
 
     /// <summary>The size of the reserve file, which is enough for about 100,000 deletions.</summary>

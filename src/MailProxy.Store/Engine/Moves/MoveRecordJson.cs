@@ -22,7 +22,7 @@ internal sealed record FenceRecord(string Move, string Hold, FenceTarget To, boo
 internal sealed record StagedName(string Name, SpecialUse SpecialUse, ulong Source);
 
 /// <summary>The database's record of a user who is moving or has moved. Holds are not recorded, because they end with the process.</summary>
-/// <param name="Fence">The record of the move away, or null if the user has not moved away.</param>
+/// <param name="Fence">The record of the user's move to another store, or null if the user has not left this store.</param>
 /// <param name="Stage">The mail that was copied from another store, but is not served here yet. Null if there is none.</param>
 /// <param name="Activated">The id of the last move that brought the user here, or null if no move did.</param>
 internal sealed record MoveRecord(FenceRecord? Fence, StageRecord? Stage, string? Activated)
@@ -34,7 +34,7 @@ internal sealed record MoveRecord(FenceRecord? Fence, StageRecord? Stage, string
 /// <summary>A copy of a user's mail from another store. The mail is still arriving, or the copy is complete and waits to be activated.</summary>
 /// <param name="From">The base address of the source store. It comes from the last request to pull (fetch) the user's mail.</param>
 /// <param name="Hold">Id of the hold (a pause in serving the user) during which the copy was completed. While the copy is incomplete, the id is null.</param>
-/// <param name="Source">The id of the source store, or null until a pull has reached that store. The mailbox ids in the copy are that store's.</param>
+/// <param name="Source">The id of the source store, or null until a pull has reached that store. The copy uses the mailbox ids of the source store.</param>
 /// <param name="Touched">The time at which the last pull began, in seconds since 1970. Older versions recorded 0.</param>
 internal sealed record StageRecord(string Move, string From, string? Hold, string? Source = null, long Touched = 0);
 

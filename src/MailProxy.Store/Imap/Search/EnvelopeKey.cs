@@ -8,8 +8,8 @@ internal sealed class EnvelopeKey
     private readonly EnvelopeField _field;
     private readonly string _wanted;
 
-    // A quick pre-filter: the three longest runs of ASCII letters and digits in the search text. A field that lacks one of these runs cannot match, unless the
-    // field has encoded text.
+    // A quick pre-filter: the three longest runs of ASCII letters and digits in the search text. A field can match only if it contains all these runs, or has
+    // encoded text.
     private readonly SearchValues<string>[] _words;
 
     public EnvelopeKey(EnvelopeField field, string wanted)

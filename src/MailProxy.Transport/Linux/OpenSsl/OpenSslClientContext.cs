@@ -97,7 +97,7 @@ internal sealed unsafe class OpenSslClientContext
         // A resumed handshake did not verify the certificate, so the time of the first handshake is kept.
         var verifiedAt = SSL_session_reused(session) == 1 ? SSL_get_ex_data(session, ApplicationData) : now;
         var goodUntil = verifiedAt + (long)VerifyAgainAfter.TotalSeconds;
-        // The server may name a shorter lifetime. The value 0 means that the server names no lifetime (RFC 5077 3.3), or that a TLS 1.2 session has no ticket.
+        // The server may name a shorter lifetime. The lifetime is 0 if the server names none (RFC 5077 3.3), or if a TLS 1.2 session has no ticket.
         if (SSL_SESSION_get_ticket_lifetime_hint(ticket) is > 0 and var lifetime)
         {
             goodUntil = Math.Min(goodUntil, now + (long)lifetime);

@@ -38,7 +38,7 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
     /// <summary>The number of octets that were sent or are waiting to be sent.</summary>
     public long Moved { get; private set; }
 
-    /// <summary>True if the end of this direction was passed on to the receiver.</summary>
+    /// <summary>True if the sender has finished sending, and the receiver was told so.</summary>
     public bool HasEnded { get; private set; }
 
     /// <summary>True if everything that was read has been sent on.</summary>
@@ -147,7 +147,7 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
             return;
         }
 
-        // If the sender's data ends with this piece, the piece and the end are sent in a single segment.
+        // If this is the sender's last piece, the piece and the end of the stream are sent in a single TCP segment.
         _isEnding = From.Socket.HasReadEnd;
         var passing = Follow(piece[..received]);
         Moved -= received - passing;

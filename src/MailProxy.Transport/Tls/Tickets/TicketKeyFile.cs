@@ -8,7 +8,7 @@ internal static class TicketKeyFile
 {
     /// <summary>
     /// The maximum number of keys in a file. If a new key is added every hour, the file can hold the keys of the last 16 hours. More keys would slow down
-    /// resumption, because each ticket names its key, and this name is compared with the names of all keys.
+    /// resumption, because the whole list is searched for each ticket's key.
     /// </summary>
     public const int MaxKeys = 16;
 

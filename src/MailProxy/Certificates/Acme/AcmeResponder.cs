@@ -13,8 +13,8 @@ internal sealed class AcmeResponder : IAsyncDisposable
     // RFC 8737 6.1.
     private const string AcmeIdentifier = "1.3.6.1.5.5.7.1.31";
 
-    // Anyone can connect to the port for challenges. Requests are therefore collected for this time and share one read, so Consul is read at most four times a
-    // second.
+    // Anyone can connect to the port for challenges. All requests that arrive within this time therefore share one read from Consul. So Consul is read at most
+    // four times a second.
     private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(250);
 
     private readonly AcmeStorage _storage;
