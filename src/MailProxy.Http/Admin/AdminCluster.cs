@@ -10,7 +10,7 @@ public sealed record AdminCluster(string Node, IReadOnlyList<AdminProxy> Proxies
 
 /// <summary>A proxy as Consul listed it.</summary>
 /// <param name="Applied">
-/// The Consul index up to which the proxy has applied changes to pins. A pin is an entry in Consul that assigns a user to a mail store.
+/// The proxy has applied all changes to pins up to this Consul index. A pin is an entry in Consul that assigns a user to a mail store.
 /// </param>
 /// <param name="Admin">URL of the proxy's admin API; null if it has none.</param>
 public sealed record AdminProxy(string Node, string? Version, DateTimeOffset? Started, ulong Applied, Uri? Admin);

@@ -1,6 +1,6 @@
 namespace MailProxy.Moves.Stores;
 
-/// <summary>Moves a user between two servers of the same store. Both servers have the same mailbox, so nothing is copied.</summary>
+/// <summary>Moves a user between two servers of the same store. Both servers share the mailboxes, so nothing is copied.</summary>
 internal class NoMover : IStoreMover
 {
     public Task CheckAsync(MoveRecord move, CancellationToken cancellationToken) => Task.CompletedTask;

@@ -5,8 +5,8 @@ namespace MailProxy.Protocols.Imap;
 /// <param name="Arguments">What follows the verb and its space; it may be empty.</param>
 public sealed record ImapCommand(string Tag, string Verb, ReadOnlyMemory<byte> Arguments)
 {
-    // The maximum lengths of a tag and a verb, in octets. Clients use short tags such as A1, and no verb is longer than UNAUTHENTICATE. Both lengths have a
-    // limit, because the proxy's answer repeats the tag and the verb.
+    // The maximum lengths of a tag and a verb, in octets. Clients use short tags such as A1, and no verb is longer than UNAUTHENTICATE. The limits are needed
+    // because the proxy's answer repeats the tag and the verb.
     private const int TagLimit = 64;
     private const int VerbLimit = 32;
 

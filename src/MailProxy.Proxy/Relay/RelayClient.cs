@@ -88,8 +88,8 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
         var message = _lastMessage;
         _lastMessage = null;
 
-        // The check is needed only if the client has closed the connection. The line then shows the close, or it is a QUIT from a client that closed before the
-        // answer was sent. After any other command, the client counts as still connected.
+        // The check is needed in only two cases. Either the read found the connection closed, or it found QUIT from a client that closed before the answer was
+        // sent. After any other command, the client counts as still connected.
         var isClosed = line.Status == WireStatus.Closed;
         if (message is null || !(isClosed || (_closedBeforeAnswer && line.Value is { } octets && Ascii.EqualsIgnoreCase(octets, "QUIT"u8))))
         {

@@ -15,8 +15,8 @@ public sealed class RelayOptions
     /// On MX listeners, accept only recipients of one store in each transaction. Other recipients get 452, and the sender sends the message to them separately.
     /// </summary>
     /// <remarks>
-    /// If all recipients are at one store, stores cannot disagree about a message. This setting does not apply to submission, because a mail program would show
-    /// the reply 452 to its user.
+    /// With only one store in a transaction, it cannot happen that one store accepts the message and another refuses it. This setting does not apply to
+    /// submission, because a mail program would show the reply 452 to its user.
     /// </remarks>
     public bool OneStorePerTransaction { get; set; }
 

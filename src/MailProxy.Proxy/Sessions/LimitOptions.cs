@@ -50,8 +50,8 @@ public sealed class LimitOptions
     /// when the user has moved or the node stops.
     /// </summary>
     /// <remarks>
-    /// The default is short for two reasons. A user who has moved is served by the old store until the session ends. And most systems kill a process that takes
-    /// too long to stop, some after only 10 s.
+    /// The default is short for two reasons. First, the old store goes on serving a moved user until the session ends. Second, most systems kill a process that
+    /// takes too long to stop, some after only 10 s.
     /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan Goodbye { get; set; } = TimeSpan.FromSeconds(5);

@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Submission;
 
 /// <summary>
-/// Remembers which SMTP extensions the stores have. A client asks for extensions only before login. At that time, the proxy does not know whether it or a store
-/// will take the client's mail. So the proxy offers only those of its own extensions that every store has too.
+/// Remembers which SMTP extensions the stores have. A client asks for extensions only before login. At that time it is not known who will take the client's
+/// mail: the proxy itself or a store. So the proxy offers an extension only if the proxy and all stores support it.
 /// </summary>
 internal sealed class LearntMailExtensions
 {

@@ -51,8 +51,8 @@ public sealed class StoreAccess
     public bool AllowsClear(IPAddress? peer) => _allowsClearText && peer is not null && IPAddress.IsLoopback(peer);
 
     /// <summary>
-    /// True for a client with a trusted certificate, and for every client on this machine if clear text is allowed. Trusted clients are allowed to deliver mail
-    /// (LMTP), and to say whose connection they forward (XCLIENT).
+    /// True for a client with a trusted certificate. If clear text is allowed, every client on this machine is trusted too. Trusted clients are allowed to
+    /// deliver mail (LMTP), and to say whose connection they forward (XCLIENT).
     /// </summary>
     public bool IsTrusted(ConnectionContext connection) =>
         IsTrusted(connection.Tls()) || (_allowsClearText && IsLocal(connection.RemoteEndPoint));

@@ -21,7 +21,7 @@ public interface IMailbox : IAsyncDisposable
     /// <summary>
     /// Claims the \Recent flag for the calling session, so that no other session gets it. This covers all unclaimed messages whose UID is below
     /// <paramref name="uidNext"/>. Returns the first claimed UID. If there was nothing to claim, the result is <paramref name="uidNext"/> or higher. After a
-    /// crash, some messages may be \Recent for a second session.
+    /// crash, another session might see some of these messages as \Recent again.
     /// </summary>
     uint TakeRecent(uint uidNext);
 

@@ -21,7 +21,7 @@ internal sealed class StandbyFeed(TimeProvider time) : ICommitWatcher
     private bool _isGivenUp;
     private long _writingSince;
 
-    /// <summary>False if this node's own disk hangs, so that the standby should take over.</summary>
+    /// <summary>False if this node's own disk hangs. The standby should then take over.</summary>
     public bool IsWell => Interlocked.Read(ref _writingSince) is var since && (since == 0 || time.GetElapsedTime(since) < Stall);
 
     /// <summary>Sends all later commit groups to a standby. Call this on the committer's thread.</summary>
@@ -85,8 +85,8 @@ internal sealed class StandbyFeed(TimeProvider time) : ICommitWatcher
         {
             if (!isWritten)
             {
-                // The local write has failed, but the group was already sent to the standby. If the standby has caught up, it should take over, so this node
-                // stops.
+                // The local write has failed, but the group was already sent to the standby. If the standby has caught up, this node stops, so that the standby
+                // can take over.
                 if (_isRequired)
                 {
                     throw Stop("This node could not write a change, so its standby takes over.");

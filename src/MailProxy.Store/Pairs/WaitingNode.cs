@@ -3,8 +3,8 @@ namespace MailProxy.Store.Pairs;
 /// <summary>A node of a pair that does not serve yet. While it waits, it is the standby of the serving node (docs/store-standby.md).</summary>
 public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork network, IPairBook book, ILogger logger, TimeProvider time)
 {
-    // Each stored message has a link number, which identifies its content. A node skips this many numbers when it begins to serve. Before a crash, the other
-    // node may have used numbers that this node never saw, and they must not be reused.
+    // Each stored message has a link number, which identifies its content. Before a crash, the other node may have used numbers that this node never saw. To
+    // avoid reusing them, a node skips this many numbers when it begins to serve.
     private const ulong LinkGap = 1 << 22;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);

@@ -6,9 +6,8 @@ namespace MailProxy.Transport.Serving;
 /// </summary>
 internal static unsafe class DescriptorCeiling
 {
-    // Accepted connections must leave 64 descriptors free. Pipes and connections to stores must leave 24 descriptors free. The runtime needs descriptors for
-    // assemblies, files and logs. If the process's limit of open files is very low, the reserves shrink: 64 becomes half of the limit, and 24 becomes a quarter
-    // of it.
+    // The runtime needs descriptors for assemblies, files and logs. So accepted connections must leave 64 descriptors free. Connections to stores, and pipes,
+    // must leave 24 free. If the process's limit of open files is very low, the reserves shrink: 64 becomes half of the limit, and 24 becomes a quarter of it.
     private const int ForAllButAccepted = 64;
     private const int ForRuntime = 24;
 
@@ -27,7 +26,7 @@ internal static unsafe class DescriptorCeiling
     /// <summary>The descriptors of accepted connections must have numbers below this value.</summary>
     public static long Accepted { get; } = Limit - Math.Min(ForAllButAccepted, Limit / 2);
 
-    /// <summary>The descriptors of pipes and connections to stores must have numbers below this value.</summary>
+    /// <summary>A pipe or a connection to a store must have a descriptor number below this value.</summary>
     public static long Outgoing { get; } = Limit - Math.Min(ForRuntime, Limit / 4);
 
     /// <summary>Returns true if another connection could be accepted.</summary>

@@ -167,7 +167,7 @@ internal sealed class ProxyHost : INode
 
     public HttpTier Http => _http;
 
-    /// <summary>Starts a node from its configuration file. The node reads the file again when it changes.</summary>
+    /// <summary>Starts a node from its configuration file. When the file changes, the node reads it again.</summary>
     public static Task<INode> StartAsync(ProxyConfig config, ConfigSource<ProxyConfig> source, CancellationToken cancellationToken) =>
         StartAsync(config, source, LoggingSetup.Create(config.Log), ownsLoggers: true, TimeProvider.System, cancellationToken);
 
@@ -221,7 +221,7 @@ internal sealed class ProxyHost : INode
         _isStopped = true;
         _logger.LogInformation("Proxy {Name} stops", _config.Node.Name);
 
-        // The node leaves Consul before its listeners close, so that load balancers stop sending connections first.
+        // The node deregisters from Consul first, so that load balancers stop sending connections before the listeners close.
         if (_registration is not null)
         {
             await _registration.DisposeAsync();

@@ -13,7 +13,7 @@ internal static class ReferenceStoreSetup
     // The certificates cannot be renewed, because the CA's key is not kept. They are therefore valid for 20 years.
     private static readonly TimeSpan Lifetime = TimeSpan.FromDays(20 * 365);
 
-    // If the store runs on the proxy's machine, the proxy has the standard ports. This number is then added to the store's ports.
+    // If the store runs on the proxy's machine, the proxy takes the standard ports. The store's ports are then higher by this offset.
     private const int LocalOffset = 10_000;
 
     public static StoreSetup Make(InitAnswers answers, SetupFolder folder)

@@ -1,8 +1,8 @@
 namespace MailProxy.Warmup;
 
 /// <summary>
-/// Warms up a store while it already serves users. The users cannot wait for the warm-up, because no other store has their mail. The warm-up ends when many
-/// clients connect, or when a large mailbox is loaded. Users then get the whole CPU.
+/// Warms up a store while it already serves users. The store does not finish the warm-up first, because no other store could serve its users meanwhile. The
+/// warm-up ends when many clients connect, or when a large mailbox is loaded. Users then get the whole CPU.
 /// </summary>
 internal sealed class BackgroundWarmup : IAsyncDisposable
 {

@@ -7,7 +7,7 @@ namespace MailProxy.Proxy.Tests.Relay;
 /// <summary>A store that reads a message slowly, but never stops for too long.</summary>
 public abstract class RelayPaceSuite(RigTransport on)
 {
-    // A store that reads 16 KiB at a time needs fifty reads for this.
+    // A store that reads 16 KiB at a time needs fifty reads for this many octets.
     private const int Filling = 800 * 1024;
 
     [Theory]

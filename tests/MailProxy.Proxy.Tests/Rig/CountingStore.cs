@@ -9,8 +9,9 @@ using Microsoft.AspNetCore.Connections;
 namespace MailProxy.Proxy.Tests.Rig;
 
 /// <summary>
-/// An LMTP store that runs without a script, and counts the copies that it has acknowledged. It can be told to fail at a step, on the first connection that
-/// reaches the step. Like MailProxy's own store, it acknowledges a duplicate without storing it again. A duplicate has the same sender, recipient and body.
+/// An LMTP store that runs without a script, and counts the copies that it has acknowledged. A test can make it fail once at a chosen step, on the first
+/// connection that gets there. Like MailProxy's own store, it acknowledges a duplicate without storing it again. A duplicate has the same sender, recipient and
+/// body.
 /// </summary>
 internal sealed class CountingStore : IAsyncDisposable
 {

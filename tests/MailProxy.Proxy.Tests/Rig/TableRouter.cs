@@ -149,8 +149,8 @@ internal sealed class TableRouter(Func<string, string> addressOf, Func<string, i
                 : node is null ? RouteOutcome.NoRoute
                 : node.State == StoreState.Offline ? RouteOutcome.StoreOffline
                 : RouteOutcome.Routed;
-            // The node's session list is always subscribed, so a second subscriber is a waiting login. Such a login sets its timeout, subscribes, and then
-            // reads the route.
+            // The event Changed always has one subscriber, the node's session list. So a second subscriber must be a waiting login. Such a login sets its
+            // timeout, subscribes, and then reads the route.
             if (outcome == RouteOutcome.Held && Changed?.GetInvocationList().Length > 1)
             {
                 _heldLoginWaits.TrySetResult();

@@ -56,7 +56,7 @@ public sealed class SubmissionRatesTests
         var rates = new SubmissionRates(new Answering(answer), _time);
         Assert.Equal(taken, await TakenAsync(rates, Alice, 3));
 
-        // A refusal by the shared count does not use up this node's limit.
+        // If the count that all proxies share refuses a message, the message does not count towards this node's own limit.
         var answers = new Queue<bool?>([false, null]);
         var alone = new SubmissionRates(new Answering(null) { Before = () => Task.FromResult(answers.Dequeue()) }, _time);
         Assert.False(await alone.TakeAsync(SubmissionCount.Messages, Alice, 1));

@@ -54,7 +54,7 @@ public sealed class RecoveryTests() : EngineTests(EngineKind.Hashed)
         await using var bobs = await store.MailboxAsync(Bob);
         Assert.Equal("later", await ContentAsync(bobs, 1));
 
-        // After a clean close, OpenLink equals NextLink. The next start therefore has no message files to check.
+        // A start checks the message files from the number OpenLink on. After a clean close, OpenLink equals NextLink, so there are no files to check.
         await store.DeliverAsync("again", Alice);
         await store.CloseAsync();
         using var database = RocksDatabase.Open(new StoreFolders(store.Data).Database);

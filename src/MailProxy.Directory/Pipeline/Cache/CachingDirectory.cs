@@ -32,8 +32,8 @@ internal sealed class CachingDirectory : DelegatingDirectory
     }
 
     /// <summary>
-    /// The reason why this node is not ready, or null. Also null while the directory is down but the cache can answer logins. The node then stays ready:
-    /// sending clients to other nodes would not help, because the directory is down for them too.
+    /// The reason why this node is not ready, or null. While the directory is down, the node stays ready as long as the cache can answer logins. Sending
+    /// clients to other nodes would not help, because the directory is down for them too.
     /// </summary>
     public override string? Unreadiness => ServesLastGood ? null : Inner.Unreadiness;
 
@@ -117,8 +117,8 @@ internal sealed class CachingDirectory : DelegatingDirectory
         var (self, key, request) = question;
         var began = self._time.GetTimestamp();
 
-        // The request gets its own copy of the password, because several clients may wait for its answer. The first client may disconnect, and its password is
-        // then wiped from memory.
+        // The request gets its own copy of the password, because several clients may wait for its answer. If the first client disconnects, its password is
+        // wiped from memory, but the request must go on for the other clients.
         using var secret = new Secret(request.Secret.Octets.ToArray());
         var result = await self.Inner.AuthenticateAsync(request with { Secret = secret }, cancellationToken);
         self._metrics.Answered("authenticate", result.Outcome.ToString(), self._time.GetElapsedTime(began));

@@ -17,8 +17,8 @@ internal sealed class GroupResolver(FileErrors errors, AddressBook book, FileGro
     /// </summary>
     public const int MaxDepth = 16;
 
-    // The members of all aliases of the kind AddressKind.Several, one alias after the other. Each alias begins with the number of its members. The index of
-    // each member follows. A member in a foreign domain is stored as the complement (~) of its index.
+    // The members of all aliases of the kind AddressKind.Several, one alias after the other. For each alias, the list has the count of its members, and then
+    // each member's index. A member in a foreign domain is stored as the complement (~) of its index.
     private readonly List<int> _several = [];
     private readonly AddressMeaning[] _resolved = new AddressMeaning[groups.Count];
     private readonly byte[] _height = new byte[groups.Count];

@@ -9,7 +9,7 @@ internal sealed class PostgresMonitor(PostgresHost host, SqlQuery probe, TimeSpa
     /// <summary>The pause before the first test query after a failure. A restart of the server takes a second or two.</summary>
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The longest pause between two test queries. After the server works again, it may take this long before logins use it.</summary>
+    /// <summary>The longest pause between two test queries. A server that has recovered can stay unused for this long.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
 
     private readonly CancellationTokenSource _stopping = new();

@@ -18,8 +18,8 @@ internal static class PostgresSource
             // Connections need no reset between queries, because the proxy does not change their settings.
             NoResetOnClose = true,
 
-            // CommandTimeout is off, because a cancellation token limits the time of each query. After a cancellation, the server has CancellationTimeout (in
-            // milliseconds) to confirm it. Then Npgsql closes the connection.
+            // CommandTimeout is off, because a cancellation token limits the time of each query. If the server does not confirm a cancellation within
+            // CancellationTimeout (in milliseconds), Npgsql closes the connection.
             CommandTimeout = 0,
             CancellationTimeout = 1000,
 

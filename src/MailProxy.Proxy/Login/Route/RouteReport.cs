@@ -9,8 +9,8 @@ namespace MailProxy.Proxy.Login.Route;
 /// <param name="Tls">TLS to the store: <c>none</c>, <c>starttls</c> or <c>implicit</c>.</param>
 /// <param name="Login">The method by which the proxy logs in at the store, or <c>lmtp</c> if it delivers mail there.</param>
 /// <param name="Addresses">
-/// All addresses of the store, as Consul and the configuration know them. The list begins with the address that the user's session would try first. A problem
-/// that only one proxy node has found is not in the list. That node shows the problem at /readyz?verbose.
+/// All addresses of the store, as Consul and the configuration know them. The list begins with the address that the user's session would try first. The list
+/// does not show problems that a single proxy node has with an address. That node shows them at /readyz?verbose.
 /// </param>
 /// <param name="Problem">One sentence about why the user cannot be served, or null if there is no problem.</param>
 public sealed record RouteReport(

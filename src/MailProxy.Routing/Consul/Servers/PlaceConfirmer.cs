@@ -62,7 +62,7 @@ internal sealed class PlaceConfirmer(PlaceBook book, PlaceMember member, PlaceFi
 
     private void OnUseEnded()
     {
-        // The end of a session matters only if the confirmation of a new table is waiting for it.
+        // The end of a session matters only while the proxy waits for sessions to end before it confirms a new table.
         if (_isAwaited)
         {
             _signal.Set();

@@ -4,8 +4,8 @@ using MailProxy.Store.Engine.Blobs;
 namespace MailProxy.Store.Engine.Heap;
 
 /// <summary>
-/// Stores blobs in the heap, a series of append-only files called segments. Each commit group appends its blobs to the last segment, followed by its batch of
-/// database rows. One sync makes both durable. The batch is written to the database afterwards, without a sync. The database is only an index, which
+/// Stores blobs in the heap, a series of append-only files called segments. Each commit group appends two things to the last segment: first its blobs, then its
+/// batch of database rows. One sync makes both durable. The batch is written to the database afterwards, without a sync. The database is only an index, which
 /// <see cref="HeapReplay"/> can update or rebuild from the heap.
 /// </summary>
 internal sealed class HeapBlobs : IBlobStore, IDisposable

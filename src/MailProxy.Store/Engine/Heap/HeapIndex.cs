@@ -1,8 +1,8 @@
 namespace MailProxy.Store.Engine.Heap;
 
 /// <summary>
-/// The database of the engine <c>heap</c>. A batch that is durable in the heap's files can be written to the database later by a background thread, so the
-/// committer need not wait for it. Every read first writes the queued batches, and therefore sees all rows.
+/// The database of the engine <c>heap</c>. Once a batch is durable in the heap's files, a background thread can write it to the database later. The committer
+/// need not wait for that write. Every read first writes the queued batches, and therefore sees all rows.
 /// </summary>
 internal sealed class HeapIndex : StoreDatabase
 {
@@ -137,8 +137,8 @@ internal sealed class HeapIndex : StoreDatabase
 
     private void Run()
     {
-        // This thread gets a low priority, so that sessions and the committer run first. It does not get the lowest priority, because a reader may have to wait
-        // for one of its writes.
+        // This thread gets a low priority, so that sessions and the committer run first. The priority is not the lowest, because a reader may have to wait
+        // until this thread has finished a write.
         ThreadNiceness.LowerPriority();
         for (var isLast = false; !isLast;)
         {

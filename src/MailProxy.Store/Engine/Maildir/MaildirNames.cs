@@ -8,7 +8,7 @@ internal static class MaildirNames
 
     private const string Host = ".mailproxy,S=";
 
-    // File systems allow 255 octets in a name.
+    // A longer name is shortened, to stay below the 255 octets that file systems allow.
     private const int MaxOctets = 240;
 
     // The letters are in ASCII order, as Maildir requires.

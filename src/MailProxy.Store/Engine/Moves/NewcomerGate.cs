@@ -3,9 +3,9 @@ using System.Collections.Concurrent;
 namespace MailProxy.Store.Engine.Moves;
 
 /// <summary>
-/// Decides whether this store accepts new users, who have no mail here yet. While the routes of a whole group of users change, new users are refused for a
-/// moment, so that their first mail reaches the right store. A refusal has a time limit: if the command that began it crashes, the store accepts new users
-/// again. Only the committer's thread may call Close and Open.
+/// Decides whether this store accepts new users. A user is new if they have no mail here yet. While the routes of a whole group of users change, new users are
+/// refused for a moment, so that their first mail reaches the right store. This block has a time limit, so it ends even if the command that requested it
+/// crashes. Only the committer's thread may call Close and Open.
 /// </summary>
 internal sealed class NewcomerGate(TimeProvider time)
 {

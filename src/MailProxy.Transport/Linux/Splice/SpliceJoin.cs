@@ -85,7 +85,7 @@ internal sealed class SpliceJoin : ISplice
         _isEnding = true;
         Follower?.End();
         LimitBy(_settings.BoundaryLimit);
-        // There is no boundary to wait for if no ISpliceFollower can find one, or if the store has already stopped sending.
+        // Waiting for a boundary is useless in two cases: the commands are not being tracked, or the store has already stopped sending.
         if (Follower is null or { Stand: SpliceStand.Opaque } || _end == SpliceEnd.StoreClosed)
         {
             Stop(SpliceEnd.Cancelled);
