@@ -30,8 +30,8 @@ public sealed class HeldPort : IDisposable
         {
             _socket.Bind(new IPEndPoint(IPAddress.Any, port));
 
-            // Set SO_REUSEADDR after the bind, so that servers with this option may listen. BSD and macOS do not need it: they check only the server's socket,
-            // which has a different address.
+            // Set SO_REUSEADDR after the bind, so that servers with this option may listen. BSD and macOS need the option only on the server's socket, because
+            // that socket is bound to a different address.
             if (OperatingSystem.IsLinux())
             {
                 _socket.SetRawSocketOption(SocketLevel, ReuseAddress, BitConverter.GetBytes(1));
@@ -54,7 +54,7 @@ public sealed class HeldPort : IDisposable
         return held.Port;
     }
 
-    /// <summary>Reserves all these ports until this process ends. If one is not free, it reserves none and returns false.</summary>
+    /// <summary>Reserves all these ports until this process ends. If any port is in use, reserves none and returns false.</summary>
     public static bool TryTake(IEnumerable<int> ports)
     {
         var held = new List<HeldPort>();

@@ -14,7 +14,7 @@ public sealed class UsersMerge(UsersDocument document, bool replaces)
 
     /// <param name="users">The users to add, each with a password, either hashed or in clear.</param>
     /// <param name="hash">
-    /// Returns the hash of a password in clear. The function is called only for users who are added or changed, and on several threads at once.
+    /// Hashes a clear-text password. The function is called only for users who are added or changed, and on several threads at once.
     /// </param>
     public MergeReport Add(IReadOnlyList<ImportedUser> users, Func<string, string> hash)
     {

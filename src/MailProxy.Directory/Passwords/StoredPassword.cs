@@ -5,7 +5,7 @@ namespace MailProxy.Directory.Passwords;
 /// <param name="Protocols">The protocols for which the password is valid, in lower case. Null if it is valid for all protocols.</param>
 /// <param name="IsExpired">True if the user must change the password before logging in.</param>
 /// <param name="IsLocked">
-/// True if an administrator changed the password to lock the account. A user who enters the right password is told that the account is disabled.
+/// True if an administrator has locked the account by marking the stored password. A user who enters the right password is told that the account is disabled.
 /// </param>
 internal sealed record StoredPassword(
     PasswordHash Hash, string Label = "", IReadOnlyList<string>? Protocols = null, bool IsExpired = false, bool IsLocked = false)

@@ -2,8 +2,7 @@ namespace MailProxy.Protocols.Conversations;
 
 /// <summary>
 /// Follows the conversation between a client and a store after login. The proxy thus knows when it can end the session with a goodbye, such as IMAP's BYE. The
-/// conversation's text is not stored. Callers must pass all octets to this interface before they send them on, and must keep the octets in order. Conversations
-/// are not thread-safe.
+/// conversation's text is not stored. Callers must pass all octets to this interface, in order, before forwarding them. Conversations are not thread-safe.
 /// </summary>
 public interface IConversation
 {

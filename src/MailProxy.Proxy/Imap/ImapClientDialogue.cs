@@ -171,7 +171,7 @@ internal sealed class ImapClientDialogue(ProtocolConnection wire, DialogueSettin
 
     private ValueTask<Outcome<LoginAttempt>?> IdentifyAsync(ImapCommand command, CancellationToken cancellationToken)
     {
-        // Only a trusted peer may name the client whose session it forwards.
+        // A peer that forwards a session can name the original client. Only a trusted peer is allowed to do so.
         Xclient? client = null;
         if (Settings.Session.IsTrusted && !ImapClientId.TryRead(command.Arguments.Span, out client))
         {

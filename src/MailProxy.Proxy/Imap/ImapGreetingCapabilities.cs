@@ -4,7 +4,7 @@ namespace MailProxy.Proxy.Imap;
 /// The capabilities that IMAP clients see before login (RFC 9051 6.1.1). Every greeting contains capabilities, so the texts are made once for all sessions.
 /// </summary>
 /// <param name="others">
-/// The capabilities that the operator configured. STARTTLS, AUTH= and a few others are ignored in this list, because this class decides itself whether to offer
+/// The capabilities that the operator configured. If this list contains STARTTLS, AUTH= or a few others, they are ignored: this class decides whether to offer
 /// them.
 /// </param>
 internal sealed class ImapGreetingCapabilities(SaslMechanisms mechanisms, string others)

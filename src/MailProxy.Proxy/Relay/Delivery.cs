@@ -17,7 +17,7 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     /// <summary>The transaction with the store, or null if the store was not asked yet.</summary>
     public StoreTransaction? Transaction { get; set; }
 
-    /// <summary>The reply that the client gets to RCPT, based on the store's answer. Null if the store was not asked yet.</summary>
+    /// <summary>The reply to the client's RCPT, based on the store's answer. Null if the store was not asked yet.</summary>
     public RelayReply? Reply { get; set; }
 
     /// <summary>The reply that the client gets after the message, based on the store's answer. Null if the store has not answered yet.</summary>
@@ -33,9 +33,9 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
 
     /// <summary>
     /// The name of the mailbox's group (see <see cref="PartialDeliveries.GroupOf"/>). Groups prevent duplicates. If a message reaches only some recipients, the
-    /// sender sends it again to all of them. The proxy therefore remembers which mailboxes already have such a message. Mailboxes that have the same such
-    /// messages from this sender form a group. Each group gets its own transaction, so the proxy can skip a group that already has the message. The name is
-    /// empty if the mailbox has no such message.
+    /// sender sends it again to all of them. The proxy therefore remembers which mailboxes already have the message. Two mailboxes are in the same group if the
+    /// proxy remembers the same messages from this sender for both. Each group gets its own transaction, so the proxy can skip a group that already has the
+    /// message. The name is empty if no message is remembered for the mailbox.
     /// </summary>
     public string Group { get; init; } = "";
 
@@ -59,7 +59,7 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
 
     public void Settle(RelayReply verdict, DeliveryOutcome outcome) => (Verdict, Outcome) = (verdict, outcome);
 
-    /// <summary>Returns the command RCPT for a store, with only those parameters that the store supports.</summary>
+    /// <summary>Returns the RCPT command for a store, with only those parameters that the store supports.</summary>
     public string ToCommand(SmtpExtensions offers)
     {
         if (recipient is { Notify: null, OriginalRecipient: null } || !offers.Has("DSN"))

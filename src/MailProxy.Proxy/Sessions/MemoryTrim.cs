@@ -19,8 +19,8 @@ public sealed class MemoryTrim : IDisposable
     private const int StepsBetweenTrims = 8;
     private const long MaxLiveBytes = 48 * 1024 * 1024;
 
-    // The JIT compiler frees its spare memory in two steps, which must be at least two seconds apart. The two releases are therefore nine checks apart, which
-    // is 2.25 s.
+    // The JIT compiler frees its spare memory in two steps, which must be at least two seconds apart. This class therefore releases native memory twice, nine
+    // checks (2.25 s) apart.
     private const int ChecksBetweenReleases = 9;
 
     private readonly ITimer _timer;

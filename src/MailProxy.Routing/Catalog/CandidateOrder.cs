@@ -20,8 +20,9 @@ public static class CandidateOrder
     }
 
     /// <summary>
-    /// Lists the store's addresses in the order in which a login tries them. An address may be down because it stopped answering logins. Only a new login can
-    /// show whether it works again, so a few logins get this address first, as a test. More logins test it if the store has no other usable address.
+    /// Lists the store's addresses in the order in which a login tries them. If an address is down because it stopped answering logins, only a new login can
+    /// show whether it works again. A few logins therefore try that address first, as a test. If the store has no other usable address, users who got no answer
+    /// earlier may always retry.
     /// </summary>
     public static IReadOnlyList<StoreCandidate> ForLogin(StoreNode store, StoreService service, string key)
     {

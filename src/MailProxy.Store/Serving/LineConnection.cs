@@ -12,7 +12,7 @@ namespace MailProxy.Store.Serving;
 /// <param name="writeLimit">How long the server waits for the client to accept output.</param>
 internal sealed class LineConnection(ConnectionContext connection, TimeSpan writeLimit, TimeProvider time) : IDisposable
 {
-    // When this many octets of replies are buffered, they are sent even if commands are waiting, so that no client can fill the memory.
+    // The limit for buffered replies, in octets. Above it, the replies are sent even if commands are waiting, so that no client can fill the memory.
     private const int UnsentLimit = 32 * 1024;
 
     private readonly WaitLimit _reading = new(time);
@@ -49,7 +49,7 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
 
     /// <summary>Reads the next line. If no line is waiting, the buffered replies are sent first.</summary>
     /// <param name="limit">The maximum length of the line in octets, with its CRLF.</param>
-    /// <param name="idle">The time for which the client may be silent.</param>
+    /// <param name="idle">How long the client is allowed to be silent.</param>
     /// <param name="stop">If this token is cancelled, the wait ends with <see cref="LineReadStatus.Stopping"/>.</param>
     /// <param name="framing">
     /// An optional parser for a protocol whose lines can contain literals. The parser applies its own length limit, and keeps the parsed line for the caller.

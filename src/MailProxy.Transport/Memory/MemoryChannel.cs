@@ -45,7 +45,7 @@ internal sealed class MemoryChannel(PipeReader reader, PipeWriter writer, EndPoi
             var length = (int)Math.Min(buffer.Length, result.Buffer.Length);
             var taken = result.Buffer.Slice(0, length);
             taken.CopyTo(buffer.Span);
-            // Octets that were not taken do not count as examined, so that the next read returns them immediately.
+            // Octets that did not fit into the buffer are not marked as examined, so the next read returns them immediately.
             reader.AdvanceTo(taken.End);
             return length;
         }

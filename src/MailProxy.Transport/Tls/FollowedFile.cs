@@ -1,7 +1,9 @@
 namespace MailProxy.Transport.Tls;
 
 /// <summary>The content of a key file. The file is read again when it changes. If the new content is invalid, the old content stays in use.</summary>
-/// <typeparam name="T">The type of the content. Callers may still use the old content after the file has changed, so old content must stay valid.</typeparam>
+/// <typeparam name="T">
+/// The type of the content. An object of this type must stay usable after the file has changed, because callers may still hold it.
+/// </typeparam>
 public sealed class FollowedFile<T> : IDisposable
     where T : class
 {
@@ -36,7 +38,7 @@ public sealed class FollowedFile<T> : IDisposable
     /// <summary>The last valid content.</summary>
     public T Current => _current;
 
-    /// <summary>A sentence that says why the current file is not used; null if it is used.</summary>
+    /// <summary>A sentence that says why the file's latest content was rejected; null if it was accepted.</summary>
     public string? Refusal => _refusal;
 
     /// <summary>Reads the file immediately, even if it has not changed. An invalid file is logged and causes no exception.</summary>

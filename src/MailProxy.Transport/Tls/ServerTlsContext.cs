@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Tls;
 
 /// <summary>
-/// SslStream's options for <see cref="TlsServerSettings"/>. The options live as long as the settings. Each settings object has its own certificate contexts, so
-/// that a session ticket is not valid under another policy for client certificates (CVE-2025-23419).
+/// SslStream's options for <see cref="TlsServerSettings"/>. The options live as long as the settings. Each settings object has its own certificate contexts. A
+/// session ticket is therefore not valid with other settings, which may have other rules for client certificates (CVE-2025-23419).
 /// </summary>
 internal sealed class ServerTlsContext
 {

@@ -32,7 +32,7 @@ internal sealed class ConfigArguments
         () => DefaultFile.Find() is { Path: null } none ? $"Name the configuration file by --config: {none.Looked}." : null,
         new("FILE") { Description = "The same as --config.", Arity = ArgumentArity.ZeroOrOne });
 
-    /// <summary>The options of operators' commands, which use the directory, Consul and stores of a proxy's configuration.</summary>
+    /// <summary>The options of operators' commands. These commands read a proxy's configuration to find the directory, Consul and the stores.</summary>
     public static ConfigArguments OfOperator() => new($"A proxy's configuration file: its directory, Consul and stores are asked. {Defaults}");
 
     private static string Defaults => $"Default: {DefaultFile.Variable}, else ./{DefaultFile.OfDev}, which a running dev leaves, else {DefaultFile.OfSystem}.";

@@ -42,7 +42,8 @@ public sealed class SlotFeedTests
         Assert.Equal("s2", rig.Router.Route("a@x", null).StoreId);
         Assert.Empty(rig.Slots.Problems);
 
-        // A node that was down when the number of slots changed never sees the table with that change. It must accept a later table too.
+        // A node that was down when the number of slots changed misses the first table with the new number. So the node must also accept the new number in a
+        // later table.
         var next = rig.Router.View.Slots!.With([new SlotMove(0, "s2", "s1")]);
         Assert.Null(SlotChange.CountProblem(4, next));
     }

@@ -42,7 +42,7 @@ internal sealed class MoveCluster : IAsyncDisposable
         return (node, presence);
     }
 
-    /// <summary>Waits until exactly these proxies are the ones that have not confirmed.</summary>
+    /// <summary>Waits until the move lacks confirmations from exactly these proxies.</summary>
     public static async Task WaitForUnconfirmedAsync(IMoveHandle handle, params string[] wanted)
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));

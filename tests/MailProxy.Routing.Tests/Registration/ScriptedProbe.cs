@@ -3,7 +3,7 @@ using MailProxy.Routing.Consul.Registration;
 
 namespace MailProxy.Routing.Tests.Registration;
 
-/// <summary>Reports a server at the addresses that the test names, and records which addresses were probed.</summary>
+/// <summary>A fake probe that finds a server only at the addresses that the test names. It records which addresses were probed.</summary>
 internal sealed class ScriptedProbe(params string[] answering) : IGreetingProbe
 {
     public ConcurrentQueue<string> Asked { get; } = new();

@@ -17,8 +17,8 @@ public sealed class PlaceBookTests
 
     public PlaceBookTests() => _book = new PlaceBook(_keys, _router, TimeProvider.System, new RecordingLogger());
 
-    // A proxy confirms the tables that it knows. So it must not know a new table before its logins use that table. Otherwise a login could begin at the old
-    // server after the confirmation.
+    // A table assigns users to servers. A proxy confirms every table in its PlaceBook. So a new table must appear there only after the proxy's logins use it.
+    // Otherwise a login could begin at the old server after the confirmation.
     [Fact]
     public void A_new_table_is_known_only_when_logins_use_it()
     {
@@ -53,8 +53,8 @@ public sealed class PlaceBookTests
         Assert.Equal(1, looks);
     }
 
-    // If the session never ended, the server to which the user is pinned could not return. This proxy would also confirm no more tables, so no fenced server
-    // would be let back in.
+    // If the session never ended, the server to which the user is pinned could not return to service. This proxy would also stop confirming new tables of users
+    // and servers. A fenced server (one that is barred from writing) would then never be let back in.
     [Theory]
     [InlineData(ServerState.Leaving, 1)]
     [InlineData(ServerState.Gone, 0)]

@@ -1,9 +1,9 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>
-/// The limits for wrong passwords, computed from the settings. With the defaults, an attacker can try this many passwords an hour: 45 against one user from one
-/// IP address, and about 450 against one user from all addresses together. Against all users together, the limit is 175 an hour from an address where nobody
-/// logs in.
+/// The limits for wrong passwords, computed from the settings. With the defaults, an attacker can try 45 passwords an hour against one user from one IP
+/// address. From all addresses together, attackers can try about 450 an hour against one user. From an address where nobody logs in, they can try 175 an hour
+/// against all users together.
 /// </summary>
 internal sealed class ThrottleLimits(ThrottleOptions options)
 {
@@ -52,12 +52,12 @@ internal sealed class ThrottleLimits(ThrottleOptions options)
     public double ForgottenByVisitor { get; } = 2 * options.Free / options.Memory.TotalSeconds;
 
     /// <summary>
-    /// How fast the count of wrong passwords for one user at all IP addresses falls, per second. The count falls faster than a single address is allowed to
-    /// guess. So an attacker with one address cannot delay the user's logins from other addresses.
+    /// How fast the count of wrong passwords for one user at all IP addresses falls, per second. The count falls faster than guesses from a single address can
+    /// raise it. So an attacker with one address cannot delay the user's logins from other addresses.
     /// </summary>
     public double ForgottenByUser { get; } = 3 * options.Free / options.Memory.TotalSeconds;
 
-    /// <summary>The fraction of an IP address's limit by which its count of wrong passwords falls each second.</summary>
+    /// <summary>How fast the count of wrong passwords for an IP address falls, per second. The value is a fraction of the address's limit.</summary>
     public double ForgottenByAddress { get; } = 0.1 / options.Memory.TotalSeconds;
 
     /// <summary>The longest time in seconds that a login attempt may wait.</summary>

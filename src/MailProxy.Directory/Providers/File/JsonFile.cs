@@ -44,7 +44,8 @@ internal sealed class JsonFile(Stream stream, FileErrors errors, IncrementalHash
     public FileErrors Errors => errors;
 
     /// <summary>
-    /// The position of the current value within its entry, in the form that <see cref="JsonEntry"/> describes. All entries share this array of positions.
+    /// The path from an entry to its current value, with one number for each level of nesting. <see cref="JsonEntry"/> explains the numbers. All entries share
+    /// this array.
     /// </summary>
     public int[] Path { get; } = new int[MaxDepth + 1];
 

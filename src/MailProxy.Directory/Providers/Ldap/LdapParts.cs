@@ -76,7 +76,7 @@ internal sealed class LdapParts : IAsyncDisposable
             }
             catch (Exception exception)
             {
-                // The error has already been reported to the caller. This worker thread must keep running, because logins would wait longer with fewer threads.
+                // The error has already been reported to the caller. This worker thread must keep running: with fewer threads, logins would wait longer.
                 LdapLog.Broken(logger, exception);
             }
         }

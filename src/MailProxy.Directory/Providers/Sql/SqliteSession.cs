@@ -50,8 +50,8 @@ internal sealed class SqliteSession(string path, string name, TimeSpan timeout) 
 
     /// <summary>
     /// Opens the database again if its file was replaced, because SQLite would continue to read the old file. A new file is recognised by its modification time
-    /// and length. The check does not open the file, because it would have to close the file afterwards. In POSIX, closing a file releases all locks that the
-    /// process has on it, including SQLite's.
+    /// and length. This check must not open and close the file itself. In POSIX, closing a file releases all locks that the process has on it, including
+    /// SQLite's.
     /// </summary>
     private void FollowFile()
     {

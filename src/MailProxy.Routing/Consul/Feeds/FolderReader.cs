@@ -1,6 +1,8 @@
 namespace MailProxy.Routing.Consul.Feeds;
 
-/// <summary>Reads the values in a folder of Consul's keys. A value that cannot be read is logged once, and /readyz lists it until it is corrected.</summary>
+/// <summary>
+/// Reads the values in one folder of Consul's key-value store. A value that cannot be read is logged once, and /readyz lists it until it is corrected.
+/// </summary>
 /// <param name="folder">The name of the folder, with a slash at the end.</param>
 internal sealed class FolderReader<T>(KvMap<T> map, string folder, ILogger logger)
     where T : notnull

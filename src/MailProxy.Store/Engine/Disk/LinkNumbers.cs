@@ -2,7 +2,7 @@ namespace MailProxy.Store.Engine.Disk;
 
 /// <summary>
 /// Gives each new hard link a number, in order and without reuse. A number is <em>open</em> while the link's file exists but no database batch refers to it.
-/// After a crash, the next start checks every link from the lowest open number on.
+/// When the store starts after a crash, it checks all links, beginning at the lowest open number.
 /// </summary>
 internal sealed class LinkNumbers(ulong next)
 {

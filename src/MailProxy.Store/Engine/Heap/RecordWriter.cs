@@ -9,8 +9,8 @@ internal sealed class RecordWriter(DiskFiles files, SafeFileHandle file, long le
     private const int FlushOctets = 1 << 20;
     private const int Block = DirectFile.BlockOctets;
 
-    // Writes of at least this many octets use O_DIRECT. Smaller writes go through the page cache, where their first reader finds them. Padding them to whole
-    // blocks would also waste too much space.
+    // Writes of at least this many octets use O_DIRECT. Smaller writes go through the page cache, where their first reader finds them. With O_DIRECT, small
+    // writes would also waste too much space, because they would be padded to whole blocks.
     private const int DirectOctets = 32 * 1024;
 
     private static readonly byte[] Zeros = new byte[Block];
@@ -87,7 +87,7 @@ internal sealed class RecordWriter(DiskFiles files, SafeFileHandle file, long le
 
     public void Sync() => files.Sync(file);
 
-    /// <summary>Removes all records from a position on. Returns true if the file became shorter.</summary>
+    /// <summary>Removes all records at or after a position. Returns true if the file became shorter.</summary>
     public bool CutAt(long offset)
     {
         var mustCut = _isTorn || offset < _written;

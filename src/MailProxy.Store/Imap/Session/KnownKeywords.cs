@@ -28,7 +28,7 @@ internal sealed class KnownKeywords(ListedKeywords ofMailbox)
     /// </summary>
     public void AddEarlier()
     {
-        // Unused keywords may fill only half of the FLAGS list, so that there is room for new ones.
+        // Unused keywords are added only until the FLAGS list is half full, so that there is room for new keywords.
         foreach (var keyword in ofMailbox.Words.TakeWhile(_ => _words.Count < ListedKeywords.Limit / 2))
         {
             TryAdd(keyword);

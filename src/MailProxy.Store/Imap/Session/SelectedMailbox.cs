@@ -112,7 +112,9 @@ internal sealed class SelectedMailbox : IAsyncDisposable
         }
     }
 
-    /// <summary>Writes untagged responses for all changes, and returns the changes. An expunge that cannot be reported yet is left out of both.</summary>
+    /// <summary>
+    /// Writes untagged responses for all changes, and returns the changes. An expunge that cannot be reported yet is neither written nor returned.
+    /// </summary>
     /// <param name="mayExpunge">False for FETCH, STORE and SEARCH, during which sequence numbers must not change.</param>
     public IReadOnlyList<MessageChange> WriteChanges(ImapSession session, bool mayExpunge)
     {

@@ -28,7 +28,7 @@ internal sealed class AdminAccess : IDisposable
     /// <summary>Gives the TLS options for each handshake; null if the admin API does not use TLS.</summary>
     public Func<SslServerAuthenticationOptions>? Tls => _tls is null ? null : Handshake;
 
-    /// <summary>The reason why a changed file is not used; null if all files are used.</summary>
+    /// <summary>The reason why a changed token or certificate file was rejected; null if no file was rejected.</summary>
     public string? Refusal => _token?.Refusal ?? _readToken?.Refusal ?? _tls?.Refusal;
 
     public IEnumerable<X509Certificate2> Certificates => _tls?.Tls.Current.Certificates ?? [];
