@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MailProxy.Http.Tests;
 
-/// <summary>Tests access to the admin API, its answers, and where its client sends the token.</summary>
+/// <summary>Tests who may use the admin API, what the API answers, and where the API's client sends the token.</summary>
 public sealed class AdminApiTests : IAsyncDisposable
 {
     private const string Token = "a-token-of-some-length";

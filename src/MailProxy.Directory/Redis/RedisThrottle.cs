@@ -8,7 +8,7 @@ internal sealed class RedisThrottle : ISharedThrottle
     private readonly TimeProvider? _clock;
 
     /// <param name="options">The limits for wrong passwords, which must be the same on all nodes.</param>
-    /// <param name="clock">The clock for tests. Null for the clock of the Redis server, which all nodes use.</param>
+    /// <param name="clock">A clock for tests. If null, the Redis server's clock is used, so that all nodes have the same time.</param>
     public RedisThrottle(RedisLink link, RedisNames names, ThrottleOptions options, TimeProvider? clock = null)
     {
         var limits = new ThrottleLimits(options);

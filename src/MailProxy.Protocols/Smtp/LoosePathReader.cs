@@ -1,14 +1,14 @@
 namespace MailProxy.Protocols.Smtp;
 
 /// <summary>
-/// Reads addresses in MAIL and RCPT that are invalid, but that Postfix accepts. Devices and scripts send such addresses. The result is always a valid address.
-/// For example, <c>abc..def.@example.com</c>, which phone carriers issue, becomes <c>"abc..def."@example.com</c>. All spellings of a mailbox give the same
+/// Reads invalid addresses in MAIL and RCPT, if Postfix would accept them. Devices and scripts send such addresses. The result is always a valid address. For
+/// example, <c>abc..def.@example.com</c>, which phone carriers issue, becomes <c>"abc..def."@example.com</c>. All spellings of a mailbox give the same
 /// result.
 /// </summary>
 internal static class LoosePathReader
 {
-    // The maximum length of a path in octets, as for valid paths. The local part may have over 64 octets, because bounce addresses and ticket systems' reply
-    // addresses have long local parts.
+    // The maximum length of a path in octets, as for valid paths. The local part is allowed to exceed 64 octets, because bounce addresses and ticket systems'
+    // reply addresses have long local parts.
     private const int PathLimit = 256;
 
     /// <summary>Reads what follows <c>FROM:</c> or <c>TO:</c>.</summary>

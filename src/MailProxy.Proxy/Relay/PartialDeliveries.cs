@@ -3,8 +3,8 @@ namespace MailProxy.Proxy.Relay;
 /// <summary>
 /// Remembers messages that only some of their recipients got. The sender retries such a message for all recipients. To prevent duplicates, this class remembers
 /// for a day which mailboxes already have the message. (Stores that support <see cref="MailProxy.Protocols.Smtp.Xrepeat"/> detect duplicates themselves.) The
-/// class also remembers which recipients refused the message. The proxy asks the sender to use a separate transaction for each of them, so that the sender
-/// learns each recipient's answer.
+/// class also remembers which recipients refused the message. The proxy asks the sender to use a separate transaction for each recipient that refused, so that
+/// the sender learns each recipient's answer.
 /// </summary>
 internal sealed class PartialDeliveries(TimeProvider time)
 {

@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>
-/// The transaction for one message with one store by LMTP, or with a smarthost by SMTP. If the connection breaks, all recipients at this store get the same
-/// refusal. Other stores are not affected.
+/// The transaction that sends one message to one store (by LMTP) or to a smarthost (by SMTP). If the connection breaks, all recipients at this store get the
+/// same refusal. Other stores are not affected.
 /// </summary>
 /// <param name="connection">A connection on which the store has already answered LHLO or EHLO.</param>
 /// <param name="pool">Keeps the connection after the transaction.</param>
@@ -89,8 +89,8 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     }
 
     /// <summary>
-    /// Removes recipients that this store has already accepted. This is needed if an alias leads to several stores, and another of these stores refuses it. The
-    /// transaction starts again, because SMTP cannot remove a single recipient.
+    /// Removes recipients that this store has already accepted. This is needed if an alias has members on several stores, and another store refuses its member.
+    /// The transaction starts again, because SMTP cannot remove a single recipient.
     /// </summary>
     public async ValueTask TakeBackAsync(IReadOnlyCollection<Delivery> deliveries, CancellationToken cancellationToken)
     {

@@ -6,6 +6,8 @@ namespace MailProxy.Routing.Rules;
 /// <param name="Move">The id of the move, or null if the user is not being moved.</param>
 public sealed record Pin(string Store, PinState State = PinState.Active, string? Moving = null, string? Move = null)
 {
-    /// <summary>The server that the user must use as long as this server works. Null if the server is chosen as for other users.</summary>
+    /// <summary>
+    /// The server to which the user is pinned. The user goes there as long as it works. Null if the user's server is chosen in the usual way.
+    /// </summary>
     public string? Server { get; init; }
 }

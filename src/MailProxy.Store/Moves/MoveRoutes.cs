@@ -163,8 +163,8 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
     {
         var request = await ReadAsync(context, MoveJson.Default.PullRequest, cancellationToken);
 
-        // The request names the host to which this store will connect. So the connection must use TLS with the configured CAs. Plain HTTP is allowed only on
-        // loopback, and only if the settings permit clear text.
+        // This store will connect to whatever host the request names. So that host must be verified by TLS, with the configured CAs. Plain HTTP is allowed only
+        // on loopback, and only if the settings permit clear text.
         if (!Uri.TryCreate(request.From, UriKind.Absolute, out var from) || from.UserInfo.Length > 0 || from.PathAndQuery != "/" || from.Fragment.Length > 0
             || !(from.Scheme == Uri.UriSchemeHttps || (from is { Scheme: "http", IsLoopback: true } && access.AllowsClear(context.Connection.RemoteIpAddress))))
         {

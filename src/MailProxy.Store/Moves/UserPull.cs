@@ -39,8 +39,8 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
     public long DeliveriesSince { get; private set; }
 
     /// <summary>
-    /// Copies the missing mail. Returns the id of the hold (a pause in serving the user) during which the copy was completed. If the mail may have changed
-    /// during the pull, returns null, and another pull must follow.
+    /// Copies the missing mail. If the copy was completed during a hold (a pause in serving the user), returns the hold's id. Otherwise, or if the mail may
+    /// have changed during the pull, returns null. Another pull must then follow.
     /// </summary>
     public async Task<string?> RunAsync(CancellationToken cancellationToken)
     {

@@ -34,7 +34,7 @@ internal sealed class PairPartner
 
     public string Name => string.Create(CultureInfo.InvariantCulture, $"{Network.Host}:{Network.Port}/{_id}");
 
-    /// <summary>True if this node was last the serving node, and not the standby. Only such a node may begin to serve when the pair has no record.</summary>
+    /// <summary>True if this node's most recent role was serving node, not standby. Only such a node may begin to serve when the pair has no record.</summary>
     public bool HasServedLast { get; private set; }
 
     private string PairFile => Path.Combine(_folders.Data, "pair");

@@ -1,7 +1,7 @@
 namespace MailProxy.Transport.Connections;
 
 /// <summary>
-/// An SslStream that does not send close_notify during a read, because two threads must not use a TLS object at the same time. When a client and a store are
+/// Wraps an SslStream so that close_notify is never sent during a read. Two threads must not use a TLS object at the same time. When a client and a store are
 /// joined (a splice), one direction may end while the other waits for data. A plain SslStream would then send close_notify during a read.
 /// </summary>
 internal sealed class TlsStream(SslStream ssl) : AsyncStream

@@ -35,7 +35,7 @@ internal static class CertificateReview
     /// <summary>Returns true if the first certificate of a file is valid for a host name or an IP address.</summary>
     public static bool IsValidFor(string file, string host) => Read(file) is [var first, ..] && first.MatchesHostname(host);
 
-    /// <summary>Finds all settings that name a file of certificates, in a section and the sections below it.</summary>
+    /// <summary>Searches a section and its subsections for settings that name a certificate file.</summary>
     internal static IEnumerable<(string Setting, CertificateUse Use, string File)> Named(object section, string prefix)
     {
         foreach (var property in section.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance)

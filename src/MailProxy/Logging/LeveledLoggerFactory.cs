@@ -3,7 +3,7 @@ namespace MailProxy.Logging;
 /// <summary>A logger factory whose log level can be changed while the node runs.</summary>
 internal sealed class LeveledLoggerFactory(ILoggerFactory inner, LoggingLevelSwitch level, LogQueue queue) : ILoggerFactory
 {
-    /// <summary>The lowest level that is logged, except for libraries, which have their own levels.</summary>
+    /// <summary>The lowest level that is logged. It does not apply to libraries, which have their own levels.</summary>
     public LogEventLevel Level
     {
         get => level.MinimumLevel;

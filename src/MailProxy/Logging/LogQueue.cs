@@ -67,7 +67,7 @@ internal sealed class LogQueue : ILogEventSink, IDisposable
         new Thread(Run) { IsBackground = true, Name = "log" }.Start();
     }
 
-    /// <summary>A text that says how many log lines were dropped, and why; null if none were, or if the output works again.</summary>
+    /// <summary>A text that says how many log lines were dropped, and why. Null if no line was dropped, or if the output works again.</summary>
     public string? Notice
     {
         get

@@ -18,7 +18,7 @@ public sealed class DescriptorShortageTests
     // More connections than the descriptor limit allows.
     private const int Crowd = 450;
 
-    // The proxy reserves some descriptors for connections to stores. This many logins need more than that reserve.
+    // The proxy reserves some descriptors for connections to stores. This number of logins is large enough to exhaust that reserve.
     private const int Early = 60;
 
     // The size of a download in octets. The proxy would send it through a pipe if it could open one.

@@ -36,7 +36,7 @@ internal enum SoakAct
     /// <summary>The store closes during a download.</summary>
     StoreLeaves,
 
-    /// <summary>Uploads to a store that does not read, then closes.</summary>
+    /// <summary>Uploads to a store that stops reading and later closes the connection.</summary>
     Stuck,
 
     /// <summary>Stays idle until its user moves to another store.</summary>

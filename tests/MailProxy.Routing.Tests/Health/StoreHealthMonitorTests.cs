@@ -114,7 +114,7 @@ public sealed class StoreHealthMonitorTests : IDisposable
         Assert.True(Imap.IsDown);
         second.SetResult(null);
 
-        // An address that is not listed as down takes logins at once.
+        // As soon as the address is no longer listed as down, it must take logins.
         Assert.True(SpinWait.SpinUntil(() => _monitor.Down.Count == 0, Patience));
         Assert.False(Imap.IsDown);
         Assert.Equal(0, Imap.Failures);
@@ -141,7 +141,7 @@ public sealed class StoreHealthMonitorTests : IDisposable
             LeaveUnanswered(0, 1);
         }
 
-        // Now other users get no answer either. Together with the first user they are one fewer than SilentUsers, so the store still counts as up.
+        // Now other users get no answer either. The total, including the first user, is one below the limit SilentUsers. So the store still counts as up.
         LeaveUnanswered(1, _options.SilentUsers - 2);
         Assert.False(Imap.IsDown);
     }

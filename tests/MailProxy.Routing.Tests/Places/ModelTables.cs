@@ -8,8 +8,8 @@ using MailProxy.Routing.Rules;
 namespace MailProxy.Routing.Tests.Places;
 
 /// <summary>
-/// The model's tables of user groups and their servers, and the route that each table gives the user. Equal tables share one id. Epochs (table versions) are
-/// counted from the oldest table still in use. This keeps the number of states small, even after many changes.
+/// The tables in the model. A table assigns groups of users to servers, and so decides the route of the model's user. Equal tables share one id. Epochs (table
+/// versions) are counted from the oldest table still in use. This keeps the number of states small, even after many changes.
 /// </summary>
 internal sealed class ModelTables
 {
@@ -60,7 +60,8 @@ internal sealed class ModelTables
     {
         if (!_appended.TryGetValue((history, table), out var next))
         {
-            // Only the newest table's change is ever finished. Drop the Lift and Taken fields of the previous table, because they make no difference any more.
+            // The fields Lift and Taken matter only in the newest table, because only that table's change is ever finished. So clear them in the previous
+            // table.
             var old = _histories[history];
             _appended[(history, table)] = next = HistoryOf([.. old[..^1], Intern(_tables[old[^1]].Table, 0, isLast: false), table]);
         }
@@ -68,7 +69,7 @@ internal sealed class ModelTables
         return next;
     }
 
-    /// <summary>Returns the history without the tables that no proxy can fall back to.</summary>
+    /// <summary>Returns the history without its first <c>count</c> tables. No proxy can fall back to these old tables any more.</summary>
     public int Trim(int history, int count)
     {
         if (!_trimmed.TryGetValue((history, count), out var next))

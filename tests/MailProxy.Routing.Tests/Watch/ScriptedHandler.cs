@@ -6,7 +6,7 @@ namespace MailProxy.Routing.Tests.Watch;
 /// <summary>A fake HTTP server. The test receives each request and decides when to answer.</summary>
 internal sealed class ScriptedHandler : HttpMessageHandler
 {
-    // This timeout only stops a broken build from hanging. Normally a request ends the wait.
+    // How long a test waits for the next request. This limit only keeps a failing test from hanging.
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
 
     private readonly Channel<(HttpRequestMessage Request, TaskCompletionSource<HttpResponseMessage> Answer)> _requests =

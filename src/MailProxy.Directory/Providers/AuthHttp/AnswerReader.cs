@@ -87,7 +87,7 @@ internal static class AnswerReader
             return OfUser("it sent Auth-Port without Auth-Server");
         }
 
-        // The password is read last. So if another header has an error, no password is in memory yet, and none has to be wiped.
+        // The password is read last. So an error in another header leaves no password in memory that would have to be wiped.
         Secret? password = null;
         if (one("Auth-Pass") is { Length: > 0 } given)
         {

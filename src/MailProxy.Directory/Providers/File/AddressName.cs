@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Providers.File;
 
-// name   = local "@" domain         in canonical form in lower case; the last "@" separates the parts
+// name   = local "@" domain         lower case in the canonical form; the last "@" separates the parts
 // local  = 1*64 octets of UTF-8 without control characters and blanks
-// domain = labels of letters, digits, "-", "_" and non-ASCII, separated by "."; in canonical form in ASCII
+// domain = labels of letters, digits, "-", "_" and non-ASCII, separated by "."; ASCII in the canonical form
 
 /// <summary>A user's name or an address, in canonical form.</summary>
 /// <param name="Local">The part before the at sign, in lower case, or an empty text in a <see cref="CatchAll"/> address.</param>

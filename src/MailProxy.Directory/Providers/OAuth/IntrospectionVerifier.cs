@@ -10,7 +10,7 @@ namespace MailProxy.Directory.Providers.OAuth;
 /// </summary>
 internal sealed class IntrospectionVerifier : ITokenVerifier
 {
-    // The longest time for which a token counts as valid if the issuer's answer has no expiry time. The limit also applies while the issuer is down.
+    // If the issuer's answer has no expiry time, the token counts as valid for at most this long. The limit also applies while the issuer is down.
     private static readonly TimeSpan GoodWithoutEnd = TimeSpan.FromMinutes(5);
 
     // An invalid token, which is sent only to test whether the issuer answers.

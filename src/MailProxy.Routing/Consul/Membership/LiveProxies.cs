@@ -17,8 +17,8 @@ internal static class LiveProxies
     }
 
     /// <summary>
-    /// Returns a message that says why the running proxies refuse a slot table, or null if they accept it. Proxy keys that no Consul session holds are ignored,
-    /// because they belong to stopped proxies.
+    /// Returns a message that says why the running proxies refuse a slot table, or null if they accept it. A proxy's key counts only if a Consul session holds
+    /// it. Other keys belong to stopped proxies.
     /// </summary>
     public static string? SlotProblem(IEnumerable<KvPair> proxies, SlotTable table) => proxies
         .Where(pair => pair.Session is not null)

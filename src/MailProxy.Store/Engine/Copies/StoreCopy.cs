@@ -1,9 +1,9 @@
 namespace MailProxy.Store.Engine.Copies;
 
 /// <summary>
-/// Makes this store (the copy) identical to another store (the source). The copy receives pages of rows and commit groups, in the source's order. Links keep
-/// their numbers. A link's structure is written together with its content, so a row in <c>structures</c> means that the content exists. Each method waits until
-/// its change is durable. After an exception, do not use the object again.
+/// Makes this store (the copy) identical to another store (the source). The copy receives pages of rows and commit groups, in the source's order. Links
+/// (references to message content) keep their numbers. A link's MIME structure is written together with its content, so a row in <c>structures</c> means that
+/// the content exists. Each method waits until its change is durable. After an exception, do not use the object again.
 /// </summary>
 internal sealed class StoreCopy(StoreParts parts)
 {
@@ -108,8 +108,8 @@ internal sealed class StoreCopy(StoreParts parts)
     });
 
     /// <summary>
-    /// Adds message content that the copy has asked for. Instead of content, the source may name another link that has the same content. If that other link is
-    /// gone here, the content is still missing. Returns the links for which this happened, so that they can be requested again.
+    /// Adds message content that the copy has asked for. Instead of content, the source may name another link that has the same content. If the copy no longer
+    /// has that other link, the content stays missing. Returns the links whose content stayed missing, so that it can be requested again.
     /// </summary>
     public List<ulong> Add(IReadOnlyList<NewLink> links) => Commit(group =>
     {

@@ -6,8 +6,8 @@ namespace MailProxy.Store.Engine.Postgres;
 /// </summary>
 internal sealed class DefaultRows
 {
-    // These keys are never written to PostgreSQL. Only RocksDB needs "last-group", after a full disk. Only engines with a file for each message need
-    // "open-link".
+    // These keys are never written to PostgreSQL. The key "last-group" is needed only by RocksDB, after a full disk. The key "open-link" is needed only by
+    // engines with a file for each message.
     private static readonly byte[][] Unused = [StoreKeys.LastGroup, StoreKeys.OpenLink];
 
     // The values that this connection has written. They always match the server's values, because the connection is not used after a failed write.

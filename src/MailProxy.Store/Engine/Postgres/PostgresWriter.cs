@@ -8,7 +8,7 @@ namespace MailProxy.Store.Engine.Postgres;
 /// </summary>
 internal sealed class PostgresWriter : IDisposable
 {
-    // If this node is silent for 5 s, PostgreSQL ends its session, so that another node can take over. This class sends a heartbeat every second.
+    // If this node is silent for 5 s, PostgreSQL ends the node's session, so that another node can take over. This class sends a heartbeat every second.
     private const string Session = """
         SELECT set_config(name, '5000', false) FROM pg_settings
             WHERE name IN ('idle_session_timeout', 'idle_in_transaction_session_timeout', 'tcp_user_timeout');

@@ -3,8 +3,8 @@ using MailProxy.Store.Imap.Commands;
 namespace MailProxy.Store.Imap.Append;
 
 /// <summary>
-/// Reads the arguments of APPEND as they arrive. The command text is buffered, together with its short literals. A long literal is not buffered: the text stops
-/// after its size, such as <c>{90000}</c>. The unread literal is then in <see cref="ImapSession.Literal"/>.
+/// Reads the arguments of APPEND as they arrive. The command text is buffered, together with its short literals. A long literal is not buffered: the buffered
+/// text ends with the literal's size, such as <c>{90000}</c>. The unread literal is then in <see cref="ImapSession.Literal"/>.
 /// </summary>
 internal sealed class AppendInput(ImapSession session, ReadOnlyMemory<byte> arguments)
 {

@@ -11,7 +11,7 @@ internal static class SocketOptions
 
     private const int KeepCount = 5;
 
-    // The time after which a connection ends if its data is not acknowledged (RFC 5482). Keep-alive probes end a dead connection after about the same time.
+    // A connection ends if sent data is not acknowledged within this time (RFC 5482). Keep-alive probes end a dead connection after about the same time.
     private const int UserTimeoutMilliseconds = 120_000;
 
     /// <summary>Turns Nagle's algorithm off, so that small writes are sent immediately. Errors are ignored.</summary>

@@ -15,7 +15,7 @@ internal sealed class KnownProxies : IAsyncDisposable
     /// <summary>Creates an empty list. Consul is asked only after <see cref="Start"/> was called.</summary>
     public KnownProxies(ConsulOptions options, TimeProvider time) => (_consul, _time) = (new ClusterAdmin(options, time), time);
 
-    /// <summary>The proxies in Consul's last answer. Empty answers are ignored.</summary>
+    /// <summary>The proxies in Consul's last answer. If Consul answers with an empty list, the previous list is kept.</summary>
     public IReadOnlyList<ProxyListing> All => _all;
 
     /// <summary>Begins to ask Consul regularly. The method must be called only once.</summary>
