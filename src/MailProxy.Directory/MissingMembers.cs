@@ -1,7 +1,7 @@
 namespace MailProxy.Directory;
 
 /// <summary>
-/// Logs each alias or group that lists a member who does not exist. The same alias or group is logged at most once an hour, however much mail it gets.
+/// Logs each alias or group that has an unknown member. The same alias or group is logged at most once an hour, however much mail it gets.
 /// </summary>
 internal sealed partial class MissingMembers(ILogger logger, TimeProvider time)
 {

@@ -37,7 +37,7 @@ internal class ServiceUrl(Uri url, string name, TimeSpan shortestPause, TimeSpan
     public bool IsDue => Problem is null || time.GetTimestamp() >= ResumesAt;
 
     /// <summary>
-    /// Records a failure of the URL and begins a pause. Returns the length of the pause, or null if an earlier failure has already begun a pause.
+    /// Records a failure of the URL and begins a pause. Returns the length of the pause, or null if the URL is already paused.
     /// </summary>
     /// <param name="user">The user or token of the failed request, or null if the service could not be reached.</param>
     public TimeSpan? Pause(string problem, string? user)

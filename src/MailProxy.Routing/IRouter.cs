@@ -24,8 +24,7 @@ public interface IRouter
     event Action<RouteChange>? Changed;
 
     /// <summary>
-    /// Reports that a login or delivery failed at a server, and no other server is allowed to serve the user. The proxies then find out whether the server is
-    /// dead.
+    /// Reports that a login or delivery failed at the only server that is allowed to serve the user. The proxies then find out whether that server is dead.
     /// </summary>
     void ServerFailed(StoreNode store)
     {

@@ -6,7 +6,8 @@ namespace MailProxy.Directory.Passwords;
 // mark   = a short word, mostly "!" or "*"
 
 /// <summary>
-/// Recognises passwords that an administrator changed to lock the account. A locked password is not an error in the directory, but nobody can log in with it.
+/// Recognises locked passwords: an administrator has altered the stored password in order to lock the account. A locked password is not an error in the
+/// directory, but nobody can log in with it.
 /// </summary>
 internal static class PasswordLock
 {

@@ -16,8 +16,8 @@ internal sealed class AgentCheckHandler(Func<AgentReport> report) : ConnectionHa
 public readonly record struct AgentReport(AgentState State, int WeightPercent = 100)
 {
     /// <summary>
-    /// The line to send, without its LF (HAProxy Configuration Manual, "agent-check"). If the line has a weight, "up ready" follows the weight. A weight alone
-    /// would leave HAProxy in an earlier state <c>drain</c>, <c>maint</c> or <c>down</c>.
+    /// The line to send, without its LF (HAProxy Configuration Manual, "agent-check"). If the line has a weight, "up ready" follows the weight. Without these
+    /// words, HAProxy would keep the node in its earlier state (<c>drain</c>, <c>maint</c> or <c>down</c>).
     /// </summary>
     public string Line => State switch
     {

@@ -6,8 +6,8 @@ namespace MailProxy.Moves.Bulk;
 /// </summary>
 internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequest request, BulkMoveReport report)
 {
-    // At the end of a drain, the store's users are listed again, at most this many times. New users may have come to the store during the drain, because the
-    // directory or the route of their domain names this store.
+    // At the end of a drain, the store's users are listed again, at most this many times. New users can arrive during the drain, because the directory or a
+    // domain's route may still point to this store.
     private const int MaxRounds = 3;
 
     /// <returns>The exit code.</returns>
@@ -85,8 +85,8 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
         };
     }
 
-    // Chooses a new store for each user who is at this store because of a pin (per-user route), the directory or the route of the user's domain. An earlier
-    // command may already have chosen a new store for the user's slot, and recorded it in the user's pin. The user then goes to that store.
+    // Chooses new stores for the users who are assigned to this store by a pin (per-user route), the directory or a domain's route. An earlier command may
+    // already have chosen a new store for the user's slot, and recorded it in the user's pin. The user then goes to that store.
     private static List<Relocation> Spread(
         IReadOnlyList<Resident> residents, IReadOnlyDictionary<string, PinEntry> pins, IReadOnlyDictionary<string, int> weights)
     {

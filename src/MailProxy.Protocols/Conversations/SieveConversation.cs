@@ -7,7 +7,7 @@ namespace MailProxy.Protocols.Conversations;
 /// client  verb ... [literal ...] LF                   literals are {n+}
 /// store   *(string ... [literal ...] LF) ("OK" / "NO" / "BYE") ... [literal ...] LF
 /// </code>
-/// A server may send BYE at any time (RFC 5804 1.2), so the proxy may say goodbye whenever every command has its answer. The proxy cannot follow the
+/// A server may send BYE at any time (RFC 5804 1.2), so the proxy may say goodbye whenever every command has its answer. The proxy can no longer parse the
 /// conversation after STARTTLS, AUTHENTICATE or UNAUTHENTICATE. The same is true after a client announces a literal with <c>{n}</c> in place of <c>{n+}</c>.
 /// </summary>
 public struct SieveConversation : IConversation, IConversationSteps
@@ -74,7 +74,8 @@ public struct SieveConversation : IConversation, IConversationSteps
                 var letters = PackedVerb.Read(octets, ref _state.StoreNumber);
                 if (letters < octets.Length)
                 {
-                    // The answer's line has not ended, but the command can already count as answered: the proxy never says goodbye in the middle of a line.
+                    // The command already counts as answered, although the answer's line has not ended. This is safe, because the proxy never says goodbye in
+                    // the middle of a line.
                     _state.CountAnswer();
                     _state.SetIf(_state.StoreNumber == PackedVerb.Bye, ConversationFlags.IsLeaving);
                     _state.Store = LinePlace.FirstLine;

@@ -16,7 +16,7 @@ internal sealed record MilterFacts(
     /// <summary>The client's verified host name. Empty if the client has none, or if host names are not looked up.</summary>
     public string ClientHost { get; init; } = "";
 
-    /// <summary>The client's name for milters: the verified host name, or the address if there is no such name.</summary>
+    /// <summary>The client's name for milters: the verified host name, or the IP address if there is no such name.</summary>
     public string ClientName => Client is null ? "localhost" : ClientHost.Length > 0 ? ClientHost : $"[{TextOf(Client)}]";
 
     /// <summary>Returns the macros for a step of the milter protocol. Macros without a value are left out.</summary>

@@ -147,8 +147,8 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
             : new FailureReport(ProxyFailure.StoreTlsFailed, $"STLS: {reply?.Text ?? "no answer"}", null);
     }
 
-    // Dovecot offers XCLIENT in its greeting ("+OK [XCLIENT] ...") and not in CAPA. A greeting that came before TLS may be forged, so the store may not really
-    // support XCLIENT. If the greeting offered XCLIENT and the store refuses the command, the login therefore goes on.
+    // Dovecot offers XCLIENT in its greeting ("+OK [XCLIENT] ...") and not in CAPA. If the store then refuses XCLIENT, the login still goes on, because an
+    // offer in a greeting before TLS could be forged.
     private static async ValueTask<Outcome<StoreWelcome>?> IdentifyAsync(
         ProtocolConnection store, StoreLeg leg, bool isGreetingOffer, List<string> offers, CancellationToken cancellationToken)
     {

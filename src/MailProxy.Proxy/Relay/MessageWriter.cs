@@ -11,7 +11,7 @@ internal sealed class MessageWriter(LmtpConnection connection, TimeProvider time
     private bool _mayWrite = connection.Offers!.Has("CHUNKING");
     private int _unanswered;
 
-    // The number of bytes that the connection to the store has accepted, and the time that this took.
+    // The number of bytes written to the store's connection, and the time that these writes took.
     private long _written;
     private TimeSpan _waited;
     private long? _writingSince;
@@ -25,7 +25,7 @@ internal sealed class MessageWriter(LmtpConnection connection, TimeProvider time
     public bool MayHaveEnd { get; private set; }
 
     /// <summary>
-    /// Sends DATA if the store does not offer BDAT. Does not wait for the store's reply 354, so that the client can already send the message to the proxy.
+    /// Sends DATA if the store does not offer BDAT. Returns before the store has replied 354. Meanwhile, the client can already send the message to the proxy.
     /// </summary>
     public async ValueTask BeginAsync(CancellationToken cancellationToken)
     {

@@ -12,7 +12,7 @@ internal static class TranscriptText
 
     private const int LongestLine = 500;
 
-    // A word of up to this many characters often occurs by chance inside a longer word. It is not hidden there.
+    // A word of up to this many characters is hidden only where it stands alone, because it often occurs by chance inside longer words.
     private const int LongestCommonWord = 3;
 
     private static readonly FrozenSet<string> Open = FrozenSet.Create(

@@ -51,8 +51,8 @@ public static class ConsulKey
     }
 
     /// <summary>
-    /// True if every release of Consul accepts the key in a URL. In a URL, Consul 1.21.5 accepts only the characters that this method lists. For example, it
-    /// refuses the <c>@</c> in user names. Transactions accept every character.
+    /// True if every release of Consul accepts the key in a URL. Consul 1.21.5 accepts only the characters that this method lists, and so refuses the <c>@</c>
+    /// in user names. This limit does not apply to keys in transactions.
     /// </summary>
     public static bool IsPlain(string key) => key.All(c => char.IsAsciiLetterOrDigit(c) || c is ',' or '_' or '.' or '/' or '-' or '?' or '&' or '=');
 

@@ -1,7 +1,7 @@
 namespace MailProxy.Routing.Places;
 
 /// <summary>The part of the routes that assigns users to the servers of a store.</summary>
-/// <param name="Problem">The reason why this proxy must not serve users of stores with several servers, or null if there is none.</param>
+/// <param name="Problem">The reason why this proxy must not use the stores that have several servers. Null if the proxy may use them.</param>
 /// <param name="UsesOf">Returns the counters of this proxy's sessions at a server of a store.</param>
 internal sealed record PlaceView(IReadOnlyDictionary<string, PlaceTable> Tables, string? Problem, Func<string, string, PlaceUses> UsesOf)
 {

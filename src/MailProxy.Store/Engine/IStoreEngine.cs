@@ -26,7 +26,8 @@ public interface IStoreEngine : IAsyncDisposable
 
     /// <summary>
     /// Announces that a sender will deliver a message again, because the sender did not get the reply. The store then ignores the next equal message for the
-    /// given users. The call affects only users who got the message in that attempt, and have not received an equal message since then.
+    /// given users. The call affects only users who got the message in the given delivery attempt. Users who have received an equal message since then are left
+    /// out.
     /// </summary>
     /// <param name="attempt">The id that the proxy gave to the first delivery (<see cref="DeliveryId.Attempt"/>).</param>
     /// <exception cref="StoreFaultException">A user is being moved or has moved away. Nothing was recorded for any user.</exception>

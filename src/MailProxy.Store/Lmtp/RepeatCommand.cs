@@ -40,7 +40,8 @@ internal static class RepeatCommand
         {
             LmtpLog.NotAwaited(session.Logger, fault, attempt, names);
 
-            // If the user has moved, the record of the delivery is at the new store. The reply has no referral, because there is no message to forward.
+            // If the user has moved, the record of the delivery is at the new store. The reply still does not refer the proxy to that store, because the proxy
+            // has no message to forward.
             return LmtpMessage.Describe(fault) is { Code: < 500 } temporary ? temporary : new(450, "4.2.1 This user is on another server.");
         }
     }

@@ -1,9 +1,9 @@
 namespace MailProxy.Transport.Serving;
 
 /// <summary>
-/// The addresses that share a limit, because they probably belong to one client: an IPv4 address, or an IPv6 /64 (RFC 6177). A dual-stack listener reports IPv4
-/// addresses mapped into IPv6 (RFC 4291 2.5.5.2). Mapped addresses count as IPv4. Otherwise all IPv4 clients would share one limit, because all mapped
-/// addresses are in the same /64.
+/// One IPv4 address, or one IPv6 /64 (RFC 6177). All connections from such a network share a limit, because they probably come from one client. A dual-stack
+/// listener reports IPv4 addresses mapped into IPv6 (RFC 4291 2.5.5.2). Mapped addresses count as IPv4. Otherwise all IPv4 clients would share one limit,
+/// because all mapped addresses are in the same /64.
 /// </summary>
 /// <param name="Prefix">The IPv4 address, or the first 64 bits of the IPv6 address.</param>
 public readonly record struct ClientNetwork(ulong Prefix, bool IsV6)

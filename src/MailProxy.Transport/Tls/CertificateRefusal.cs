@@ -12,7 +12,7 @@ internal static class CertificateRefusal
     private const int MostNames = 4;
 
     /// <param name="flawed">The certificate with the problem, which is the peer's own or that of a CA.</param>
-    /// <param name="host">The name or address of the server that was requested; null if the peer is a client.</param>
+    /// <param name="host">The host name or IP address that the server's certificate should have; null if the peer is a client.</param>
     /// <param name="words">The TLS library's description of the problem, which is used only for <see cref="CertificateFlaw.Other"/>.</param>
     public static string Of(CertificateFlaw flaw, X509Certificate2 peer, X509Certificate2 flawed, string? host, string words)
     {

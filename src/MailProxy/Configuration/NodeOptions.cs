@@ -3,7 +3,7 @@ namespace MailProxy.Configuration;
 public sealed class NodeOptions
 {
     /// <summary>
-    /// Name of this node, unique in the cluster, e.g. proxy-1. Consul lists the node under this name. The name of a store is also its store id.
+    /// Name of this node, unique in the cluster, e.g. proxy-1. Consul lists the node under this name. If the node is a store, this name is also its store id.
     /// </summary>
     [Required, RegularExpression("^[A-Za-z0-9._-]{1,63}$")]
     public string Name { get; set; } = "";

@@ -9,7 +9,7 @@ internal static class ForeignStoreSetup
 {
     private const string Authorities = "stores-ca.pem";
 
-    /// <exception cref="IOException">The proxy would refuse the server's certificate.</exception>
+    /// <exception cref="IOException">The server has a certificate that the proxy would refuse.</exception>
     public static StoreSetup Make(InitAnswers answers, StoreSurvey survey, SetupFolder folder)
     {
         var ports = survey.Ports.Count > 0 ? survey.Ports : new Dictionary<string, int> { ["imap"] = 143, ["pop3"] = 110 };

@@ -5,7 +5,9 @@ internal static class DovecotConfiguration
 {
     /// <summary>The file's text.</summary>
     /// <param name="options">The server.</param>
-    /// <param name="user">The user who starts Dovecot. For root, the processes run as Debian's service users. Otherwise they all run as this user.</param>
+    /// <param name="user">
+    /// The user who starts Dovecot. All processes run as this user, unless the user is root. With root, they run as Debian's service users.
+    /// </param>
     /// <param name="group">That user's group.</param>
     public static string Format(DovecotOptions options, string user, string group) => options.TakesProxyHeader
         ? "haproxy_trusted_networks = 127.0.0.1\n" + Text(options, user, group).Replace("port = ", "haproxy = yes\nport = ", StringComparison.Ordinal)
@@ -105,7 +107,8 @@ internal static class DovecotConfiguration
           ssl_key = <{options.Key}
           """;
 
-    // Dovecot delivers nothing as root. Only root can change users. If another user starts Dovecot, all its processes run as this user.
+    // Dovecot refuses to deliver mail as root, so it needs other accounts if root starts it. If an ordinary user starts Dovecot, all its processes run as that
+    // user, because only root can switch accounts.
     internal static string Users(string user, string group) => user == "root"
         ? """
           mail_uid = nobody

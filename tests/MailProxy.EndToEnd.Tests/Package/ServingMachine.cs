@@ -7,8 +7,8 @@ using MailProxy.Transport.Tls;
 namespace MailProxy.EndToEnd.Tests.Package;
 
 /// <summary>
-/// A machine with the package, set up by <c>mailproxy init</c>. It has a proxy in front of MailProxy's own store, and the user alice@example.org with the
-/// password <c>secret</c>. It shares the network of the tests, so free ports replace the standard ports.
+/// A machine on which MailProxy's package is installed, and set up by <c>mailproxy init</c>. It has a proxy in front of MailProxy's own store, and the user
+/// alice@example.org with the password <c>secret</c>. It shares the network of the tests, so free ports replace the standard ports.
 /// </summary>
 internal sealed class ServingMachine(Machine machine) : IAsyncDisposable
 {

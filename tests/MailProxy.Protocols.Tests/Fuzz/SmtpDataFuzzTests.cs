@@ -8,7 +8,7 @@ using Xunit;
 
 namespace MailProxy.Protocols.Tests.Fuzz;
 
-/// <summary>Feeds messages in random pieces, and checks the detected end and content. The oracles see the whole text at once.</summary>
+/// <summary>Feeds messages in random pieces, and checks the detected end and content. The expected results are computed from the whole text at once.</summary>
 public sealed class SmtpDataFuzzTests
 {
     private static readonly string[] Words =

@@ -164,7 +164,7 @@ public sealed class KvContract(ConsulTargets targets) : IClassFixture<ConsulTarg
         {
             using var response = await targets.SendRawAsync(target, HttpMethod.Get, "/v1/kv/" + path);
 
-            // Go's HTTP server handles these paths, so the answer depends on its version. From Go 1.26 on, the redirect is a 307. Encoded dots may also be
+            // Go's HTTP server handles these paths, so the answer depends on the Go version. From Go 1.26 on, the redirect is a 307. Encoded dots may also be
             // taken as part of the key, which gives a 404.
             if (path.Contains('%', StringComparison.Ordinal) && target != ConsulTarget.Embedded && response.StatusCode == HttpStatusCode.NotFound)
             {

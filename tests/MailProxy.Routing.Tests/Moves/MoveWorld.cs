@@ -92,7 +92,9 @@ internal sealed class MoveWorld : IStoreMover
         }
     }
 
-    /// <summary>Simulates a delayed fence request, which the dead command sent during the current hold. It arrives after the named operation.</summary>
+    /// <summary>
+    /// Simulates a delayed fence request, which the move command sent during the current hold before it died. The request arrives after the named operation.
+    /// </summary>
     public void FenceLate(string after) => _lateFence = (after, Hold!);
 
     private void ArriveLate(string what)

@@ -25,7 +25,7 @@ public sealed class PlaceMachineTests
     [Fact]
     public void When_most_servers_are_silent_nobody_is_fenced_and_no_place_moves()
     {
-        // The servers may be hanging on their shared storage, and then would not finish their sessions.
+        // The silent servers may be waiting for their shared storage. In that case, they could not finish their sessions.
         var scene = PlaceTables.Scene(PlaceTables.Rest(3, place => place % 3), "mail-1", "mail-2");
         Assert.Equal(PlaceStepKind.None, PlaceMachine.Next(scene).Kind);
     }
@@ -111,7 +111,7 @@ public sealed class PlaceMachineTests
         var gone = scene.Confirmed(closing).Settled();
         Assert.Equal(ServerState.Gone, gone.Table!.Servers[2].State);
 
-        // The server is healthy, but it stays out until the operator sets it online.
+        // The server is healthy, but it stays out of use until the operator sets it online.
         var later = gone with { Now = gone.Now + PlaceScene.ReturnAfter };
         Assert.Equal(PlaceStepKind.None, PlaceMachine.Next(later).Kind);
         var online = new PlaceChange(gone.Table, "proxy-1");

@@ -159,7 +159,7 @@ public sealed class FaultTests() : EngineTests(EngineKind.Hashed)
             return draft;
         }
 
-        /// <summary>Adds a link to the draft's content, and a mailbox so that the group has something to write.</summary>
+        /// <summary>Adds a link to the draft's content. Also creates a mailbox, so that the group has something to write.</summary>
         public static ulong Keep(CommitGroup group, MessageDraft source)
         {
             var link = group.AddLink(source);

@@ -65,7 +65,8 @@ public sealed class HttpAuthOptions
 
     /// <summary>
     /// Facts about the connection that can change the service's answer: clientAddress, listener, serverName, attempt, tls, or none. A cached answer is used
-    /// again only if these facts, the name, the password, the protocol and the use of TLS are the same. Empty: all facts that the proxy sends to the service.
+    /// again only if these facts are the same. The user name, the password, the protocol and the use of TLS must always be the same too. Empty: all facts that
+    /// the proxy sends to the service.
     /// </summary>
     public List<string> DecidesBy { get; set; } = [];
 

@@ -18,7 +18,7 @@ internal sealed class LdapAddresses(LdapDirectoryOptions options, LdapQueries qu
             }
         }
 
-        // The domain is looked up only if no entry has the address, because most addresses belong to users.
+        // The domain is looked up last. This usually saves a lookup, because most addresses are found above.
         return domains.IsOurs(name, deadline) ? new LookupResult(LookupOutcome.NoSuchUser, [], "no entry has this address") : NotOurs(name);
     }
 

@@ -5,7 +5,7 @@ namespace MailProxy.Directory.Providers.OAuth;
 /// <summary>The public keys with which an issuer's signatures are verified (RFC 7517). The set is immutable.</summary>
 internal sealed class KeySet
 {
-    // The maximum number of keys. Issuers have two to ten keys. A token without a key id must be verified with each key.
+    // The maximum number of keys. Issuers have two to ten keys. A limit is needed, because a token without a key id is tried with one key after another.
     private const int MostKeys = 100;
 
     // The minimum length of an RSA modulus in octets. NIST SP 800-131A forbids RSA keys of less than 2,048 bits.

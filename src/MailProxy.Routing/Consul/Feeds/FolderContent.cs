@@ -2,7 +2,9 @@ namespace MailProxy.Routing.Consul.Feeds;
 
 /// <summary>The values in a folder of Consul's keys. An object of this type never changes.</summary>
 /// <param name="Values">The values in use, by the name of their key.</param>
-/// <param name="Unreadable">For each key whose value cannot be read: the reason. A key is not listed here if the proxy goes on using its earlier value.</param>
+/// <param name="Unreadable">
+/// For each key whose value cannot be read: the reason. If the proxy goes on using a key's earlier value, that key is left out.
+/// </param>
 internal sealed record FolderContent<T>(IReadOnlyDictionary<string, T> Values, IReadOnlyDictionary<string, string> Unreadable)
     where T : notnull
 {

@@ -55,7 +55,7 @@ internal sealed class PieceSplitter(Stream content, SingleInstance setting, Piec
         }
     }
 
-    // Adds base64 text as decoded pieces. Stops at the first piece whose text could not be reproduced exactly by encoding it again.
+    // Decodes base64 text and adds it as pieces. Stops at the first piece for which encoding would not give back exactly the original text.
     private void AddEncodedUntil(long end, byte[] buffer)
     {
         if (setting != SingleInstance.Parts || Base64Lines.LineLengthOf(Read(buffer, Math.Min(256, end - _done))) is not { } lineLength)

@@ -7,7 +7,8 @@ namespace MailProxy.Store.Engine.Contents;
 internal interface IMessageContents : IDisposable
 {
     /// <summary>
-    /// The sweeper collects up to this many deleted links before it calls <see cref="SyncRemovals"/>. With 0, the sweeper syncs as soon as its queue is empty.
+    /// The sweeper (the background cleanup) removes up to this many links before it calls <see cref="SyncRemovals"/>. With 0, the sweeper syncs as soon as its
+    /// queue is empty.
     /// </summary>
     int RemovalsToCollect { get; }
 
@@ -16,7 +17,7 @@ internal interface IMessageContents : IDisposable
     /// <summary>True if <see cref="Prepare"/> must run before a change adds this draft to the given number of mailboxes.</summary>
     bool NeedsPreparing(MessageDraft draft, int links);
 
-    /// <summary>Does the slow part of adding a draft, so that it does not hold up the committer. Any thread may call this method.</summary>
+    /// <summary>Does the slow part of adding a draft, so that the committer's thread need not do that work. Any thread may call this method.</summary>
     /// <exception cref="StoreFaultException">The draft cannot be added.</exception>
     void Prepare(MessageDraft draft);
 

@@ -17,7 +17,7 @@ public sealed class HeapOptions
     /// During the quiet hours, a segment (a file of the heap) is rewritten if more than this percentage of it is deleted mail. With 0, every segment that
     /// contains deleted mail is rewritten.
     /// </summary>
-    /// <remarks>At 20, the heap takes at most 1.25 times the size of its mail, and at most 4 octets are copied for each octet that becomes free.</remarks>
+    /// <remarks>With the value 20, the heap takes at most 1.25 times the size of its mail. At most 4 octets are then copied to free one octet.</remarks>
     [Range(0, 90)]
     public int DeletedPercent { get; set; } = 20;
 

@@ -5,7 +5,9 @@ namespace MailProxy.Store.Engine.Repeats;
 /// its delivery, so a crash keeps both or neither. Each batch also removes some old entries, so that no single delivery has to remove many. Any thread may use
 /// IsOn, Now, DigestOf and Read. Only the committer's thread may use the other members. DigestOf and Read see only durable entries.
 /// </summary>
-/// <param name="mayList">True if several deliveries may share one row in the index that sorts deliveries by time. Store layout 3 has no shared rows.</param>
+/// <param name="mayList">
+/// True if several deliveries may share one row in the index that sorts deliveries by time. False for a store in layout 3, which has no shared rows.
+/// </param>
 internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, TimeProvider time, bool mayList)
 {
     // A batch removes up to 16 old entries, plus two old entries for each entry that it adds. So the table can shrink even when few messages arrive.
@@ -55,8 +57,8 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
     public void Add(string user, DeliveryId id) => Add(user, new RecentDelivery(id.Digest, Now, IsAwaited: false, id.Attempt));
 
     /// <summary>
-    /// Records that a sender will repeat a message, so that the repeat is not stored. Does nothing if the user has received the same message again since this
-    /// delivery, because the repeat may then have arrived already.
+    /// Records that a sender will repeat a message, so that the repeat is not stored. Does nothing if the user got an equal message after the given delivery,
+    /// because that message may have been the repeat.
     /// </summary>
     public void Await(string user, DeliveryId id)
     {
@@ -134,7 +136,7 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
             return;
         }
 
-        // Removals come first in the batch. A new entry may have the same key as an old one, and a later removal would delete the new entry.
+        // Removals come first in the batch. If they came last, they could delete a new entry that has the same key as an old one.
         RemoveOld(batch, RemovedAtLeast + (RemovedForEachAdded * _pending.Count));
         foreach ((var key, var copy) in _pending)
         {

@@ -18,7 +18,7 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
     private MailboxSnapshot? _snapshot;
     private bool _isDeleted;
 
-    // Each message with a lower UID has already been \Recent in some session. This value is saved the next time the mailbox's counters are written.
+    // Each message with a UID below this value has already been \Recent in some session. This value is saved the next time the mailbox's counters are written.
     private uint _firstRecent;
 
     // Changes that are not durable yet, by UID. Null means that the message is removed.
@@ -77,8 +77,8 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
     }
 
     /// <summary>
-    /// Makes the messages below <paramref name="uidNext"/> \Recent for the calling session. Messages that were \Recent in another session are left out. Returns
-    /// the UID of the first \Recent message.
+    /// Gives the calling session the flag \Recent for the messages with a UID below <paramref name="uidNext"/>. Messages that were \Recent in another session
+    /// are left out. Returns the UID of the first \Recent message.
     /// </summary>
     public uint TakeRecent(uint uidNext)
     {
@@ -227,7 +227,8 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
     {
         WriteCounters(batch);
 
-        // The messages' rows are written even if the mailbox is deleted. The background cleanup (Sweeper) reads these rows to learn which hard links to remove.
+        // The messages' rows are written even if the mailbox is being deleted. The background cleanup (Sweeper) reads these rows to learn which hard links to
+        // remove.
         foreach ((var uid, var message) in _pending)
         {
             batch.Set(StoreTable.Messages, StoreKeys.Message(Id, uid), message is { } present ? StoreRecords.Write(present) : null);

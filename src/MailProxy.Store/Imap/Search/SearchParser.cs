@@ -16,7 +16,7 @@ internal sealed class SearchParser(SelectedMailbox selected)
     // The maximum depth of nested conditions. The limit protects the stack, because both the parser and the search call themselves for each level.
     private const int DepthLimit = 50;
 
-    // The maximum number of conditions in one SEARCH, which is more than a person writes.
+    // The maximum number of conditions in one SEARCH. No search that a person writes has this many.
     private const int KeyLimit = 2_000;
 
     private int _keys;

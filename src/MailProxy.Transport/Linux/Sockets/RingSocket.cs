@@ -2,7 +2,7 @@ namespace MailProxy.Transport.Linux.Sockets;
 
 /// <summary>
 /// A socket on a reactor with io_uring. Without TLS, a RingSocket waits for data with a request to the kernel. The completion of the request brings the data.
-/// With TLS, OpenSSL reads the descriptor, and the reactor watches the socket like any other.
+/// With TLS, OpenSSL itself reads from the socket, and the reactor only watches for readiness.
 /// </summary>
 internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxConnection owner, bool isAccepted) :
     LinuxSocket(reactor, descriptor, owner, isAccepted)
@@ -252,7 +252,7 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
     {
         if ((events & ~EpollEvents.PeerHangUp) == 0)
         {
-            // The peer has stopped sending, but there is still no room to write. If the kernel no longer waits for room, ask it to wait again.
+            // The peer has stopped sending, but there is still no room to write. If the io_uring request that waits for room has ended, make a new request.
             if ((_requests & RingWait.Writable) == 0 && (WriteWaiter is not null || HasUnsent))
             {
                 Request(RingWait.Writable);
@@ -362,7 +362,7 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
                 _hasMore = seen != 0;
                 if (seen < 0 && Marshal.GetLastPInvokeError() is not Errno.Again and var errno)
                 {
-                    // The error is stored, because the kernel reports it only once. The next system call would see an orderly end.
+                    // The error is stored, because the kernel reports it only once. To the next system call, the connection would seem to have closed normally.
                     _error = errno;
                 }
             }

@@ -34,7 +34,9 @@ internal sealed class AcmeStorage : IDisposable
     /// <summary>Returns the local copy of the state. A copy that is missing or cannot be read counts as an empty state.</summary>
     public AcmeState ReadCopy() => Read(_file);
 
-    /// <summary>Returns the newest certificate in the folder, even if it is for other names or from another CA; null if there is none.</summary>
+    /// <summary>
+    /// Returns the newest certificate in the folder, or null if there is none. The certificate may be for other host names or from another CA.
+    /// </summary>
     public ServerCertificate? ReadLatestCertificate() => System.IO.Directory.Exists(Path.GetDirectoryName(_file))
         ? System.IO.Directory.GetFiles(Path.GetDirectoryName(_file)!).Select(file => Read(file).Load()).MaxBy(one => one?.Certificate.NotBefore)
         : null;

@@ -3,7 +3,7 @@ namespace MailProxy.Hosting.Systemd;
 /// <summary>Compares the sockets that systemd has given to a proxy with the proxy's configuration.</summary>
 internal static class SocketActivation
 {
-    /// <summary>Throws if the proxy cannot use a socket. Clients of that socket would wait for ever.</summary>
+    /// <summary>Throws if systemd has given the proxy a socket that the proxy cannot use. Clients of that socket would wait for ever.</summary>
     public static void RequireUsed(GivenSockets given, ProxyConfig config, IMailTransport transport)
     {
         if (given.EndPoints.Any() && transport is not LinuxTransport)

@@ -168,7 +168,7 @@ public sealed class ThrottledDirectoryTests : IAsyncDisposable
         _provider.LetGo();
         Assert.Equal(slow, (await first).Outcome);
 
-        // From here on the provider answers at once, but each refusal must still take as long as the slow one.
+        // From here on the provider answers at once, but each refusal must still take as long as the first refusal (80 ms).
         foreach (var outcome in new[] { quick, slow, quick })
         {
             _provider.Answer = outcome;

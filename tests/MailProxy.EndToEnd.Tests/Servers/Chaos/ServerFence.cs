@@ -12,7 +12,10 @@ internal static class ServerFence
     /// <summary>The message that a fenced server prints instead of starting.</summary>
     public const string Refusal = "this server is fenced";
 
-    /// <summary>The script for <c>Routing:Servers:Fence</c>. It ignores a call unless the call's epoch is higher than that of the last fence or lift.</summary>
+    /// <summary>
+    /// The script for <c>Routing:Servers:Fence</c>. It fences a server or lifts the fence, but only if the call's epoch is higher than in all earlier calls for
+    /// that server.
+    /// </summary>
     /// <param name="folder">The folder that has a subfolder for each server, named after the server.</param>
     public static string Command(string folder) => $"""
         #!/bin/sh
