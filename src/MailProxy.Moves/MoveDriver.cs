@@ -73,7 +73,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
         }
     }
 
-    // Runs the actions of one step. Returns false if the step failed early enough for the move to be undone.
+    // Runs the actions of one step. Returns false if the step failed and the move can still be undone.
     private async Task<bool> TryStepAsync(IReadOnlyList<MoveAction> actions, CancellationToken holdLimit, CancellationToken cancellationToken)
     {
         if (handle.Move.Step >= MoveStep.Fencing)
@@ -133,7 +133,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
 
                 await Task.Delay(times.Retry, time, cancellationToken);
 
-                // The old store's hold (its temporary refusal of the user) may have expired in the meantime, so the step starts again from its first action.
+                // The old store's hold (a pause in serving the user) may have expired in the meantime. So the step starts again from its first action.
                 actions = MoveMachine.ResumeActions(handle.Move.Step);
                 next = -1;
             }
@@ -210,8 +210,8 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
         }
     }
 
-    // New mail arrives while a large mailbox is copied, so the mailbox is copied again. Each round is faster than the one before. So only a little mail remains
-    // for the final round, during which the user's logins must wait.
+    // New mail arrives while a large mailbox is copied, so the mailbox is copied again. Each round is faster than the one before, so only a little mail remains
+    // for the final round. During that round, the user's logins must wait.
     private async Task CopyAheadAsync(CancellationToken cancellationToken)
     {
         for (var round = 1; round <= times.Rounds; round++)
@@ -246,7 +246,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
         Report("every proxy has confirmed");
     }
 
-    // Copies the rest of the mail, and meanwhile renews the old store's hold (its temporary refusal of the user).
+    // Copies the rest of the mail, and meanwhile renews the hold, which keeps the old store from serving the user.
     private async Task CopyRestAsync(CancellationToken cancellationToken)
     {
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -259,7 +259,8 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
         }
         finally
         {
-            // Both tasks must end before this method returns, because the old store may serve the user again afterwards. No copy may still be running then.
+            // Both tasks must end before this method returns, because the old store might serve the user again afterwards. The copying must have stopped by
+            // then.
             await done.CancelAsync();
             await Task.WhenAll(copying, renewing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace MailProxy.Http.SignIn;
 
-/// <summary>Serves the pages on which users sign in and out. Wrong passwords delay and block logins as in all other protocols.</summary>
+/// <summary>Serves the pages on which users sign in and out. After wrong passwords, logins are delayed or blocked, as in all other protocols.</summary>
 /// <param name="home">The path of the web application. Users who opened the sign-in page directly are sent there after they sign in.</param>
 internal sealed class SignInMiddleware(
     RequestDelegate next, SignInOptions options, string home, SignInPage page, SignInSessions sessions, UserAuthentication authentication, TimeProvider time)
@@ -12,7 +12,7 @@ internal sealed class SignInMiddleware(
     public const string SignOutPath = "/.mailproxy/sign-out";
 
     /// <summary>
-    /// A query parameter in the URL of the sign-in page. It means that the user submitted a form in the web application after the sign-in had ended.
+    /// A query parameter in the URL of the sign-in page. It means that the user submitted a form in the web application while no longer signed in.
     /// </summary>
     public const string LateForm = "late-form";
 

@@ -114,7 +114,7 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
         return null;
     }
 
-    // A bearer token names its user itself, so the user name stays empty.
+    // With a bearer token, the request's user name stays empty, because the token identifies the user.
     private static AuthenticationRequest? RequestOf(HttpContext context)
     {
         string? header = context.Request.Headers.Authorization;

@@ -18,7 +18,7 @@ namespace MailProxy.Http.Users;
 /// <summary>Creates the listener for users' HTTP requests. <see cref="HomeStoreMiddleware"/> forwards the requests to the users' stores with YARP.</summary>
 internal static class UserTrafficHost
 {
-    // While a mobile phone switches networks, it may stop sending for some time. nginx also waits a minute.
+    // While a mobile phone switches networks, it may stop sending for some time. So the proxy waits for a minute, as nginx does.
     private static readonly MinDataRate SlowestBody = new(bytesPerSecond: 1, gracePeriod: TimeSpan.FromMinutes(1));
 
     /// <param name="connections">The connections to stores, which the caller disposes.</param>

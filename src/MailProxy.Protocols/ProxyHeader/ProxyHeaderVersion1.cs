@@ -30,8 +30,8 @@ internal static class ProxyHeaderVersion1
         return forwarded is null ? ReadStatus.Malformed : ReadStatus.Done;
     }
 
-    // TCP4 or TCP6 names the family of the client's address. The destination may have the other family, e.g. IPv6 with TCP4. This happens when nginx runs
-    // behind another load balancer, because nginx then sends its own address as the destination.
+    // TCP4 or TCP6 names the family of the client's address. The destination may have the other family: a TCP4 header can have an IPv6 destination. This
+    // happens when nginx runs behind another load balancer, because nginx then sends its own address as the destination.
     private static ForwardedConnection? Parse(string[] words, AddressFamily family) =>
         words.Length == 6
         && TryReadAddress(words[2], family, out var source)

@@ -4,7 +4,8 @@ namespace MailProxy.Proxy.Login;
 /// Runs a session of IMAP, POP3, submission or ManageSieve from the greeting until the user is logged in. <see cref="UserLogin"/> has the steps of the login.
 /// </summary>
 /// <param name="relay">
-/// Accepts a user's submitted messages on this node. It is used if the user's store has no submission service, or if <c>Submission:Mode</c> is <c>relay</c>.
+/// Accepts a user's submitted messages on this node. This relay is used if the user's store has no submission service, or if <c>Submission:Mode</c> is
+/// <c>relay</c>.
 /// Null in protocols other than submission.
 /// </param>
 internal sealed class LoginSession(

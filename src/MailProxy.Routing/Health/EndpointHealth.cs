@@ -23,7 +23,8 @@ public sealed class EndpointHealth(string address, int port)
     public int Port => port;
 
     /// <summary>
-    /// A list with the one endpoint, if the address is an IP address. All sessions share the list. Null if the address is a name that must be resolved.
+    /// If the address is an IP address: a list that contains only this address with its port. All sessions share the list. Null if the address is a name that
+    /// must be resolved.
     /// </summary>
     public IReadOnlyList<EndPoint>? Literal { get; } = IPAddress.TryParse(address, out var literal) ? [new IPEndPoint(literal, port)] : null;
 
@@ -95,7 +96,7 @@ public sealed class EndpointHealth(string address, int port)
     }
 
     /// <summary>Records that the store sent a greeting but did not answer a login. Returns true if the address goes down because of this login.</summary>
-    /// <param name="limit">The address goes down after this many different users in a row got no answer.</param>
+    /// <param name="limit">The address goes down when logins of this many different users get no answer, with no success in between.</param>
     /// <param name="window">Failed logins that are older than this do not count.</param>
     /// <param name="trials">The number of logins that may still try the address while it is down.</param>
     internal bool FailLogin(string user, int limit, TimeSpan window, DateTimeOffset now, string reason, int trials)
@@ -150,9 +151,9 @@ public sealed class EndpointHealth(string address, int port)
     }
 
     /// <summary>
-    /// Decides whether a login may try an address that is down because it did not answer logins. The cause may be just a few slow mailboxes, so a limited
-    /// number of logins may try. The first login that gets an answer brings the address up. Users whose earlier logins got no answer may always retry if the
-    /// store has no other address.
+    /// Returns true if this user may try the address although it is down. This applies only if the address went down because it did not answer logins. The
+    /// cause could be just a few slow mailboxes, so a limited number of tries is allowed. The first answer brings the address up. If the store has no other
+    /// address, users who got no answer before are always allowed to retry.
     /// </summary>
     /// <param name="isOnlyWay">True if the store has no other address for this login.</param>
     internal bool TakeTrial(string user, bool isOnlyWay)

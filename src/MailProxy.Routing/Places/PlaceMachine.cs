@@ -8,10 +8,10 @@ namespace MailProxy.Routing.Places;
 /// <item>A new table first announces the next server of a place. The place moves only when every proxy has confirmed this table, or when the old server is
 /// fenced (kept from writing).</item>
 /// <item>A proxy confirms a table only when it has no session or delivery on a wrong server (<see cref="PlaceUses"/> counts them).</item>
-/// <item>A dead server returns, and its fence ends, only when every proxy has confirmed that the server's places are elsewhere.</item>
+/// <item>A dead server stays fenced and out of use until every proxy has confirmed that the server's places are elsewhere.</item>
 /// <item>Every write names the Consul index of the table that was read, so the write fails if somebody else has changed the table.</item>
 /// </list>
-/// The rules need no clocks, and they hold whichever proxy writes the next table. So two proxies can safely decide at the same time. PlaceModelTests tries
+/// The rules need no clocks, and it does not matter which proxy writes the next table. So two proxies can safely decide at the same time. PlaceModelTests tries
 /// every order of faults.
 /// </summary>
 internal static class PlaceMachine
@@ -38,8 +38,8 @@ internal static class PlaceMachine
         ? scene.Listed.Count > 1
         : scene.Table.IsChanging || Next(scene with { Members = new Dictionary<string, long> { [scene.Self] = scene.Table.Epoch } }).Kind != PlaceStepKind.None;
 
-    // Takes the users away from servers to which most proxies cannot log in. Does nothing if more than half of the servers would then be out of use. In that
-    // case, the fault is probably in the storage or the network.
+    // If most proxies cannot log in to a server, takes the users away from that server. Does nothing if more than half of the servers would then be out of use.
+    // With so many failures, the fault is probably in the storage or the network.
     private static PlaceStep? Leave(PlaceScene scene, PlaceTable table)
     {
         var silent = table.Servers.Where(server => !server.IsOut && scene.Silent.ContainsKey(server.Name)).Select(server => server.Name).ToHashSet();
@@ -247,8 +247,10 @@ internal static class PlaceMachine
 
 /// <summary>The next step that a proxy has to take to move users between servers.</summary>
 /// <param name="Table">The table to write, or null if the step writes no table.</param>
-/// <param name="Servers">The servers for which the fence command has to run. It fences a server in the state <see cref="ServerState.Leaving"/>, and lifts the
-/// fence of a server in the state <see cref="ServerState.Gone"/>.</param>
+/// <param name="Servers">
+/// The servers for which the fence command has to run. The command fences a server in the state <see cref="ServerState.Leaving"/>, and lifts the fence of a
+/// server in the state <see cref="ServerState.Gone"/>.
+/// </param>
 internal sealed record PlaceStep(PlaceStepKind Kind, PlaceTable? Table = null, IReadOnlyList<PlaceServer>? Servers = null)
 {
     public static readonly PlaceStep None = new(PlaceStepKind.None);

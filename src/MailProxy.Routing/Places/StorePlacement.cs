@@ -46,8 +46,8 @@ internal sealed class StorePlacement
                 : Held(_store, PlaceUses.Pinned, reason, $"{detail}; {pinned} is {_table.Servers[index].State.ToString().ToLowerInvariant()}", isMoving: true);
         }
 
-        // The server to which the user is pinned is out of use, so another server serves the user for now. The user is counted for both servers. This keeps the
-        // first server from coming back into use while the user is still on the substitute.
+        // The server to which the user is pinned is out of use, so another server serves the user for now. The user's session is counted for both servers. So
+        // the pinned server cannot come back into use while the user is still on the other server.
         var pin = pinned is null ? null : _usesOf(pinned);
         var owner = _table?.OwnerOf(place) ?? PlaceTable.None;
         if (_table is not null && _table.NextOf(place) != owner)

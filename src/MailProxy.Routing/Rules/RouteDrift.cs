@@ -8,7 +8,7 @@ public static class RouteDrift
     /// the user's route is gone.
     /// </summary>
     /// <param name="then">
-    /// The route that was chosen before. If store A referred the user to store B, this route names B. The routing rules may still name A, and that does not
+    /// The route that was chosen before. If store A referred the user to store B, this route names B. If <paramref name="now"/> still names A, that does not
     /// count as a move.
     /// </param>
     public static bool HasMoved(RouteDecision now, RouteDecision then) =>

@@ -84,7 +84,7 @@ public sealed class StoreEngine : IStoreEngine
     /// </summary>
     public string? Examine()
     {
-        // The store notices free disk space when it tries to write a change. This call covers the case in which no changes arrive.
+        // Normally the store notices free disk space when it tries to write a change. This call lets it notice the space even if no changes arrive.
         _parts.Committer.CheckRoom();
         try
         {
@@ -258,7 +258,7 @@ public sealed class StoreEngine : IStoreEngine
     /// <summary>Completes when all messages expunged so far have been removed from the disk.</summary>
     internal Task DrainGarbageAsync() => _parts.Sweeper.DrainAsync();
 
-    /// <param name="isCopy">True if the store serves nobody, and gets its changes from another store.</param>
+    /// <param name="isCopy">True if the store is a copy: it serves no users, and gets its changes from another store.</param>
     /// <exception cref="StoreUnusableException">The folder cannot be used, and the exception's message says why.</exception>
     internal static StoreEngine Open(StoreOptions options, IMessageAnalyzer analyzer, bool isCopy, ILogger logger, TimeProvider time)
     {

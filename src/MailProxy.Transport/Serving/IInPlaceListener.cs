@@ -7,8 +7,8 @@ namespace MailProxy.Transport.Serving;
 internal interface IInPlaceListener : IConnectionListener
 {
     /// <summary>
-    /// Calls <paramref name="serve"/> for each accepted connection, until unbind. This callback must not block. Call this method only once, and do not call
-    /// AcceptAsync.
+    /// Calls <paramref name="serve"/> for each accepted connection, until the listener is unbound. The callback must not block. Call <c>Serve</c> only once,
+    /// and do not call AcceptAsync.
     /// </summary>
     void Serve(Action<ConnectionContext> serve);
 }

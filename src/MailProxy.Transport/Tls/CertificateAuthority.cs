@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Tls;
 
 /// <summary>
-/// A certificate authority (CA) in a directory of PEM files. The directory has <c>ca.pem</c> and <c>ca.key</c>, and a certificate file and a key file for each
-/// issued certificate.
+/// A certificate authority (CA) in a directory of PEM files. The CA itself is in <c>ca.pem</c> and <c>ca.key</c>. Each issued certificate has a similar pair of
+/// files.
 /// Valid certificates in the directory are used again. A new certificate is issued if the old one is missing, expires soon, or does not have the requested
 /// names.
 /// </summary>
@@ -10,7 +10,7 @@ public sealed class CertificateAuthority
 {
     private const string RootName = "ca";
 
-    // The CA is valid much longer than the certificates that it signs. When a CA expires, users must import a new one.
+    // The CA is valid much longer than the certificates that it signs, because users must import a new CA when it expires.
     private static readonly TimeSpan RootLifetime = TimeSpan.FromDays(3650);
 
     // Apple's clients refuse server certificates that are valid for more than 398 days.
@@ -99,7 +99,8 @@ public sealed class CertificateAuthority
         {
             Directory.CreateDirectory(directory);
             using var key = certificate.GetECDsaPrivateKey()!;
-            // The key is written first. If a crash leaves a key without its certificate, the key is replaced. A certificate without its key would be an error.
+            // The key is written first. If a crash leaves only the key, the key is simply replaced later. If a crash left only the certificate, that would be
+            // an error.
             PrivateFile.Write(KeyPath(directory, name), key.ExportPkcs8PrivateKeyPem() + "\n");
             PrivateFile.Write(CertificatePath(directory, name), certificate.ExportCertificatePem() + "\n");
         }

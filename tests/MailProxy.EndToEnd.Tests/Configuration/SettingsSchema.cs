@@ -11,7 +11,7 @@ internal sealed class SettingsSchema
     // Examples: 00:00:30, 1.00:00:00, 30s, 1h30m.
     private const string TimePattern = @"^((\d+\.)?\d{1,2}:\d{2}:\d{2}(\.\d{1,7})?|(\d+(\.\d+)?(ms|s|m|h|d))+)$";
 
-    // Where each section type was first described, for sections that occur more than once.
+    // For each section type: the place in the schema that first describes it. This is needed for sections that occur more than once.
     private readonly Dictionary<Type, string> _written = [];
 
     /// <param name="config">Type of the configuration.</param>

@@ -6,8 +6,8 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Moves;
 
 /// <summary>
-/// Tests the typical tasks of a mail director, one case each. Each test checks what the client reads, octet for octet, and where the mail is afterwards. To
-/// pause a move, a test uses a slow sender: the proxy does not confirm the move while a message to the user is in transit.
+/// Has one test for each typical task of a mail director. Each test checks what the client reads, octet for octet, and where the mail is afterwards. To pause a
+/// move, a test uses a slow sender: the proxy does not confirm the move while a message to the user is in transit.
 /// </summary>
 [Collection(nameof(MovesCollection))]
 public sealed class DirectorTests(DevClusterFixture cluster)

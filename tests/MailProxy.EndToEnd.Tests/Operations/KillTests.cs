@@ -82,8 +82,8 @@ public sealed partial class KillTests
             }
             catch (Exception exception) when (exception is IOException or System.Net.Sockets.SocketException or TimeoutException)
             {
-                // The cluster was killed, and the current message was not acknowledged. A timeout is possible too: if the cluster had not accepted the
-                // connection yet, nobody may ever close it.
+                // The cluster was killed, and the current message was not acknowledged. A timeout is possible too: a connection that the cluster had not
+                // accepted yet might never be closed.
             }
         })).ToList();
         await enough.Task.WaitAsync(TimeSpan.FromMinutes(2));

@@ -7,8 +7,9 @@ using Xunit;
 namespace MailProxy.Proxy.Tests.Relay;
 
 /// <summary>
-/// Makes a store fail at every step and in every way. Each case runs by SMTP and by LMTP, with one recipient and with two at different stores. Each accepted
-/// recipient must have the message once, and the others not at all. The sender's retry must complete the delivery, and no connection may remain.
+/// Makes a store fail at every step and in every way. Each case runs by SMTP and by LMTP. It runs with one recipient, and also with two recipients at different
+/// stores. Each accepted recipient must have the message once, and the others not at all. The sender's retry must complete the delivery, and no connection may
+/// remain.
 /// </summary>
 public abstract class RelayFaultMatrixSuite(RigTransport on)
 {
@@ -51,7 +52,7 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
     {
         await using var rig = new ProxyRig(on);
 
-        // The sender's timeouts must not expire while the test advances the clock to time out a store.
+        // The test advances the clock until a store times out. The sender must not time out as well.
         rig.Limits.RelayIdle = rig.Limits.RelayEnvelope = rig.Limits.RelayMessage = TimeSpan.FromHours(20);
         string[] offers = ["PIPELINING", "8BITMIME", .. isChunked ? ["CHUNKING"] : Array.Empty<string>()];
         rig.Router.AddStore("store-1", step == StoreStep.Tls ? StoreTlsMode.StartTls : StoreTlsMode.None);

@@ -19,7 +19,7 @@ public abstract class RandomKillTests(EngineKind engine) : EngineTests(engine)
     private const int ArchivedKills = 5;
     private const int NumbersPerKill = 1_000_000;
 
-    // For each message, the number of steps that it has certainly taken, and the number that it may have taken.
+    // For each message, the lowest and the highest possible number of steps that it has gone through.
     private readonly Dictionary<int, (int Least, int Most)> _steps = [];
 
     [Fact]

@@ -4,8 +4,8 @@ using MailProxy.Routing.Disk;
 namespace MailProxy.Dev.Agent.State;
 
 /// <summary>
-/// Saves Consul's keys in a file, together with the services on nodes that have no Consul agent. Each change writes a new file that replaces the old one, so a
-/// crash cannot damage the file.
+/// Saves Consul's keys in a file, together with the services that are registered for nodes without a Consul agent. Each change writes a new file that replaces
+/// the old one, so a crash cannot damage the file.
 /// </summary>
 internal sealed class KvFile(string path) : IDisposable
 {

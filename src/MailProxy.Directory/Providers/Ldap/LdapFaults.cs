@@ -36,7 +36,7 @@ internal static class LdapFaults
         return new LdapFaultException(fault, $"{what}: {(fault == LdapFault.TimedOut ? "no answer in time" : Text(exception))}", exception);
     }
 
-    /// <param name="answer">The server's answer to a bind, if that answer does not tell whether the password is right.</param>
+    /// <param name="answer">The server's answer to a bind. Pass only answers that leave open whether the password is right.</param>
     /// <param name="what">The operation that failed, for the error text.</param>
     public static LdapFaultException Of(BindAnswer answer, string what) =>
         new(answer.Code is Busy or Unavailable ? LdapFault.Busy : LdapFault.Refused,

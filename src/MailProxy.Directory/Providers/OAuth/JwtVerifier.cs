@@ -123,8 +123,8 @@ internal sealed class JwtVerifier : ITokenVerifier
             ? $"it is a '{Show(header.Text("typ"))}' (typ), not an access token" : null;
     }
 
-    // The library is told to accept the token's issuer and any lifetime. The caller has already checked the issuer. TokenRules checks the lifetime after the
-    // signature, so that expired tokens can be told apart from forged ones.
+    // The library is told to accept the token's issuer, which the caller has already checked. The library also accepts any lifetime. TokenRules checks the
+    // lifetime once the signature is verified, so that expired tokens can be told apart from forged ones.
     private TokenValidationParameters Parameters(string issuer, IReadOnlyList<JsonWebKey> keys) => new()
     {
         ValidIssuer = issuer,

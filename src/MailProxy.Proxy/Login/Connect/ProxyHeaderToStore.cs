@@ -8,8 +8,8 @@ internal static class ProxyHeaderToStore
     private static readonly byte[] Local = Format(new ForwardedConnection { IsLocal = true });
 
     /// <param name="session">
-    /// The session whose client the header names, or null to send a header of type LOCAL. Probes and LMTP connections use LOCAL, because they serve no single
-    /// client.
+    /// The header gives the address of this session's client. Pass null to send a header of type LOCAL. Probes and LMTP connections use LOCAL, because they
+    /// serve no single client.
     /// </param>
     /// <exception cref="IOException">The store has closed the connection.</exception>
     public static async ValueTask SendAsync(ConnectionContext connection, StoreNode store, SessionContext? session, CancellationToken cancellationToken)

@@ -10,8 +10,8 @@ internal sealed class ServerPlaces : IAsyncDisposable
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(2);
 
-    // The longest time that a stopping proxy waits for its session count to reach zero. It is above 10 s, because a session whose connection has broken stays
-    // counted for 10 s (PlaceUse.EndLater).
+    // The longest time that a stopping proxy waits for its session count to reach zero. This time must be above 10 s, because a session is still counted for
+    // 10 s after its connection breaks (PlaceUse.EndLater).
     private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(11);
 
     private readonly CancellationTokenSource _stop = new();
@@ -41,8 +41,8 @@ internal sealed class ServerPlaces : IAsyncDisposable
         new[] { _problem, _confirmer?.Problem, _coordinator?.Problem, _book.Problem }.OfType<string>();
 
     /// <summary>
-    /// Lets this proxy serve users of stores with several servers. Operators' commands do not call this. They serve no users, and only read the tables that
-    /// assign users to servers.
+    /// Lets this proxy serve users of stores with several servers. Operators' commands do not call this method, because they only read the tables that assign
+    /// users to servers.
     /// </summary>
     /// <param name="savedRoutes">The file with the saved routes, or empty if the routes are not saved.</param>
     /// <param name="uncountedUsersOf">Returns the users whose sessions began when the store had only one server. These sessions are not counted.</param>
@@ -73,8 +73,8 @@ internal sealed class ServerPlaces : IAsyncDisposable
     public void Suspect(string store, string server) => _silence?.Suspect(store, server, _stop.Token);
 
     /// <summary>
-    /// Tells the other proxies that this proxy has stopped serving users of stores with several servers. Call this after the last session has ended. If the
-    /// connection of a session has just broken, the call takes some seconds, because the server may still be carrying out a command.
+    /// Tells the other proxies that this proxy has stopped serving users of stores with several servers. Call this after the last session has ended. The call
+    /// waits some seconds if a session's connection has just broken. The server may still be running that session's last command.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

@@ -14,8 +14,8 @@ internal sealed class RoutingSnapshotWriter(
     // The time after which unchanged routes are written again, only to update their age.
     private static readonly TimeSpan ConfirmEvery = TimeSpan.FromMinutes(5);
 
-    // The routes are not saved if Consul's last confirmation of any of them is older than this. The limit is long, because a blocking query confirms the routes
-    // only when it returns, which may take more than a minute.
+    // The routes are saved only if Consul has confirmed all of them within this time. The limit is long, because a blocking query confirms the routes only when
+    // it returns, which may take more than a minute.
     private static readonly TimeSpan ConfirmedWithin = TimeSpan.FromSeconds(90);
 
     private readonly RoutingSnapshotFile _file = new(keep.File);
@@ -103,7 +103,7 @@ internal sealed class RoutingSnapshotWriter(
 
     /// <summary>
     /// Saves the routes if they have changed and Consul has confirmed them lately. Call this once more after the feeds (the readers of Consul's data) have
-    /// ended. A feed first publishes new routes and only then marks them as confirmed, so an earlier call may have skipped them.
+    /// ended. A feed first publishes new routes and only then marks them as confirmed, so an earlier call of this method may have skipped them.
     /// </summary>
     public void WriteIfDue()
     {

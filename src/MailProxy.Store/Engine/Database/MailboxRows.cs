@@ -17,7 +17,9 @@ internal static class MailboxRows
     // range is wanted.
     private const ulong ScanStride = 8;
 
-    /// <summary>Reads the messages whose UID is below the given one. Later messages may already be in the database, but must not be visible yet.</summary>
+    /// <summary>
+    /// Reads the messages whose UID is below <paramref name="uidNext"/>. Later messages may already be in the database, but must not be visible yet.
+    /// </summary>
     public static MessageList ReadMessages(StoreDatabase database, ulong mailbox, uint uidNext)
     {
         var parts = uidNext < LargeMailbox ? 1 : Math.Min(Environment.ProcessorCount, MostThreads);

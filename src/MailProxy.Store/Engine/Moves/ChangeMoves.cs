@@ -14,8 +14,8 @@ internal static class ChangeMoves
         var record = group.MoveOf(user);
         if (record.Fence is { } fence)
         {
-            // The user has already moved away, so there is no need to pause service. The request is refused if its move id is not that of the move that took
-            // the user away.
+            // The user has already moved away, so there is no need to pause service. The request must belong to the move that took the user away, or it is
+            // refused.
             MustBeSameMove(user, "fenced", fence.Move, move);
             return false;
         }

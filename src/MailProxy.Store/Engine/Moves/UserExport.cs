@@ -12,7 +12,7 @@ internal sealed class UserExport(StoreParts parts, string user)
     /// <summary>Reads the user's mailbox names and their counters.</summary>
     public ExportHead Head(string move, string store)
     {
-        // A hold is a pause in serving the user. The hold's id is read before the mailbox names. If the same hold is still valid later, the caller knows that
+        // The id of the hold (a pause in serving the user) is read before the mailbox names. If the same hold is still in force later, the caller knows that
         // the names have not changed in between.
         var hold = parts.Gate.Hold(user) is { } held && held.Move == move ? held.Id
             : parts.Gate.Record(user).Fence is { } fence && fence.Move == move ? fence.Hold : null;

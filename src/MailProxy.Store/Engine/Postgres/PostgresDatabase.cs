@@ -60,8 +60,8 @@ internal sealed class PostgresDatabase : StoreDatabase
     }
 
     /// <summary>
-    /// Makes the calling thread use the writer's connection for reads too. A read that fails in the middle of a change must stop the store, and any failure on
-    /// that connection does so.
+    /// Makes the calling thread read through the connection that is used for writing. Any failure on that connection stops the store. The store must stop if a
+    /// read fails in the middle of a change.
     /// </summary>
     public void BeginGroup() => _committer = Thread.CurrentThread;
 

@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Imap.Commands;
 
-/// <summary>A page of results (RFC 9394 3.1). Positions count from 1, and from the end if <paramref name="IsFromEnd"/> is true.</summary>
+/// <summary>A page of results (RFC 9394 3.1). Position 1 is the first result, or the last result if <paramref name="IsFromEnd"/> is true.</summary>
 internal readonly record struct PartialRange(uint First, uint Last, bool IsFromEnd)
 {
     /// <summary>Reads a space and a range such as <c>1:50</c> or <c>-1:-50</c>.</summary>

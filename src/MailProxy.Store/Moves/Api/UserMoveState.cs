@@ -2,8 +2,9 @@ namespace MailProxy.Store.Moves.Api;
 
 /// <summary>The answer to <c>GET /moves/users/{user}</c> and to each step of a move.</summary>
 /// <param name="Store">The id of the store that answers.</param>
-/// <param name="HasMail">True if the user has mailboxes here. Old mailboxes count even after the user has moved away. Mail that is still being copied here does
-/// not count.</param>
+/// <param name="HasMail">
+/// True if the user has mailboxes here. Mailboxes that stayed here when the user moved away count too. Mail that is still being copied here does not count.
+/// </param>
 /// <param name="Move">The id of the move that made the store stop serving the user, or null if the store serves the user.</param>
 /// <param name="Hold">The id of the hold (a pause in serving the user), or null if the store serves the user. Ids of holds are never reused.</param>
 /// <param name="LeaseEnds">The time at which the hold ends if it is not renewed, or null if there is no hold.</param>

@@ -9,7 +9,8 @@ namespace MailProxy.Logging.Access;
 internal sealed class AccessLog : IDisposable
 {
     /// <summary>
-    /// The maximum number of session records in the queue. A full queue takes about 10 MB. The writer thread may hold as many records in addition.
+    /// The maximum number of session records in the queue. A full queue takes about 10 MB. The writer thread can hold the same number of records outside the
+    /// queue.
     /// </summary>
     internal const int MostWaiting = 20_000;
 
