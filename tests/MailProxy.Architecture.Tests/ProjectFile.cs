@@ -19,7 +19,7 @@ internal sealed class ProjectFile
 
     public string Name { get; }
 
-    /// <summary>Names of the projects that it refers to.</summary>
+    /// <summary>The names of the projects that this project references.</summary>
     public IReadOnlyList<string> References { get; }
 
     /// <summary>Packages that it refers to directly.</summary>

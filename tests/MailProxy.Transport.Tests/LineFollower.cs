@@ -2,13 +2,13 @@ using MailProxy.Transport.Splice;
 
 namespace MailProxy.Transport.Tests;
 
-/// <summary>Reports a boundary, where the session may be ended, after each line from the store. After End is called, no more client data passes.</summary>
+/// <summary>Reports that the session can safely end after each line from the store. Once End has been called, no more client data passes.</summary>
 internal sealed class LineFollower : ISpliceFollower
 {
     private bool _isEnding;
     private bool _isInLine;
 
-    /// <summary>If true, it reports that it cannot follow the conversation.</summary>
+    /// <summary>If true, this follower reports that it cannot understand the conversation.</summary>
     public bool IsOpaque { get; set; }
 
     public SpliceStand Stand => IsOpaque ? SpliceStand.Opaque : _isInLine ? SpliceStand.Busy : SpliceStand.Boundary;

@@ -7,8 +7,8 @@ namespace MailProxy.Proxy.Relay;
 internal sealed record RelayPolicy(bool IsLmtp, bool MayLeave, bool IsAuthenticated, bool IsOneStore, bool IsOneRecipient)
 {
     /// <summary>
-    /// True if the proxy may ask the client to send to a recipient in a separate transaction. This is the case only for mail servers that use SMTP: they send
-    /// again by themselves. A mail program would show an error to its user.
+    /// True if the proxy is allowed to defer a recipient, so that the client must use a separate transaction for that recipient. The client must be a mail
+    /// server that uses SMTP, because such a server retries by itself. A mail program would show an error to its user.
     /// </summary>
     public bool MaySeparate => !IsLmtp && !IsAuthenticated;
 

@@ -53,8 +53,8 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
     public ForwardedClient? Forwarded { get; private set; }
 
     /// <summary>
-    /// True if the connection comes from a trusted proxy, which is allowed to say who the real client is. The first read checks the address in
-    /// <see cref="Client"/>, so it must happen before that address is replaced with the real client's.
+    /// True if the connection comes from a trusted proxy, which is allowed to say who the real client is. The value is computed once, from
+    /// <see cref="Client"/>. So read this property before Client is replaced with the real client's address.
     /// </summary>
     public bool IsTrusted => _isTrusted ??= !listener.Trusted.IsEmpty && listener.Trusted.Contains(Client);
 

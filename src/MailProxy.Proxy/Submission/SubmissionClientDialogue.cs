@@ -1,7 +1,7 @@
 namespace MailProxy.Proxy.Submission;
 
 /// <summary>The submission dialogue with a client until login (RFC 6409, RFC 4954 AUTH, RFC 3207 STARTTLS).</summary>
-/// <param name="stores">The extensions of the stores that offer submission, or null if no session goes to a store.</param>
+/// <param name="stores">The SMTP extensions that the stores offer for submission. Null if submission sessions are not passed to stores.</param>
 internal sealed class SubmissionClientDialogue(ProtocolConnection wire, DialogueSettings settings, LearntMailExtensions? stores) : LineDialogue(wire, settings)
 {
     private bool _hasGreeted;

@@ -30,8 +30,8 @@ public sealed class AccessOptions
     public string TokenIssuer { get; set; } = StoreToken.DefaultIssuer;
 
     /// <summary>
-    /// For tests on one machine only. If true, the master login and tokens need no TLS. Programs on this machine then also need no certificate to deliver mail
-    /// (LMTP) or to use XCLIENT.
+    /// For tests on one machine only. If true, logins as MasterUser or with a token need no TLS. Programs on this machine then also need no certificate to
+    /// deliver mail (LMTP) or to use XCLIENT.
     /// </summary>
     public bool AllowClearText { get; set; }
 

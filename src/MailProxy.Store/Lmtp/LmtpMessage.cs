@@ -17,7 +17,7 @@ internal sealed class LmtpMessage(LineConnection peer, IStoreEngine engine, Lmtp
     /// <summary>The reply that refuses the message, or null as long as the message can be delivered.</summary>
     public LmtpReply? Refusal { get; private set; }
 
-    /// <summary>The recipients who did not get the message although others did, with the reply for each of them.</summary>
+    /// <summary>The recipients who were left out of the delivery, and the reply for each of them.</summary>
     public Dictionary<string, LmtpReply> Excluded { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The recipients for whom the message was not stored again, because they already had it from an earlier attempt.</summary>

@@ -13,7 +13,7 @@ namespace MailProxy.Store.Pairs;
 /// </summary>
 /// <param name="Host">This node's address, as the other node knows it.</param>
 /// <param name="Tls">This node's certificate, or null if the store has none.</param>
-/// <param name="ClientOptions">Returns the TLS client options: the certificate that this node shows to other stores, and the CAs of their certificates.</param>
+/// <param name="ClientOptions">Returns the TLS options for connecting to other stores: this node's client certificate, and the trusted CAs.</param>
 public sealed record PairNetwork(string Host, int Port, StoreAccess Access, ServerTls? Tls, Func<SslClientAuthenticationOptions> ClientOptions)
 {
     /// <summary>The timeout after which a silent node counts as dead.</summary>

@@ -1,7 +1,7 @@
 namespace MailProxy.Store.Pop3;
 
 /// <summary>
-/// Remembers each user's last login and its snapshot of the INBOX, until <see cref="Pop3Options.LoginDelay"/> has passed. The data are only in memory.
+/// Remembers each user's last login, and the INBOX as that login saw it, until <see cref="Pop3Options.LoginDelay"/> has passed. The data are only in memory.
 /// </summary>
 internal sealed class RecentLogins(Pop3Options options, TimeProvider time)
 {
@@ -9,7 +9,7 @@ internal sealed class RecentLogins(Pop3Options options, TimeProvider time)
     private readonly Queue<(string User, long Time)> _byAge = [];
 
     /// <summary>True if this login comes too soon: less than LoginDelay after the user's last login.</summary>
-    /// <param name="known">The cached snapshot that the new login sees, or null if the login must be refused.</param>
+    /// <param name="known">For an early login: the cached INBOX to show, or null if the login must be refused.</param>
     public bool IsEarly(string user, out MailboxSnapshot? known)
     {
         lock (_known)

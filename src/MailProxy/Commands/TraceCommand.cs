@@ -1,8 +1,8 @@
 namespace MailProxy.Commands;
 
 /// <summary>
-/// <c>mailproxy trace --user USER</c> and <c>--client ADDRESS</c>: shows what mail programs, proxies and stores say to each other until login, at all proxies
-/// at once. Passwords are left out.
+/// <c>mailproxy trace --user USER</c> and <c>--client ADDRESS</c>: shows what mail programs, proxies and stores say to each other until login. The command
+/// watches all proxies at once. Passwords are left out.
 /// </summary>
 internal static class TraceCommand
 {

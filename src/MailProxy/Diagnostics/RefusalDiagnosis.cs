@@ -54,7 +54,7 @@ internal static class RefusalDiagnosis
 
         if (last.Reason == "throttled")
         {
-            // The last login was throttled because of earlier wrong passwords. So the last login with a wrong password is reported as the cause.
+            // The last login was throttled because of earlier wrong passwords. So the cause to report is the most recent wrong password.
             last = refused.Where(login => IsWrongPassword(login) && login.LoggedIn is null && now - login.Last < Recent).MaxBy(login => login.Last) ?? last;
         }
 

@@ -3,7 +3,7 @@ namespace MailProxy.Diagnostics;
 /// <summary>Explains a refused login whose cause no longer exists or cannot be checked.</summary>
 internal static class RefusalReason
 {
-    /// <summary>Returns the cause for scripts, and the beginning of a sentence for the operator.</summary>
+    /// <summary>Returns the cause in two forms: a value that scripts can read, and the beginning of a sentence for the operator.</summary>
     public static (WhyCause Cause, string Text) Of(AdminRefused login) => login.Reason switch
     {
         "bad_credentials" when login.Detail.StartsWith("not allowed", StringComparison.Ordinal) => (WhyCause.Refused, $"The login is {login.Detail}"),

@@ -3,9 +3,9 @@ using MailProxy.Routing.Places;
 namespace MailProxy.Routing.Tests.Places;
 
 /// <summary>
-/// A model checker for keeping a user on one server. It has one user in one user group (place), servers A and B, a few proxies, and Consul. It tries every
-/// possible next event, using the product's real rules. There is no clock. A frozen, disconnected or slow process simply takes no step for any length of time,
-/// and then continues.
+/// Checks that a user is never on two servers at once. The model has one user in one user group (place), servers A and B, a few proxies, and Consul. It tries
+/// every possible next event, using the product's real rules. There is no clock. A frozen, disconnected or slow process simply takes no step for any length of
+/// time, and then continues.
 /// </summary>
 internal sealed class PlaceModel
 {
@@ -23,7 +23,7 @@ internal sealed class PlaceModel
     private readonly HashSet<ModelState> _well = [];
 
     /// <param name="proxies">The number of proxies.</param>
-    /// <param name="lag">How many tables a proxy may miss.</param>
+    /// <param name="lag">How many versions of the table a proxy may lag behind.</param>
     /// <param name="hasFence">True if there is a fence command. If false, a server that does not answer is really dead.</param>
     /// <param name="isPinned">True if the user is pinned to server A. A may then disappear from Consul's catalog.</param>
     /// <param name="isNew">True if the store has just got its second server, so the user may be on A or B. If false, the user starts on A.</param>
@@ -205,7 +205,7 @@ internal sealed class PlaceModel
         return string.Join("\n", lines.Select((line, index) => $"{index + 1}. {line}"));
     }
 
-    // True while some proxy still depends on the time before the store had its first table. After that, the model is the same as for an established store.
+    // True while some proxy still has routes or sessions from before the store's first table. Afterwards, the model treats the store like an established one.
     private bool IsNew(ModelState state)
     {
         var isAnyFree = _tables.Table(state.History, 0) is not { } first || first.OwnerOf(0) == PlaceTable.None;
@@ -378,7 +378,7 @@ internal sealed class PlaceModel
         }
     }
 
-    // Drops the tables that no proxy can fall back to. So the model needs no limit on the number of changes. It limits only how many tables a proxy may miss.
+    // Drops the tables that no proxy can fall back to. So the model needs no limit on the number of changes, only on how far a proxy lags behind.
     private ModelState Trim(ModelState state)
     {
         var now = _tables.Last(state.History);

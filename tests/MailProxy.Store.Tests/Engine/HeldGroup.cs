@@ -3,7 +3,7 @@ using MailProxy.Store.Engine.Commit;
 namespace MailProxy.Store.Tests.Engine;
 
 /// <summary>
-/// Pauses the committer after it has durably written the next group of changes, but before readers can see them. A slow standby has the same effect.
+/// Pauses the committer when the next group of changes is durable, but not yet visible to readers. A slow standby has the same effect.
 /// </summary>
 internal sealed class HeldGroup : ICommitWatcher, IDisposable
 {

@@ -48,7 +48,7 @@ public sealed partial class LaboratoryTests
         }
     }
 
-    // Of RocksDB's own calls, only the syncs of its log are counted.
+    // RocksDB's system calls are not counted, except for the syncs of its log.
     private static (string, long)? CountOf(Match call, HashSet<string> synced)
     {
         var (name, arguments, result) =

@@ -1,6 +1,6 @@
 namespace MailProxy.Directory.Providers.File;
 
-/// <summary>The allowed names of a JSON object's members. Each name is marked when its member is found.</summary>
+/// <summary>Knows which member names a JSON object may have, and remembers which of them have been found.</summary>
 /// <param name="known">The possible names, at most 32.</param>
 internal struct MemberNames(string[] known)
 {

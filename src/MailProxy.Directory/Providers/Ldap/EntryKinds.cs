@@ -15,7 +15,7 @@ internal static class EntryKinds
     private static readonly FrozenSet<string> People = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase, "person", "user", "account", "posixAccount", "mailUser", "mailProxyUser");
 
-    /// <param name="member">The name of the attribute with a group's members, or an empty text.</param>
+    /// <param name="member">The name of the attribute that lists a group's members. The name may be empty.</param>
     public static EntryKind Of(LdapEntry entry, string member)
     {
         var classes = entry[AccountReader.ObjectClass];

@@ -1,7 +1,7 @@
 namespace MailProxy.Directory.Providers.Ldap;
 
 /// <summary>
-/// An LDAP server. This class keeps the server's idle connections, and knows whether the server works. Each request blocks, so it must be sent on one of the
+/// Keeps the idle connections to one LDAP server, and knows whether that server works. Each request blocks, so it must be sent on one of the
 /// provider's own threads.
 /// </summary>
 internal sealed class LdapServer(LdapServerAddress address, LdapDialler dialler, LdapDirectoryOptions options, ILogger logger, TimeProvider time) : IDisposable

@@ -6,8 +6,8 @@ namespace MailProxy.Directory.Providers.Sql;
 internal static class MySqlFault
 {
     /// <summary>
-    /// Returns true if a value cannot be compared with a column, because of the column's character set. The errors are "Illegal mix of collations" in three
-    /// forms, and MySQL 8's "Conversion from collation impossible".
+    /// Returns true if a value cannot be compared with a column, because of the column's character set. Three of the error numbers mean "Illegal mix of
+    /// collations". The fourth is MySQL 8's "Conversion from collation impossible".
     /// </summary>
     public static bool IsAboutCharacters(MySqlException exception) => exception.Number is 1267 or 1270 or 1271 or 3988;
 

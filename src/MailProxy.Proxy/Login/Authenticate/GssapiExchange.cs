@@ -22,8 +22,8 @@ internal static class GssapiExchange
             return (null, ticket is null ? refusal : SaslExchange.Refusal.Malformed);
         }
 
-        // The Kerberos library reads the keytab and writes its replay cache file. It runs on the thread pool, so that this I/O does not block the session's
-        // thread.
+        // The Kerberos library reads the keytab and writes its replay cache file. The library is called on the thread pool, so that this I/O does not block the
+        // session's thread.
         using var context = new NegotiateAuthentication(new NegotiateAuthenticationServerOptions { Package = "Kerberos" });
         var (proof, status) = await Task.Run(() => (context.GetOutgoingBlob(ticket, out var code), code), CancellationToken.None);
         await settings.Session.Connection.ReturnHomeAsync();

@@ -91,8 +91,8 @@ internal static class StoreInstanceReader
 
     private static bool IsOfAgent(HealthCheck check) => check.CheckId == "serfHealth" && check.ServiceId.Length == 0;
 
-    // Decides from the checks whether the address is out of use, and gives the reason. A failed check of the node counts like a failed check of the store.
-    // During maintenance, Consul itself adds a critical check.
+    // Decides whether Consul's health checks take this address out of use, and gives the reason. A failed check of the node counts like a failed check of the
+    // store. During maintenance, Consul itself adds a critical check.
     internal static (bool IsOut, int Weight, string Detail) Judge(ServiceHealth instance)
     {
         var critical = instance.Checks.FirstOrDefault(c => c.Status is not (HealthStatus.Passing or HealthStatus.Warning) && !IsOfAgent(c));

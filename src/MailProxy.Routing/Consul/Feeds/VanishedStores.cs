@@ -2,7 +2,7 @@ namespace MailProxy.Routing.Consul.Feeds;
 
 /// <summary>
 /// Keeps stores in use for an hour after Consul has stopped listing them. Consul may stop listing a store because the store's agent is restarting, or because
-/// Consul has lost its data. Keeping the stores does no harm, because the proxy notices a dead store when connections to it fail.
+/// Consul has lost its data. Keeping the stores does no harm: if a store is really dead, connections to it fail, and the proxy notices that.
 /// </summary>
 internal sealed class VanishedStores(string service, TimeProvider time, ILogger logger)
 {

@@ -3,8 +3,8 @@ using System.Threading.Channels;
 namespace MailProxy.Routing.Consul.Membership;
 
 /// <summary>
-/// Confirms that this proxy has no session of a user who is being moved. The command that moves the user waits for this confirmation. Before it confirms, the
-/// proxy waits until its own routes show the user as on hold. From then on, the user's new logins are kept waiting, so no new session can begin.
+/// Confirms that this proxy has no session of a user who is being moved. The command that moves the user waits for this confirmation. The proxy confirms only
+/// after its own routes show that the user is on hold. From then on, the user's new logins are kept waiting, so no new session can begin.
 /// </summary>
 internal sealed class MoveConfirmer : IAsyncDisposable
 {
@@ -119,8 +119,8 @@ internal sealed class MoveConfirmer : IAsyncDisposable
     {
         if (ConsulKeys.IdProblem(move) is not null)
         {
-            // The user's pin (the Consul key with the user's route) names a move whose id is not valid. So somebody wrote the pin by hand. No command waits for
-            // a confirmation.
+            // The user's pin (the Consul key with the user's route) has an invalid move id, so somebody must have written the pin by hand. No command is
+            // waiting for a confirmation.
             return;
         }
 

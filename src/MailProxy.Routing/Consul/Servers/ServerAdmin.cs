@@ -82,7 +82,7 @@ public sealed class ServerAdmin
         }
     }
 
-    /// <summary>Lists the proxies that must confirm before users change servers. Each proxy's name maps to true if that proxy is running.</summary>
+    /// <summary>Lists the proxies whose confirmation is needed before users can move to another server. The value is true if the proxy is running.</summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     public async Task<IReadOnlyDictionary<string, bool>> MembersAsync(CancellationToken cancellationToken)
     {
@@ -92,8 +92,8 @@ public sealed class ServerAdmin
     }
 
     /// <summary>
-    /// Removes a proxy from the list of those that must confirm before users change servers. The proxy must be switched off, and its connections to the servers
-    /// must have ended.
+    /// Removes a proxy from the list of those that must confirm before users change servers. Call this only after the proxy has been switched off and its
+    /// connections to the servers have ended.
     /// </summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     public Task ForgetAsync(string node, CancellationToken cancellationToken) => _consul.Kv.DeleteAsync(_keys.Member(node), cancellationToken);

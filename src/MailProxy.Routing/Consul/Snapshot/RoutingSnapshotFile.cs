@@ -4,7 +4,7 @@ namespace MailProxy.Routing.Consul.Snapshot;
 
 internal sealed class RoutingSnapshotFile(string path)
 {
-    // A file above this size must be the wrong one: 50,000 users with a pin need only 3 MB.
+    // A larger file cannot be a routing snapshot: even 50,000 users with a pin (a route of their own) need only 3 MB.
     private const long LengthLimit = 256 * 1024 * 1024;
 
     public string Path => path;

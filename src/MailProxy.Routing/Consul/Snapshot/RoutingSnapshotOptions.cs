@@ -9,7 +9,7 @@ public sealed class RoutingSnapshotOptions
     /// </summary>
     public string File { get; set; } = "";
 
-    /// <summary>How long a proxy waits for Consul at its start before it uses File.</summary>
+    /// <summary>How long a starting proxy waits for Consul. After this time, the proxy uses the routes that are saved in File.</summary>
     /// <remarks>A healthy Consul agent answers within milliseconds, so a longer wait would only delay the start.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:10:00")]
     public TimeSpan After { get; set; } = TimeSpan.FromSeconds(3);

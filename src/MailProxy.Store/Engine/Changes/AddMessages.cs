@@ -34,7 +34,7 @@ internal static class AddMessages
             group.SetStructure(link, draft.StructureRecord);
         }
 
-        // The delivery is recorded for all users, even for those who were skipped because the sender repeated a message that they already had. The new record
+        // The delivery is recorded for all users, even for those who were skipped because they already had the message. The new record
         // says that no further repeat is expected (IsAwaited = false). So if the same message arrives once more, it is delivered.
         foreach (var user in id is null ? [] : all)
         {

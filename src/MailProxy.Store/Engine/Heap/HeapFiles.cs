@@ -6,7 +6,7 @@ internal sealed class HeapFiles(StoreFolders folders) : IDisposable
     /// <summary>A segment: an append-only file with blobs and batches of database rows.</summary>
     public const string Segment = ".segment";
 
-    /// <summary>A file with the database batches that are kept from a compacted segment.</summary>
+    /// <summary>A file with the batches of database rows that remain after a segment has been compacted.</summary>
     public const string Rows = ".rows";
 
     /// <summary>

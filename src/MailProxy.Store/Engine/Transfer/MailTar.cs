@@ -6,7 +6,7 @@ namespace MailProxy.Store.Engine.Transfer;
 
 /// <summary>
 /// Reads and writes mail as a tar file, which is the format of backups. Each item is a tar entry, whose PAX comment contains the item as JSON. A message is a
-/// file <c>USER/MAILBOX/UID.eml</c>, so <c>tar</c> can unpack it. The names of entries are only for people: a restore does not use them as paths.
+/// file <c>USER/MAILBOX/UID.eml</c>, so <c>tar</c> can unpack it. The entries' names only help human readers: a restore does not use them as paths.
 /// </summary>
 public static class MailTar
 {
@@ -43,7 +43,7 @@ public static class MailTar
     }
 
     /// <summary>Reads all items except the final <see cref="EndItem"/>.</summary>
-    /// <param name="ended">A callback that receives the totals which the file's writer put into the final item.</param>
+    /// <param name="ended">Called with the totals from the final item.</param>
     /// <param name="maxOctets">The maximum size of a message. A larger message is refused before it is read into memory.</param>
     /// <exception cref="IOException">The stream is damaged or incomplete, or its writer has reported an error.</exception>
     public static async IAsyncEnumerable<MailItem> ReadAsync(

@@ -10,7 +10,7 @@ namespace MailProxy.Store.Imap.Notify;
 /// </summary>
 internal static class NotifyCommand
 {
-    // The maximum number of groups and names in a command. Each change of the user's mail is compared with all of them.
+    // The maximum number of event groups in a command, and also of mailbox names. Each change of the user's mail is compared with all of them.
     private const int Limit = 1_000;
 
     private static readonly NotifyEvents[] Known = Enum.GetValues<NotifyEvents>()[1..^1];

@@ -1,9 +1,9 @@
 namespace MailProxy.Transport.Linux.IoUring;
 
 /// <summary>
-/// A queue that uses io_uring(7), for a reactor (a thread that serves connections). One system call submits requests and waits for events, and an event brings
-/// the received data with it. A login needs only a third of the system calls that it needs with epoll. This matters on kernels with page table isolation:
-/// there, each system call costs a microsecond and slows down the memory accesses that follow.
+/// The io_uring(7) queue of a reactor (a thread that serves connections). One system call both submits requests and waits for events. An event already contains
+/// the received data. So a login needs only a third as many system calls as with epoll. This matters on kernels with page table isolation: there, each system
+/// call costs a microsecond and slows down the memory accesses that follow.
 /// </summary>
 internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
 {
@@ -58,7 +58,7 @@ internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
         ? "io_uring is forbidden (sysctl kernel.io_uring_disabled, or the seccomp policy of a container)."
         : $"MailProxy needs the io_uring features of Linux 6.1 (errno {errno}).";
 
-    /// <summary>The number of system calls after which no submission was left waiting in the ring.</summary>
+    /// <summary>Counts the system calls after which the kernel had taken all submissions from the ring.</summary>
     public int SubmitCount { get; private set; }
 
     public override void Begin() => _ring.Enable();
@@ -69,7 +69,7 @@ internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
         (submission.Length, submission.Events) = (IoUringCalls.PollMulti, EpollEvents.AnyChange);
     }
 
-    /// <summary>Requests the data that a socket receives.</summary>
+    /// <summary>Asks the kernel to read the next data that arrives on a socket.</summary>
     /// <param name="descriptor">A socket without TLS.</param>
     /// <param name="most">The maximum number of octets. Data beyond this number stays in the socket.</param>
     public void RequestOctets(int descriptor, ulong number, int most)
@@ -125,8 +125,8 @@ internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
     }
 
     /// <summary>
-    /// Sends a small piece of data with the next submission. Each socket may send only one piece at a time. If a part of a piece cannot be sent, the
-    /// <see cref="RingSocket"/> gets this part back before any other event. Returns false if the piece is too large or there is no room.
+    /// Sends a small piece of data with the next submission. Each socket may send only one piece at a time. If the kernel cannot send the whole piece, the
+    /// <see cref="RingSocket"/> gets the rest back before any other event. Returns false if the piece is too large or there is no room.
     /// </summary>
     public bool TrySend(int descriptor, ulong number, ReadOnlySpan<byte> octets)
     {
@@ -284,8 +284,8 @@ internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
         }
     }
 
-    // Gives each socket the data that the kernel could not send. This must happen before any other completion is reported. Such a completion may make the
-    // socket send new data, which must not overtake the unsent data.
+    // Hands the data that the kernel could not send back to its socket. This must happen before any other completion is reported. Such a completion may make
+    // the socket send new data, which must not overtake the unsent data.
     private void ReportUnsent(uint seen)
     {
         for (var count = _ring.CompletionCount; seen < count; seen++)

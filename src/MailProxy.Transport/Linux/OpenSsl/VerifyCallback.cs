@@ -59,5 +59,5 @@ internal static unsafe class VerifyCallback
 }
 
 /// <param name="Error">OpenSSL's number of the error (X509_V_ERR_...).</param>
-/// <param name="Flawed">The certificate with the problem, which is the peer's own or that of an authority.</param>
+/// <param name="Flawed">The certificate that has the problem: either the peer's own certificate or a CA's.</param>
 internal sealed record RefusedCertificate(int Error, X509Certificate2 Peer, X509Certificate2 Flawed);

@@ -4,7 +4,7 @@ using MailProxy.WebConsole.Api;
 
 namespace MailProxy.Hosting.Api;
 
-/// <summary>Answers the requests of the web console, with the same rules that apply to HTTP requests.</summary>
+/// <summary>Answers the web console's requests. The rules are the same as for requests to the HTTP API.</summary>
 internal sealed class ConsoleApi(CommandRun commands, ConsoleSignIn signIn) : IOperatorApi
 {
     public async Task<string> SendAsync(ApiRequest request, ClaimsPrincipal who, CancellationToken cancellationToken)

@@ -140,7 +140,7 @@ public sealed class FileReloadTests : IAsyncDisposable
         Write("alice");
         await StartAsync();
 
-        // Overwriting a file in place first truncates it. No time passes between the checks here.
+        // A file that is overwritten in place is empty for a moment. In this test, no time passes between the checks.
         System.IO.File.WriteAllText(_path, "");
         CurrentFile current = new(_path, "", "+", null, _logger, _time);
         Write("alice");

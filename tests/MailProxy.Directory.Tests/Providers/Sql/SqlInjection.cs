@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
-/// <summary>Names and passwords with SQL syntax, and random ones. None of them logs in or causes an error.</summary>
+/// <summary>Tries names and passwords that are random or contain SQL syntax. No attempt may log in or cause an error.</summary>
 internal static class SqlInjection
 {
     private static readonly string[] Pieces =

@@ -13,7 +13,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Login.Connect;
 
-/// <summary>Stores that require a PROXY header. These tests need sockets, because a trusted peer needs an address.</summary>
+/// <summary>Stores that require a PROXY header. These tests need sockets, because a peer can be trusted only if it has an IP address.</summary>
 public abstract class ProxyHeaderToStoreSuite(RigTransport on)
 {
     private const string Alice = "alice@example.org";

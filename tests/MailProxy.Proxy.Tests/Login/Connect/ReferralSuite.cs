@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Login.Connect;
 
-/// <summary>Stores that refer users to another store before the proxy's routing knows about the move.</summary>
+/// <summary>A user has moved, but the proxy does not know it yet. The old store answers the login with a referral to the new store.</summary>
 public abstract class ReferralSuite(RigTransport on)
 {
     private const string Alice = "alice@example.org";
