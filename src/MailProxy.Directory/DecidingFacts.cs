@@ -1,8 +1,8 @@
 namespace MailProxy.Directory;
 
 /// <summary>
-/// The properties of a connection that can change a directory's answer, and so are part of the cache key. The credentials, the protocol and the use of TLS are
-/// not listed here, because the answers of every directory depend on them.
+/// The properties of a connection on which a directory's answer can depend. Such properties become part of the cache key. The credentials, the protocol and the
+/// use of TLS are not listed here, because they matter for every directory.
 /// </summary>
 [Flags]
 public enum DecidingFacts

@@ -5,8 +5,7 @@ namespace MailProxy.Benchmarks.Servers;
 
 /// <summary>
 /// Measures what it costs when a server dies in a store with 100 servers and a million users. The results are the octets written to Consul in each step, and
-/// the CPU time of the coordinating proxy. The other proxies need less CPU time. The logins of users who reconnect are not counted, because they are ordinary
-/// logins.
+/// the CPU time of the coordinating proxy. The other proxies need less CPU time. Users who reconnect cause ordinary logins, whose cost is not counted.
 /// </summary>
 internal static class ManyServers
 {

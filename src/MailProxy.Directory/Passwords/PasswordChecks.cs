@@ -8,8 +8,8 @@ namespace MailProxy.Directory.Passwords;
 internal sealed class PasswordChecks(int atOnce, int waiting) : IAsyncDisposable
 {
     /// <summary>
-    /// The maximum number of comparisons that wait. Mail programs accept a wait of ten seconds. In that time, four processors compute about 4,096 hashes of 10
-    /// ms each. Each waiting comparison takes about a kilobyte of memory.
+    /// The maximum number of comparisons that wait. Mail programs accept a wait of ten seconds. If a hash takes 10 ms, four processors compute about 4,096
+    /// hashes in that time. Each waiting comparison takes about a kilobyte of memory.
     /// </summary>
     public const int DefaultWaiting = 4096;
 

@@ -2,7 +2,7 @@ namespace MailProxy.Moves.Ledger;
 
 /// <summary>
 /// The plan of a bulk move, stored in the Consul key <c>mailproxy/plans/ID</c>. The plan needs no list of users: whoever is still at the old store has yet to
-/// be moved. The command that has locked the key carries out the plan.
+/// be moved. The plan is carried out by the command that holds the lock on this key.
 /// </summary>
 /// <param name="Id">The last part of the plan's key: <c>drain-STORE</c> or <c>rebalance</c>.</param>
 /// <param name="Operator">The person who ran the latest command for this plan, as <c>name@machine</c>.</param>

@@ -37,7 +37,7 @@ internal sealed class ServingProxies(RetryingConsul consul)
 
     /// <summary>
     /// Returns the sorted names of the proxies that are not ready. If Consul lists no proxy at all, the result has one entry: a message that says so. An empty
-    /// result would mean that all proxies are ready. But proxies may be running unseen, if the Consul token lacks the right to read their keys.
+    /// result would claim that all proxies are ready, although the Consul token might simply lack the right to read their keys.
     /// </summary>
     public static IReadOnlyList<string> NotReady(IReadOnlyDictionary<string, ProxyDocument?> serving, Func<string, bool> isReady) => serving.Count == 0
         ? ["(no live proxy is listed: does none run, or may this token not read them?)"]

@@ -14,8 +14,8 @@ internal sealed class MilterConnection(Stream stream, TimeProvider time) : IAsyn
     public IBufferWriter<byte> Output => _output;
 
     /// <summary>
-    /// The time that all milters together have for the message, or null while no message is checked. A single reply must come within the time that is left,
-    /// even if its own time limit is longer.
+    /// The total time that all milters may take for the current message. Null while no message is being checked. Each reply must arrive before this time runs
+    /// out, even if the time limit for one reply is longer.
     /// </summary>
     public MilterBudget? Budget { get; set; }
 

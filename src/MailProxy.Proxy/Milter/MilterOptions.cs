@@ -3,12 +3,14 @@ namespace MailProxy.Proxy.Milter;
 /// <summary>The settings for milters, which check and change messages on MX and submission listeners.</summary>
 public sealed class MilterOptions
 {
-    /// <summary>The milters, in the order in which they are asked. Empty: messages are streamed to the stores and not kept anywhere.</summary>
+    /// <summary>
+    /// The milters, in the order in which they are asked. If the list is empty, the proxy streams messages straight to the stores, without buffering them.
+    /// </summary>
     public List<MilterServerOptions> Servers { get; set; } = [];
 
     /// <summary>Bytes of a message that are kept in memory while the milters check it. The rest goes into a temporary file.</summary>
     /// <remarks>
-    /// Nine of ten messages are smaller than 128 KiB. A limit below 4 KiB saves nothing, because 4 KiB is one memory page. With a limit above 16 MiB, a few
+    /// Nine out of ten messages are smaller than 128 KiB. A limit below 4 KiB saves nothing, because 4 KiB is one memory page. With a limit above 16 MiB, a few
     /// dozen messages would need much memory.
     /// </remarks>
     [Range(4_096, 16 * 1024 * 1024)]

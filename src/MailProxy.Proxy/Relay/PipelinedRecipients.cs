@@ -4,7 +4,7 @@ namespace MailProxy.Proxy.Relay;
 /// <param name="rules">The rules for the user who sends the message, or null if nobody has logged in.</param>
 internal sealed class PipelinedRecipients(RelayClient client, EnvelopeParser parser, SubmissionRules? rules)
 {
-    // The stores of at most this many recipients are asked at the same time. One read of the connection rarely contains more RCPT commands.
+    // The maximum number of recipients that the proxy sends to their stores at the same time. One read of the connection rarely contains more RCPT commands.
     private const int MaxGroup = 100;
 
     /// <summary>Adds a recipient, and all recipients whose RCPT commands have already arrived. Returns the replies, in order.</summary>

@@ -8,7 +8,7 @@ namespace MailProxy.Proxy.Splice;
 /// </summary>
 internal sealed class SessionRegistry : IDisposable
 {
-    // The first session of each user, which links to the user's other sessions. A list for each user would need more memory than the session itself.
+    // Each user's first session. It links to the user's other sessions, because a separate list for each user would need more memory than a session does.
     private readonly Dictionary<string, LiveSession> _byUser = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
     private readonly IRouter _router;
@@ -112,7 +112,7 @@ internal sealed class SessionRegistry : IDisposable
     }
 
     /// <summary>
-    /// Returns the users who have an uncounted session at this store. A session is uncounted if it began while the store had only one server.
+    /// Returns the users who have a session at this store that began while the store had only one server. Such sessions are called uncounted.
     /// </summary>
     public IReadOnlyList<string> UncountedUsersOf(string store)
     {

@@ -11,7 +11,7 @@ public sealed class StaticStoreOptions
     public string Address { get; set; } = "";
 
     /// <summary>
-    /// List of host names or IP addresses, for a store that has several. All of them must lead to the same mailboxes. If you use this list, leave the setting
+    /// Use this list if the store has several host names or IP addresses. All of them must lead to the same mailboxes. If you use the list, leave the setting
     /// Address empty.
     /// </summary>
     public List<StaticAddressOptions> Addresses { get; set; } = [];

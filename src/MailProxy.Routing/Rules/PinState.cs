@@ -1,6 +1,6 @@
 namespace MailProxy.Routing.Rules;
 
-/// <summary>Says whether the logins of a user with a pin may go on or have to wait.</summary>
+/// <summary>The state in a user's pin (the Consul key with the user's route). It says whether the user's logins proceed or wait.</summary>
 public enum PinState
 {
     /// <summary>Logins go to the pin's store.</summary>

@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Mime;
 
-/// <summary>Finds where the parts of a message begin and end, from the events of MimeKit's reader. The content of the parts is not kept.</summary>
+/// <summary>Uses the events of MimeKit's reader to find where the parts of a message begin and end. The content of the parts is not kept.</summary>
 internal sealed class MimeTreeReader : MimeReader
 {
     // The maximum number of parts in a message, as in Dovecot (message-parser). Ordinary mail has far fewer parts.

@@ -68,7 +68,8 @@ internal sealed class StandbyFollower(StoreParts parts, PairWire wire)
                 Answer(_copy.Apply(new TablePage(table, start, end.Length > 0 ? end : null, wire.ReadOctets())), PairFrame.Done, 0);
                 break;
             case PairFrame.End:
-                // Content that is still missing is requested again. The serving node skips a request if it has not yet stored that content itself.
+                // Content that is still missing is requested again. The serving node may have skipped the earlier request, because it had not yet stored that
+                // content itself.
                 IsCaughtUp = _copy.TryEnd();
                 Answer([.. _copy.Missing], PairFrame.Done, IsCaughtUp ? 1u : 0);
                 break;

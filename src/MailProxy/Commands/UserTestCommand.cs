@@ -61,7 +61,8 @@ internal static class UserTestCommand
             report.Judged(await directory.AuthenticateAsync(request, patience.Token));
             if (mechanism == "PLAIN")
             {
-                // Users must give the right password to learn that their account is disabled or expired. Operators always see the state of the account.
+                // A user learns that the account is disabled or expired only after giving the right password. An operator sees this even after a wrong
+                // password.
                 report.Inspected(await directory.InspectAsync(user, protocol, patience.Token));
             }
         }

@@ -5,7 +5,7 @@ using MailProxy.Proxy.Sessions;
 
 namespace MailProxy.Warmup;
 
-/// <summary>Warms up every protocol of a proxy, with its own listeners on free ports, its own directory and a fake store.</summary>
+/// <summary>Warms up every protocol of a proxy. The warm-up has its own listeners on free ports, its own directory and a fake store.</summary>
 internal sealed class ProxyWarmup : WarmupRunner
 {
     private const string Host = "localhost";

@@ -10,7 +10,7 @@ internal sealed partial class SettingsPage
 {
     private readonly StringBuilder _text = new();
 
-    // Where each section type was first described, for sections that occur more than once.
+    // For each section type, the path at which the page first describes it. Later sections of that type link there.
     private readonly Dictionary<Type, string> _written = [];
 
     public static string Write()

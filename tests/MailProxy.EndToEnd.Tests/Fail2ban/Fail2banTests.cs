@@ -7,7 +7,9 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Fail2ban;
 
-/// <summary>An office and a password guesser log in at a real proxy. The test checks whom Debian's fail2ban bans from the proxy's log.</summary>
+/// <summary>
+/// A password guesser and the users of an office log in at a real proxy. Debian's fail2ban reads the proxy's log, and the test checks whom it bans.
+/// </summary>
 public sealed class Fail2banTests : IDisposable
 {
     private const int OfficeUsers = 300;

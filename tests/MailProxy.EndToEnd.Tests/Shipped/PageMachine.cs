@@ -11,9 +11,9 @@ namespace MailProxy.EndToEnd.Tests.Shipped;
 /// </summary>
 internal static class PageMachine
 {
-    /// <summary>Runs the commands and writes the files of a page, one after the other. Each command must succeed. Returns what they print.</summary>
+    /// <summary>Follows a page from top to bottom: runs its commands and writes its files. Each command must succeed. Returns the commands' output.</summary>
     /// <param name="folder">The folder for Dovecot's files.</param>
-    /// <param name="before">Commands that set up what the page assumes the reader already has.</param>
+    /// <param name="before">Commands that set up the page's prerequisites.</param>
     public static async Task<string> FollowAsync(string folder, string before, IEnumerable<PageBlock> blocks)
     {
         ForeignProgram.Require("dovecot", "curl", "openssl", "ip");

@@ -7,8 +7,8 @@ using Xunit;
 namespace MailProxy.Proxy.Tests.Accept;
 
 /// <summary>
-/// Another proxy in front of a listener names its client by XCLIENT. These tests need sockets, because peers on the memory transport have no address that could
-/// be trusted.
+/// Another proxy stands in front of ours, and uses XCLIENT to say who the real client is. These tests need sockets, because peers on the memory transport have
+/// no address that could be trusted.
 /// </summary>
 public abstract class XclientSuite(RigTransport on)
 {

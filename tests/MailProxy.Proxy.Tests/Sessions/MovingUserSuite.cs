@@ -108,8 +108,8 @@ public abstract class MovingUserSuite(RigTransport on)
             await client.ExpectAsync("a OK *");
         }
 
-        // The last client may read the answer to its login before the proxy begins to pass its data through (the splice). That session must be counted even
-        // then.
+        // The last client has its login reply, but the proxy may not yet have begun to forward that session's data (the splice). The session must already be
+        // counted.
         Assert.Equal(20, rig.Node.LinkedSessions);
         var left = WhenLeft(rig);
         rig.Router.HoldForMove(Alice, "m1");

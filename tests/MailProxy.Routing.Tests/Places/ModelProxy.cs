@@ -1,8 +1,8 @@
 namespace MailProxy.Routing.Tests.Places;
 
 /// <summary>The state of one proxy in the model.</summary>
-/// <param name="View">The history index of the table that the proxy routes by.</param>
-/// <param name="Saved">The history index of the table that the proxy has confirmed. It may fall back to this table after a crash.</param>
+/// <param name="View">The table that the proxy uses for routing, as an index into the history of tables.</param>
+/// <param name="Saved">The table that the proxy has confirmed, as an index into that history. After a crash, the proxy may fall back to this table.</param>
 /// <param name="Work">
 /// The user's sessions as a bit mask. 1 and 2: a session on A or B. 4 and 8: a session on A or B that began when the user could use any server. 16 to 128: the
 /// same four cases after the proxy has closed the session, while the server is still working on it.

@@ -40,7 +40,7 @@ public sealed class ImapSearchTests
                 "* SEARCH 2\r\n", await client.OkAsync($"SEARCH CHARSET UTF-8 {key} {Literal(Encoding.UTF8.GetBytes(word))}"), StringComparison.Ordinal);
         }
 
-        // The client may also search in that character set. UTF-16 contains NUL, which literals cannot have.
+        // A search in the message's own character set must work too. UTF-16 is left out, because literals cannot contain its NUL octets.
         if (charset != "utf-16")
         {
             Assert.Contains(

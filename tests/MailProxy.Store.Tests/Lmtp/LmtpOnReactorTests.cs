@@ -80,7 +80,7 @@ public sealed class LmtpOnReactorTests : IAsyncLifetime
         Assert.Equal([1u, 2u, 3u], TestStore.Uids(inbox));
         foreach (var uid in TestStore.Uids(inbox))
         {
-            // Several recipients share the second message's file, so it has no Delivered-To field.
+            // The second message has no Delivered-To field, because several recipients share its file.
             var own = uid == 2 ? "" : $"Delivered-To: {TestStore.Alice}\r\n";
             Assert.Equal($"Return-Path: <>\r\n{own}{content}", await TestStore.ContentAsync(inbox, uid));
         }

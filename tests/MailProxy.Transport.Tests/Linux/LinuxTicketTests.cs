@@ -7,7 +7,9 @@ using Xunit;
 
 namespace MailProxy.Transport.Tests.Linux;
 
-/// <summary>Session tickets on the server side. The client offers the last ticket that it received with the same settings object.</summary>
+/// <summary>
+/// Session tickets on the server side. A client keeps its latest ticket for each settings object, and offers that ticket in the next handshake.
+/// </summary>
 public sealed class LinuxTicketTests() : TransportSuite(LinuxTransports.Create), IDisposable
 {
     private readonly TempDirectory _directory = new();
@@ -118,7 +120,7 @@ public sealed class LinuxTicketTests() : TransportSuite(LinuxTransports.Create),
     [Fact]
     public async Task A_ticket_does_not_resume_if_the_name_selects_another_certificate()
     {
-        // Both settings have the same default certificate. If the ticket were checked before the server name, it would be accepted.
+        // Both settings have the same default certificate. So a server that checked the ticket before the server name would wrongly accept it.
         using var keys = TicketKeys.Load(TicketFiles.Write(_directory, 1));
         var first = Authority.Server();
         var one = new TlsServerSettings([first, Authority.Server("mail.example.org")], [], TicketKeys: keys);

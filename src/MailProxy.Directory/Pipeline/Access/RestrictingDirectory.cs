@@ -3,8 +3,8 @@ using MailProxy.Directory.Providers.OAuth;
 namespace MailProxy.Directory.Pipeline.Access;
 
 /// <summary>
-/// Refuses a login if the user's access rules forbid it, or if no provider can check its kind of credentials. The access rules are also applied to answers from
-/// the cache, because a rule may accept one client and refuse another.
+/// Refuses a login if the user's access rules forbid it, or if no provider can check the kind of credentials that the client sent. The access rules are also
+/// applied to answers from the cache, because a rule may accept one client and refuse another.
 /// </summary>
 internal sealed class RestrictingDirectory(IDirectoryProvider provider) : DelegatingDirectory(provider)
 {

@@ -11,7 +11,7 @@ internal sealed class HeldBackLogins(ThrottleOptions options, TimeProvider time)
 
     private readonly ConcurrentLru<VisitorKey, Note> _notes = new(Environment.ProcessorCount, Most, VisitorKey.Comparer);
 
-    // How long an entry is shown: the time that the count of wrong passwords needs to fall by one. During this time, the user's next login would still be
+    // An entry is shown for as long as it takes the count of wrong passwords to drop by one. During this time, the user's next login would still be
     // delayed or refused.
     private readonly TimeSpan _lasting = options.Memory / (2 * options.Free);
 

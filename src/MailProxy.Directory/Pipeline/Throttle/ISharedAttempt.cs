@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>
-/// A login attempt that is throttled by the counters that all nodes share in Redis. If <see cref="TakeTurnAsync"/> allows the attempt, the caller must call one
-/// of the other methods at the end of the attempt. The methods never throw, and never wait long.
+/// A login attempt whose throttling uses counters in Redis. All nodes share these counters. If <see cref="TakeTurnAsync"/> allows the attempt, the caller must
+/// call one of the other methods at the end of the attempt. The methods never throw, and never wait long.
 /// </summary>
 internal interface ISharedAttempt
 {

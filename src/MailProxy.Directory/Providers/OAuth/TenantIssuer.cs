@@ -14,7 +14,7 @@ internal static partial class TenantIssuer
 
     public static bool IsTemplate(string issuer) => issuer.Contains(Place, StringComparison.Ordinal);
 
-    /// <summary>Returns the issuer's URL for all tenants together. The URL of the discovery document begins with this URL.</summary>
+    /// <summary>Returns the issuer URL that stands for all tenants. The discovery document is found below this URL.</summary>
     public static string ForAll(string issuer) => issuer.Replace(Place, Everybody, StringComparison.Ordinal);
 
     /// <summary>

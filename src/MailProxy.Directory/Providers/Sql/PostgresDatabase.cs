@@ -33,8 +33,8 @@ internal sealed class PostgresDatabase : ISqlDatabase
             return (await _servers[0].Host.AskAsync(query, arguments, isPicky: false, _timeout, cancellationToken)).Answer;
         }
 
-        // If no server can be used, only one of their errors is returned. If a server has failed, its error is chosen. Otherwise the error says that a server
-        // has the wrong role (primary or standby).
+        // If no server can be used, only one error is returned. The failure of a server takes priority over the error that a server has the wrong role (primary
+        // or standby).
         SqlAnswer? failed = null;
         SqlAnswer? other = null;
         var others = new List<PostgresMonitor>();

@@ -68,11 +68,11 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
     public void Touch(MailboxState mailbox) => _mailboxes.Add(mailbox);
 
     /// <summary>
-    /// Marks a mailbox's counters, but not its messages, for writing to the database. Call this when a session has shown messages as \Recent.
+    /// Makes this group write a mailbox's counters, but not its messages, to the database. Call this when a session has shown messages as \Recent.
     /// </summary>
     public void NoteRecent(MailboxState mailbox) => _recentChanged.Add(mailbox);
 
-    /// <summary>Marks a user's mailbox names and subscriptions for writing to the database. Call this when they change.</summary>
+    /// <summary>Makes this group write a user's mailbox names and subscriptions to the database. Call this when they change.</summary>
     public void Touch(UserState user)
     {
         _users.Add(user);
@@ -242,7 +242,7 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
         store.Sequences.Write(batch);
     }
 
-    /// <summary>Takes a batch that <see cref="WriteRows"/> has filled, adds the local (not replicated) rows, and writes the batch.</summary>
+    /// <summary>Adds the local (not replicated) rows to the batch, and writes it. Call <see cref="WriteRows"/> on the batch first.</summary>
     public void Write(StoreBatch batch)
     {
         _localRows.ForEach(row => batch.Set(row.Table, row.Key, row.Value));
@@ -271,7 +271,7 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
         _links.ForEach(link => store.Sequences.Links.Close(link.Number));
         _garbage.FindAll(one => one.Kind == GarbageKind.Link).ForEach(one => store.Sequences.Links.Close(one.Id));
 
-        // Users' moves between stores are published last. A user who has moved here can log in as soon as the move is published, and must then find all mail.
+        // The records of moves between stores become visible last. A user who has moved here can log in from that moment, and must then find all mail.
         foreach ((var user, var record) in _moves)
         {
             gate.Publish(user, record);

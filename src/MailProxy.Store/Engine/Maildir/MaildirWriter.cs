@@ -1,7 +1,7 @@
 namespace MailProxy.Store.Engine.Maildir;
 
 /// <summary>
-/// Keeps the users' Maildirs up to date, about a second behind the store. The batch that changes a user's mail also lists the user in the table
+/// Keeps the users' Maildirs up to date, about a second behind the store. A database batch that changes a user's mail also adds a row for the user to the table
 /// <c>unwritten</c>. That row is deleted only when the Maildir is durable. After a crash, the next start therefore knows which Maildirs to repair.
 /// </summary>
 internal sealed class MaildirWriter : ICommitWatcher, IDisposable
@@ -28,7 +28,7 @@ internal sealed class MaildirWriter : ICommitWatcher, IDisposable
         _worker = new("store maildirs", "Writing Maildirs", Run, Interval, parts.Base.Logger, parts.Base.Time);
     }
 
-    /// <summary>Completes when the Maildirs have all earlier changes.</summary>
+    /// <summary>Completes when all changes made before this call have been written to the Maildirs.</summary>
     public Task RunAsync() => _worker.RunAsync();
 
     public void Writing(CommitGroup group, ReadOnlyMemory<byte> rows)

@@ -12,8 +12,7 @@ internal sealed class UserList(StoreParts parts)
     // second.
     private const long MessagesOfPage = 500_000;
 
-    // The list begins at this key, to skip special user names that begin with U+0001. The store keeps mail under such names while the mail is being copied
-    // here.
+    // The list starts at this key, and so skips user names that begin with U+0001. The store uses such names for mail that is still being copied here.
     private static readonly byte[] First = [2];
 
     /// <summary>Reads a page of users, sorted by the octets of their names in UTF-8.</summary>

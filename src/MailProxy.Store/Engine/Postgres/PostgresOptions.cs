@@ -21,7 +21,8 @@ public sealed class PostgresOptions
     public string Schema { get; set; } = "mailproxy_store";
 
     /// <summary>
-    /// Returns a text that names an invalid setting and how to fix it, or null. The text never includes the connection string, which may contain a password.
+    /// Says which setting is invalid and how to fix it. Returns null if all are valid. The text never includes the connection string, which may contain a
+    /// password.
     /// </summary>
     internal string? FindProblem()
     {
@@ -50,8 +51,8 @@ public sealed class PostgresOptions
         settings.ApplicationName ??= "mailproxy store";
         settings.WriteBufferSize = Math.Max(settings.WriteBufferSize, WriteBufferOctets);
 
-        // Each statement finds its rows by the primary key. Sequential and bitmap scans are disabled. Otherwise, the server could cache such a plan while a
-        // table is small, and keep reading the whole table after it has grown.
+        // Each statement finds its rows by the primary key. Sequential and bitmap scans are disabled. Otherwise, the server could cache a plan with such a scan
+        // while a table is small, and keep reading the whole table after it has grown.
         settings.Options += " -c enable_seqscan=off -c enable_bitmapscan=off -c plan_cache_mode=force_generic_plan -c jit=off";
         if (!settings.ShouldSerialize("GSS Encryption Mode"))
         {

@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 namespace MailProxy.Store.Engine.State;
 
 /// <summary>
-/// An immutable list of messages, sorted by UID. A changed list shares all untouched chunks with the list that it was made from. So sessions need no private
-/// copy, and can find changes without looking at every message.
+/// An immutable list of messages, sorted by UID. The messages are kept in chunks. A change creates a new list, which shares all unchanged chunks with the old
+/// one. So sessions need no private copy, and can find changes without looking at every message.
 /// </summary>
 public sealed class MessageList : IReadOnlyList<MessageEntry>
 {

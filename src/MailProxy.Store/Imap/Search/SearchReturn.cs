@@ -12,7 +12,9 @@ internal sealed class SearchReturn
 
     public bool WantsUpdates { get; private set; }
 
-    /// <summary>Reads <c>["RETURN" SP "(" options ")" SP]</c>. The result is null if the client wants the plain response.</summary>
+    /// <summary>
+    /// Reads <c>["RETURN" SP "(" options ")" SP]</c>. Without RETURN, <paramref name="wanted"/> is null: the client wants the plain response.
+    /// </summary>
     public static bool TryRead(ref ImapArgumentReader arguments, out SearchReturn? wanted)
     {
         wanted = arguments.TryReadWord("RETURN") ? new() : null;

@@ -290,7 +290,7 @@ internal sealed class LinuxConnection : ConnectionContext, IHomeThreadFeature, I
     {
         Socket.Close(isReset);
 
-        // The socket notifies only one waiter per direction, and a shutdown may have taken the place of a waiting write. That write would never complete. So
+        // The socket notifies only one waiter per direction, and a shutdown may have replaced a write as that waiter. The write would then never complete. So
         // the reader and the writer are notified directly.
         if (_parts?.Pipes is { } pipes)
         {
@@ -299,7 +299,7 @@ internal sealed class LinuxConnection : ConnectionContext, IHomeThreadFeature, I
         }
     }
 
-    // Cancelling a token runs callbacks of other code, so the token is cancelled on the thread pool and not in the caller.
+    // Cancelling a token runs other code's callbacks. So the token is cancelled on the thread pool, not on the caller's thread.
     private void CancelClosed()
     {
         if (Volatile.Read(ref _closed) is { } closed)

@@ -6,7 +6,7 @@ internal sealed class JoinSweep(Reactor reactor, TimeProvider time) : IDisposabl
     // The time limits are minutes, so a check every second is precise enough.
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    // The maximum number of sessions that are ended before other sessions are served again. Ending a session takes some system calls and a log line.
+    // Sessions are ended in batches of this size, so that the thread can do other work in between. Ending a session takes some system calls and a log line.
     private const int MaxEndingsPerTurn = 64;
 
     private readonly List<SpliceJoin> _joins = [];

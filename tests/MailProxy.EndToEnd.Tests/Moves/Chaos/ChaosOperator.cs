@@ -45,7 +45,7 @@ internal sealed class ChaosOperator(string operatorFile, ChaosJournal journal)
         }
         catch (Exception exception)
         {
-            // As a real command, this would have crashed with a stack trace.
+            // On the command line, this exception would have crashed the program with a stack trace.
             journal.Violate(user.Name, $"MOVE {name}: {exception}");
             problem = exception.Message;
         }

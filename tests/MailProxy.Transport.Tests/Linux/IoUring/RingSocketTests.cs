@@ -9,7 +9,7 @@ using Xunit;
 
 namespace MailProxy.Transport.Tests.Linux.IoUring;
 
-/// <summary>Small pieces are passed to io_uring and count as sent, even if the peer does not read.</summary>
+/// <summary>A small piece of data counts as sent once it is passed to io_uring, even if the peer does not read.</summary>
 public sealed class RingSocketTests() : TransportSuite(LinuxTransports.Create)
 {
     private const int PieceSize = 4_000;
@@ -73,7 +73,7 @@ public sealed class RingSocketTests() : TransportSuite(LinuxTransports.Create)
         await write.WaitAsync(Patience);
     }
 
-    // Sends until the kernel has no room for a piece, so that the transport keeps it in a buffer. Returns the number of pieces.
+    // Sends pieces of data until the kernel has no more room, and the transport has to buffer a piece. Returns the number of pieces.
     private async Task<int> SendUntilFullAsync(DialogueClient from, DialogueClient passing)
     {
         var pieces = 0;
