@@ -79,7 +79,7 @@ internal sealed class TestStore : IAsyncDisposable
         });
     }
 
-    /// <summary>Completes when a request for <c>/v1/wait</c> has come. It gets no answer.</summary>
+    /// <summary>Completes when a request for <c>/v1/wait</c> has come. The store never answers that request.</summary>
     public TaskCompletionSource Waiting { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public IPEndPoint EndPoint => _listen!.IPEndPoint!;

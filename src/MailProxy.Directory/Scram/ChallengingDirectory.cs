@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Scram;
 
 /// <summary>
-/// Returns a salt and rounds for every name, so that SCRAM clients cannot find out who has an account. For a user with SCRAM keys, the result is the stored
-/// salt. For all other names, the salt is a hash of the name, made with a secret key.
+/// Returns a salt and a number of rounds even for unknown user names, so that SCRAM clients cannot find out who has an account. For a user with SCRAM keys, the
+/// result is the stored salt. For all other names, the salt is a hash of the name, made with a secret key.
 /// </summary>
 internal sealed class ChallengingDirectory : DelegatingDirectory
 {

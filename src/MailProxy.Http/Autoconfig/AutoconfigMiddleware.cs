@@ -16,7 +16,7 @@ internal sealed class AutoconfigMiddleware(RequestDelegate next, SettingsDocumen
     private static readonly XmlReaderSettings Reading =
         new() { Async = true, DtdProcessing = DtdProcessing.Prohibit, XmlResolver = null, MaxCharactersInDocument = LongestQuestion };
 
-    // Without a byte order mark, which some programs cannot read.
+    // The XML is written without a byte order mark, because some programs cannot handle the mark.
     private static readonly XmlWriterSettings Writing = new() { Encoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), Indent = true };
 
     public Task InvokeAsync(HttpContext context)

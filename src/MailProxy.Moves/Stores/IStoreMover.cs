@@ -18,7 +18,7 @@ internal interface IStoreMover
     /// <summary>Ends the refusal that <see cref="HoldSourceAsync"/> began. Does not end a refusal that <see cref="FenceSourceAsync"/> began.</summary>
     Task ReleaseSourceAsync(MoveRecord move, CancellationToken cancellationToken);
 
-    /// <summary>Makes the old store refuse the user permanently, and name the new store in each refusal. This is called a fence.</summary>
+    /// <summary>Makes the old store refuse the user permanently. This is called a fence. Each refusal names the new store.</summary>
     Task FenceSourceAsync(MoveRecord move, CancellationToken cancellationToken);
 
     /// <summary>Ends the refusal that <see cref="FenceSourceAsync"/> began. Does nothing if another move began the refusal.</summary>

@@ -4,8 +4,8 @@ using MailProxy.Proxy.Pop3;
 namespace MailProxy.Proxy.Accept;
 
 /// <summary>
-/// Serves an accepted connection. If the listener needs a PROXY header or implicit TLS, these come first, and then the session begins. Catches all errors that
-/// happen before the user is logged in at a store.
+/// Serves an accepted connection. If the listener needs a PROXY header or implicit TLS, these come first, and then the session begins. This class catches all
+/// errors that happen before the user is logged in at a store.
 /// </summary>
 internal static class AcceptedConnection
 {

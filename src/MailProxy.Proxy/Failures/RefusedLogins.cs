@@ -2,8 +2,8 @@ namespace MailProxy.Proxy.Failures;
 
 /// <summary>
 /// The most recent refused logins on this node, for operators. Equal refusals share one entry with a count. When the list is full, the oldest entry is dropped.
-/// When one IP address has too many entries, its oldest entry is dropped. Users sometimes type their password as the user name. To keep such passwords hidden,
-/// operators can find an entry only by its exact user name. Thread-safe.
+/// The entries of each IP address are limited in the same way. Operators can find an entry only by its exact user name, because users sometimes type their
+/// password as the name. Thread-safe.
 /// </summary>
 public sealed class RefusedLogins
 {
@@ -61,9 +61,9 @@ public sealed class RefusedLogins
     /// </summary>
     internal void Settle(SessionContext session, string typedName, IClientDialogue client)
     {
-        // Refusals are listed under the name that the client typed. This login may have used an alias, and an earlier attempt the user's main name. So look up
-        // both names. For a master user (an administrator who logs in as the user), look up only the typed name. Such a login does not show that the user's own
-        // password works.
+        // Refusals are listed under the name that the client typed. This login may have used an alias, while an earlier attempt used the user's main name. So
+        // look up both names. For a master user (an administrator who logs in as the user), look up only the typed name. Such a login does not show that the
+        // user's own password works.
         var user = session.Master is not null || typedName.Equals(session.User, StringComparison.OrdinalIgnoreCase) ? null : session.User;
         if (_byName.ContainsKey(typedName) || (user is not null && _byName.ContainsKey(user)))
         {
@@ -156,8 +156,8 @@ public sealed record RefusedLogin(
     string Detail, string? Program)
 {
     /// <summary>
-    /// The time when the same client last logged in successfully after this refusal, or null if it has not. A client is recognised by its program's name or its
-    /// IP address.
+    /// The time of the same client's latest successful login. Null if the client has not logged in since this refusal. A client is recognised by its program's
+    /// name or its IP address.
     /// </summary>
     public DateTimeOffset? LoggedIn { get; init; }
 

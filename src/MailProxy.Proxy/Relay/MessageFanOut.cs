@@ -6,10 +6,10 @@ namespace MailProxy.Proxy.Relay;
 /// message is refused or can no longer be delivered, its remaining bytes are only counted.
 /// </summary>
 /// <param name="stores">
-/// The stores that have a recipient. The list may be empty. The message is then only checked, and nothing is sent until <see cref="SendTo"/> names the stores.
+/// The stores that have a recipient. If the list is empty, the message is only checked. Nothing is then sent until <see cref="SendTo"/> names the stores.
 /// </param>
 /// <param name="isOneVerdict">
-/// True for SMTP, which has one answer for all stores. If one store does not accept the message, the sender repeats it for all stores.
+/// True for SMTP, where the client gets one answer that covers all stores. If one store does not accept the message, the sender repeats it for all stores.
 /// </param>
 /// <param name="clock">The deadline for the whole message. It also applies while the node is shutting down.</param>
 /// <param name="client">The client's connection. This object runs on the thread that serves this connection.</param>
@@ -18,7 +18,7 @@ internal sealed class MessageFanOut(
     TimeProvider time) : IDisposable
 {
     /// <summary>
-    /// The number of bytes that are collected before they are sent to the stores. Half of all messages are shorter than 20 KiB, and need only one send. A
+    /// The number of bytes that are collected before they are sent to the stores. Half of all messages are shorter than 20 KiB, and so are sent in one piece. A
     /// transaction needs less than 128 KiB of memory, including the dot-stuffed copy for DATA and the bytes that were read ahead.
     /// </summary>
     public const int PieceLength = 24 * 1024;
@@ -220,8 +220,8 @@ internal sealed class MessageFanOut(
         }
     }
 
-    // SMTP has one answer for all stores. A store without SMTPUTF8 can never accept a header that is not ASCII. The proxy then refuses the message for all
-    // stores, or the sender would repeat it for days.
+    // A store without SMTPUTF8 accepts only ASCII headers. In SMTP, the client gets one answer that covers all stores. So if one store cannot accept the
+    // header, the proxy refuses the whole message. Otherwise the sender would retry for days.
     private void CheckUtf8()
     {
         foreach (var store in _stores)

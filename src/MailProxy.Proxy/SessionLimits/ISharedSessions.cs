@@ -4,8 +4,8 @@ namespace MailProxy.Proxy.SessionLimits;
 public interface ISharedSessions
 {
     /// <summary>
-    /// Counts a session. Returns <see cref="SessionCap.None"/> if the session was counted, otherwise the limit that it would exceed. Returns null if the shared
-    /// counter does not answer. In that case, this node's own count decides, and the session is added to the shared counter later.
+    /// Adds a session to the count, and returns <see cref="SessionCap.None"/>. If the session would exceed a limit, returns that limit instead. Returns null if
+    /// the shared counter does not answer. In that case, this node's own count decides, and the session is added to the shared counter later.
     /// </summary>
     /// <param name="perUser">The maximum number of sessions of a user. 0 means no limit.</param>
     /// <param name="perUserAndAddress">The maximum number of sessions of a user from one client network. 0 means no limit.</param>

@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.SessionList;
 
 /// <summary>
-/// All current sessions, for operators. The list is made only when an operator asks for it. Making the list takes milliseconds on a full node, and costs the
-/// sessions nothing.
+/// All current sessions, for operators. The list is made only when an operator asks for it. Making the list takes milliseconds on a fully loaded node, and does
+/// not slow the sessions down.
 /// </summary>
 public sealed class LiveSessions
 {
@@ -39,7 +39,7 @@ public sealed class LiveSessions
     /// <summary>Ends the session with this id. Returns 0 if there is no such session, otherwise 1.</summary>
     public int KickSession(string id) => SessionIds.TryParse(id, out var number) ? Kick(Entries(null).Where(entry => entry.Context.Number == number)) : 0;
 
-    /// <summary>Returns a queue with which a stopping node ends its sessions step by step.</summary>
+    /// <summary>Returns a queue of sessions. A node that is shutting down uses the queue to end its sessions step by step.</summary>
     public ClosingQueue BeginClosing() => new(this);
 
     public IReadOnlyDictionary<string, int> ByStore() =>
@@ -94,8 +94,7 @@ public sealed class LiveSessions
 }
 
 /// <param name="Sessions">
-/// The sessions, in the order of their random ids. If a session lasts from the request for the first page to the request for the last, it is on exactly one
-/// page.
+/// The sessions, in the order of their random ids. A session that stays open while all pages are fetched appears on exactly one page.
 /// </param>
 /// <param name="Next">The id after which the next page begins, or null if this is the last page.</param>
 public sealed record SessionListingPage(IReadOnlyList<SessionListing> Sessions, int Total, string? Next);

@@ -4,8 +4,8 @@ namespace MailProxy.Routing.Places;
 
 /// <summary>
 /// Counts this proxy's logins, sessions and deliveries at one server, for each place (group of users). A session is counted until the server has closed the
-/// connection. The proxy first counts a login, and then checks again that this is still the user's server. So a count of 0 is final for a place that has moved
-/// away: any later login fails that check.
+/// connection. The proxy first counts a login, and then checks again that this is still the user's server. After a place has moved to another server, every new
+/// login fails that check. So once the count of such a place is 0, no session can follow.
 /// </summary>
 public sealed class PlaceUses
 {
@@ -23,7 +23,8 @@ public sealed class PlaceUses
     internal const int Pinned = PlaceHash.Count;
 
     /// <summary>
-    /// The index of an extra counter, for the users who are pinned to this server but are on another one. These users are counted for the other server too.
+    /// The index of an extra counter, for the users who are pinned to this server but are currently served by another server. These users are counted for the
+    /// other server too.
     /// </summary>
     internal const int Away = PlaceHash.Count + 1;
 

@@ -8,13 +8,13 @@ public interface IUserMail
     /// <summary>Raised when a mailbox, a name or a subscription may have changed. Handlers must neither block nor throw.</summary>
     event Action Changed;
 
-    /// <summary>Returns the counters of all mailboxes by name, without reading any message. The counters of a \Noselect name are 0.</summary>
+    /// <summary>Returns the counters of each mailbox, with its name as the key. No message is read. The counters of a \Noselect name are 0.</summary>
     IReadOnlyDictionary<string, MailboxMarks> ReadMarks();
 
     /// <summary>All mailboxes, sorted by name. INBOX is always there.</summary>
     ValueTask<IReadOnlyList<MailboxInfo>> ListAsync(CancellationToken cancellationToken);
 
-    /// <summary>The subscribed names. A mailbox with a subscribed name need not exist (RFC 9051 6.3.7).</summary>
+    /// <summary>The subscribed names. A name can be subscribed even if no such mailbox exists (RFC 9051 6.3.7).</summary>
     ValueTask<IReadOnlyList<string>> ListSubscriptionsAsync(CancellationToken cancellationToken);
 
     ValueTask SetSubscribedAsync(string name, bool subscribed, CancellationToken cancellationToken);

@@ -3,7 +3,8 @@ using static MailProxy.Store.Sieve.SieveException;
 namespace MailProxy.Store.Sieve;
 
 /// <summary>
-/// Checks commands and tests against <see cref="SieveSyntax"/>, and moves their tagged arguments to <see cref="SieveNode.Tags"/>. Throws at the first error.
+/// Checks that a script's commands and tests follow <see cref="SieveSyntax"/>, and moves their tagged arguments to <see cref="SieveNode.Tags"/>. Throws at the
+/// first error.
 /// </summary>
 internal sealed class SieveChecker(bool maySend)
 {

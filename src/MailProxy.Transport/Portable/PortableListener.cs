@@ -2,7 +2,7 @@ namespace MailProxy.Transport.Portable;
 
 internal sealed class PortableListener(Socket socket, Func<Socket, MailConnection> adopt) : IConnectionListener
 {
-    // When descriptors run out, at most this many waiting connections are closed. The caller then pauses.
+    // When descriptors run out, one call of AcceptAsync closes at most this many waiting connections. Its caller then pauses.
     private const int MaxShed = 64;
 
     private volatile bool _isUnbound;

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Passwords;
 
-/// <summary>Runs the real tools, if they are installed: we read what they write, and they accept what we write.</summary>
+/// <summary>Runs real password tools such as doveadm, if they are installed. MailProxy must accept their hashes, and they must accept MailProxy's.</summary>
 public sealed class ForeignToolTests
 {
     private const string Password = "pässwörd \"x\" %n";

@@ -104,8 +104,8 @@ public sealed class RedisThrottleTests
             await Beat.WaitAsync(5, TestContext.Current.CancellationToken);
         }
 
-        // A user has 3 free attempts at one IP address, and 4 times as many at all addresses together. The first attempt above that limit is checked too, which
-        // makes 13. It does not matter which node gets which attempt.
+        // A user has 3 attempts without delay from one IP address, and 12 (4 times as many) from all addresses together. The first attempt above that limit is
+        // checked too, which makes 13. It does not matter which node gets which attempt.
         Assert.Equal(13, one.Provider.Asked + two.Provider.Asked);
         one.Provider.LetGo();
         two.Provider.LetGo();

@@ -97,7 +97,8 @@ internal sealed class Script
     private static int Show<T>(ref T conversation, bool isFromClient, ReadOnlySpan<byte> octets)
         where T : struct, IConversation
     {
-        // As in large transfers, skip the octets that the tracker does not need to inspect. The last of them is always inspected.
+        // As in large transfers, skip the octets that the tracker does not need to inspect. Skip them only if more such octets follow, because the tracker must
+        // see the last one.
         var unseen = isFromClient ? conversation.UnseenFromClient : conversation.UnseenFromStore;
         if (unseen > octets.Length)
         {

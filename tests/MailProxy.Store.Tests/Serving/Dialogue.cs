@@ -13,8 +13,8 @@ namespace MailProxy.Store.Tests.Serving;
 
 /// <summary>
 /// The client's side of a dialogue with an in-process server. In a script, <c>C: </c> begins a line of the client, and <c>S: </c> a line of the server. A
-/// <c>*</c> at the end of a server line matches any rest. <c>TLS</c> stands for a handshake, and <c>END</c> for the end of the connection. Consecutive client
-/// lines are sent together.
+/// <c>*</c> at the end of a server line matches the rest of the line. <c>TLS</c> stands for a handshake, and <c>END</c> for the end of the connection.
+/// Consecutive client lines are sent together.
 /// </summary>
 internal sealed class Dialogue : IAsyncDisposable
 {

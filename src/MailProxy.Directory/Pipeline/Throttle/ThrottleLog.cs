@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>
-/// Log lines about guessed passwords and refused logins. The filters in <c>deploy/fail2ban</c> search for these texts, so change the filters whenever a text
-/// changes.
+/// The log messages about password guessing and refused logins. The filters in <c>deploy/fail2ban</c> search for these texts, so change the filters whenever a
+/// text changes.
 /// </summary>
 internal static partial class ThrottleLog
 {

@@ -41,7 +41,7 @@ internal sealed class LdapLinks(TimeProvider time, TimeSpan idleLimit)
         link.Dispose();
     }
 
-    /// <param name="forGood">True to also close all connections that are returned to this pool later.</param>
+    /// <param name="forGood">If true, the pool also closes every connection that is returned to it later.</param>
     public void Clear(bool forGood = false)
     {
         lock (_resting)

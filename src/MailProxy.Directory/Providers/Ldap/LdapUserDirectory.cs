@@ -1,8 +1,9 @@
 namespace MailProxy.Directory.Providers.Ldap;
 
 /// <summary>
-/// Finds users in an LDAP directory (see docs/directory.md). The calls of the LDAP library block, so they run on dedicated threads. All waits, queues and
-/// connections have limits in <see cref="LdapDirectoryOptions"/>. If an answer is unclear, the login fails with a temporary fault.
+/// Finds users in an LDAP directory (see docs/directory.md). The calls of the LDAP library block, so they run on dedicated threads.
+/// <see cref="LdapDirectoryOptions"/> limits all waiting times, queues and connections. If the LDAP server's answer is unclear, the login fails with a
+/// temporary fault.
 /// </summary>
 public sealed class LdapUserDirectory : IDirectoryProvider
 {
@@ -201,7 +202,7 @@ public sealed class LdapUserDirectory : IDirectoryProvider
     }
 
     // Finds a user without checking a password. This happens when another provider has already verified the user's token, or when an operator asks about the
-    // user. Only the operator is told if the password has expired. A login with a token does not use the password, so it still succeeds.
+    // user. An expired password is reported only to the operator. A login with a token still succeeds, because it does not use the password.
     private async Task<AuthenticationResult> AnswerVouchedAsync(LdapParts parts, AuthenticationRequest request, CancellationToken cancellationToken)
     {
         var account = LdapName.Parse(request.AuthenticationId, _options.DefaultDomain) is { } name && parts.Domains.MayBeOurs(name)

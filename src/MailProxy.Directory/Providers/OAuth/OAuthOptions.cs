@@ -33,7 +33,7 @@ public sealed class OAuthOptions
     public IntrospectionOptions Introspection { get; set; } = new();
 
     /// <summary>
-    /// Accepted audiences: a token's aud claim must name one of them, e.g. the client id or URL under which the issuer knows the mail service. Required if
+    /// Accepted audiences, e.g. the client id or URL under which the issuer knows the mail service. A token's aud claim must name one of them. Required if
     /// tokens are verified by their signature, or if Introspection has a /tokeninfo URL.
     /// </summary>
     /// <remarks>Without a check of the audience, a token that the user gave to any other service would open the mailbox.</remarks>
@@ -49,7 +49,7 @@ public sealed class OAuthOptions
 
     /// <summary>Allowed difference between the issuer's clock and the proxy's.</summary>
     /// <remarks>
-    /// If all machines use NTP, their clocks differ by a few seconds at most. Tokens are valid for many minutes, so a difference of a minute does no harm.
+    /// If all machines use NTP, their clocks differ by a few seconds at most. Tokens are valid for many minutes, so it does no harm to allow a minute.
     /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:05:00")]
     public TimeSpan ClockSkew { get; set; } = TimeSpan.FromMinutes(1);
@@ -70,8 +70,8 @@ public sealed class OAuthOptions
     public string Users { get; set; } = "";
 
     /// <summary>
-    /// Local domains for MX and LMTP, if the setting Users is empty. The proxy accepts every address in these domains, and the store refuses unknown users at
-    /// RCPT.
+    /// Domains for which MX and LMTP listeners accept mail. Used only if the setting Users is empty. The proxy accepts every address in these domains, and the
+    /// store refuses unknown users at RCPT.
     /// </summary>
     public List<string> Domains { get; set; } = [];
 

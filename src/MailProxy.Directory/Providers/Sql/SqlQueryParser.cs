@@ -40,7 +40,7 @@ internal static partial class SqlQueryParser
     internal static string[] FindParameters(string text) =>
         [.. Parameter().Matches(text).Select(match => match.Groups["name"].Value).Where(name => name.Length > 0).Distinct()];
 
-    // Finds the parameters. The expression also matches whole quoted texts and comments, so that an at sign inside them does not begin a parameter.
+    // Finds the parameters. The expression also matches whole quoted texts and comments, so that an "@" inside them does not begin a parameter.
     [GeneratedRegex(
         """
         (?<!\w)[Ee]'(?:[^'\\]|\\.)*' | '[^']*' | "[^"]*"     # a doubled quote reads as two texts side by side

@@ -158,7 +158,7 @@ public sealed class SqlUserDirectory : IDirectoryProvider
     private static AuthenticationResult Unavailable(SqlFault fault) => Unavailable(fault.Text) with { HasAnswered = fault.HasAnswered };
 
     // Finds a user without checking a password. This is for users whose token another provider has already verified, and for operators who ask about a user.
-    // Only operators are told if the password has expired, because a login with a token does not use the password.
+    // An expired password is reported only to operators, because a login with a token does not use the password.
     private async ValueTask<AuthenticationResult> AnswerVouchedAsync(AuthenticationRequest request, CancellationToken cancellationToken)
     {
         if (AddressName.Parse(request.AuthenticationId, _defaultDomain) is not { } name)

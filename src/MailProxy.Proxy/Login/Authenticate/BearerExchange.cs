@@ -2,7 +2,7 @@ namespace MailProxy.Proxy.Login.Authenticate;
 
 /// <summary>
 /// Logs users in with a token instead of a password, by OAUTHBEARER (RFC 7628) or XOAUTH2. If the directory refuses the token, the client first gets the reason
-/// in JSON. The client must answer this message, and then gets the normal refusal of the mail protocol.
+/// in JSON. The client must acknowledge this JSON message, and then gets the normal refusal of the mail protocol.
 /// </summary>
 internal static class BearerExchange
 {

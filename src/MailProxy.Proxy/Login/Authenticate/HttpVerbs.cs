@@ -1,7 +1,8 @@
 namespace MailProxy.Proxy.Login.Authenticate;
 
 /// <summary>
-/// Recognises HTTP requests on a mail port. Attackers can trick web browsers into sending HTTP to a mail server (ALPACA attack), so the session ends at once.
+/// Recognises HTTP requests on a mail port. Attackers can trick web browsers into sending HTTP to a mail server (ALPACA attack), so the proxy ends such a
+/// session at once.
 /// </summary>
 internal static class HttpVerbs
 {

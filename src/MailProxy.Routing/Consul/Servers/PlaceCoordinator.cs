@@ -49,7 +49,7 @@ internal sealed class PlaceCoordinator(
                     }
                     catch (ConsulException exception)
                     {
-                        // The watches of Consul report the outage. Nothing changes here until Consul answers again.
+                        // The outage is already reported by the code that watches Consul's keys. Nothing changes here until Consul answers again.
                         logger.LogDebug("Store {Store}: places do not change: {Problem}", store.Id, exception.Message);
                     }
                 }
@@ -142,8 +142,8 @@ internal sealed class PlaceCoordinator(
 
         if (known?.Table.IsChanging == true && !scene.HaveConfirmed(known.Table.Epoch))
         {
-            // This request to Consul returns when a proxy confirms the table, but not when a fence command ends. While a fence command is running, the request
-            // therefore waits for a shorter time.
+            // This request to Consul returns as soon as a proxy confirms the table. The end of a fence command does not make it return. So while such a command
+            // runs, the request gets a shorter timeout.
             var wait = step.Kind == PlaceStepKind.Command ? FenceWait : MemberWait;
             await consul.Kv.ListAsync(keys.Members, new ConsulQuery(members.Index, wait), cancellationToken);
             return TimeSpan.Zero;

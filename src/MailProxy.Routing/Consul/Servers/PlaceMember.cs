@@ -1,14 +1,14 @@
 namespace MailProxy.Routing.Consul.Servers;
 
 /// <summary>
-/// Manages this proxy's key in <c>mailproxy/members/</c>. The proxy writes the key before it serves users of stores with several servers. When the proxy stops
-/// and has no session or delivery left on these servers, it deletes the key. The key does not expire, because a proxy that is frozen or cut off can still have
-/// sessions on the servers. Users change servers only when every proxy with a key has confirmed the change. If a proxy cannot confirm, an operator must declare
-/// it switched off, with <c>mailproxy proxies forget</c>.
+/// Manages this proxy's key in <c>mailproxy/members/</c>. The key matters only for stores that have several servers. The proxy writes the key before it serves
+/// users of such a store. It deletes the key at shutdown, once it has no session or delivery left on these servers. The key does not expire, because a proxy
+/// that is frozen or cut off can still have sessions on the servers. Users change servers only when every proxy with a key has confirmed the change. If a proxy
+/// cannot confirm, an operator must declare it switched off, with <c>mailproxy proxies forget</c>.
 /// </summary>
 internal sealed class PlaceMember(IConsulClient consul, ConsulKeys keys, string node, TimeProvider time, ILogger logger)
 {
-    // After this proxy has crashed, a store's server may still be carrying out its commands. The server gets this long to finish them.
+    // After a crash of this proxy, a store's server may still be carrying out commands that the proxy sent. The server gets this long to finish them.
     private static readonly TimeSpan Leftover = TimeSpan.FromSeconds(10);
 
     private Dictionary<string, long> _epochs = new(StringComparer.Ordinal);
@@ -25,7 +25,8 @@ internal sealed class PlaceMember(IConsulClient consul, ConsulKeys keys, string 
     public bool IsMember => Volatile.Read(ref _index) > 0;
 
     /// <summary>
-    /// How much longer this proxy must wait before it confirms a table. After a crash, servers may still be working for the proxy's previous process.
+    /// How much longer this proxy must wait before it confirms a table that assigns users to servers. After a crash, servers may still be carrying out commands
+    /// from the proxy's previous process.
     /// </summary>
     public TimeSpan Quiet => _quietFrom is { } from && Leftover - time.GetElapsedTime(from) is var left && left > TimeSpan.Zero ? left : TimeSpan.Zero;
 
@@ -64,7 +65,7 @@ internal sealed class PlaceMember(IConsulClient consul, ConsulKeys keys, string 
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     public async Task<bool> ConfirmAsync(string store, long epoch, CancellationToken cancellationToken)
     {
-        // The new epoch is remembered only after the write to Consul, so a failed write is repeated.
+        // The new epoch is remembered only after Consul has stored it. So if this write fails, it will be repeated.
         var epochs = new Dictionary<string, long>(_epochs, StringComparer.Ordinal) { [store] = epoch };
         var isWritten = await WriteAsync(epochs, _index, cancellationToken);
         _epochs = epochs;
@@ -103,6 +104,6 @@ internal sealed record MemberDocument
 {
     public DateTimeOffset Since { get; init; }
 
-    /// <summary>The version (epoch) that the proxy has confirmed, for the table of each store.</summary>
+    /// <summary>For each store: the table version (epoch) that the proxy has confirmed.</summary>
     public IReadOnlyDictionary<string, long>? Epochs { get; init; }
 }

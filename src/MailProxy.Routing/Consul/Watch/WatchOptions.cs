@@ -24,6 +24,6 @@ internal sealed record WatchOptions
     /// </summary>
     public TimeSpan MaxEarlyPause { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>If the last answer was not accepted, the data is read again after this time.</summary>
+    /// <summary>The pause before the next query if Consul's last answer was doubtful, for example because many keys had suddenly disappeared.</summary>
     public TimeSpan DoubtInterval { get; init; } = TimeSpan.FromSeconds(1);
 }

@@ -88,7 +88,7 @@ internal sealed class BlobChanges(BlobContents contents, StoreDatabase database,
 
     private void Link(ulong link, Piece[] pieces)
     {
-        // All rows are read before anything is changed, because only reading can fail.
+        // Only reading can fail. So all rows are read first, and a failure leaves everything unchanged.
         foreach (var piece in pieces)
         {
             _blobs[piece.Blob] = RowOf(piece.Blob) ?? throw new StoreFaultException("The database has lost a blob; restore it from a backup.");

@@ -11,8 +11,8 @@ internal sealed class BlobContents(StoreBase store, IBlobStore blobs) : IMessage
 
     private SingleInstance Setting => store.Options.SingleInstance;
 
-    // With PostgreSQL, each session compresses its own incoming message (the draft), so that sessions work in parallel. The PostgreSQL server would compress
-    // one message at a time while all sessions wait.
+    // With PostgreSQL, each session compresses its own incoming message (the draft), so that sessions work in parallel. If the PostgreSQL server did the
+    // compressing, it would handle one message at a time, and all sessions would wait.
     public MessageDraft NewDraft() => new BlobDraft(
         store.Folders, store.Analyzer, store.Options.MaxMessageOctets, compresses: store.Engine == EngineKind.Database && Setting == SingleInstance.Delivery);
 

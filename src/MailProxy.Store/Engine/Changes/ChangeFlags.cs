@@ -3,8 +3,8 @@ namespace MailProxy.Store.Engine.Changes;
 internal static class ChangeFlags
 {
     /// <summary>
-    /// Changes flags. If a message already has the wanted flags, its mod-sequence stays the same, because other sessions need no notice. Messages whose
-    /// mod-sequence is above <paramref name="unchangedSince"/> are skipped. Returns the UIDs of the skipped messages, in ascending order.
+    /// Changes the flags of messages. If a message already has the wanted flags, its mod-sequence stays the same, because other sessions need not be notified.
+    /// Messages whose mod-sequence is above <paramref name="unchangedSince"/> are skipped. Returns the UIDs of the skipped messages, in ascending order.
     /// </summary>
     public static IReadOnlyList<uint> Apply(
         CommitGroup group,

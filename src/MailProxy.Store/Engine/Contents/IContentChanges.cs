@@ -1,6 +1,9 @@
 namespace MailProxy.Store.Engine.Contents;
 
-/// <summary>One commit group's changes to message content. A method that throws has changed nothing, except that it may have created the link.</summary>
+/// <summary>
+/// The changes that one commit group makes to message content. A link is a number by which a message refers to its content. A method that throws may have
+/// created its link, but has changed nothing else.
+/// </summary>
 internal interface IContentChanges
 {
     /// <summary>Creates a link that refers to a draft's content. A draft can get several links.</summary>

@@ -17,8 +17,8 @@ public sealed class SieveOptions
     public int RelayPort { get; set; } = 25;
 
     /// <summary>
-    /// Time limit for sending all redirects of one message. The message's vacation replies get the same amount of time again. The delivery waits until
-    /// redirects and replies are done.
+    /// Time limit for sending all redirects of one message. Its vacation replies have a separate limit of the same length. The delivery waits until redirects
+    /// and replies are done.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "00:05:00")]
     public TimeSpan RelayTimeout { get; set; } = TimeSpan.FromSeconds(10);

@@ -1,8 +1,9 @@
 namespace MailProxy.Transport.Linux.OpenSsl;
 
 /// <summary>
-/// Reads the host name in a ClientHello's server_name extension (RFC 6066 3). OpenSSL itself reports the name only after it has checked the client's session
-/// ticket. The extension begins with the length of the list (2 octets). Each entry of the list has a type (1), a length (2) and a name.
+/// Reads the host name in a ClientHello's server_name extension (RFC 6066 3). This class is needed because OpenSSL reports the name too late: only after it has
+/// checked the client's session ticket. The extension begins with the length of the list (2 octets). Each entry of the list has a type (1), a length (2) and a
+/// name.
 /// </summary>
 internal static class ClientHelloName
 {

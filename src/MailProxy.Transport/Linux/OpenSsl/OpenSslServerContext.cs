@@ -20,7 +20,8 @@ internal sealed unsafe class OpenSslServerContext
     private readonly OcspStaples? _staples;
     private readonly TimeProvider _time;
 
-    // Maps OpenSSL's pointer to a certificate to the certificate's thumbprint. The pointer stays valid as long as the certificate's context exists.
+    // The thumbprint of each certificate. The key is OpenSSL's pointer to the certificate. This pointer stays valid as long as the certificate's context
+    // exists.
     private readonly ConcurrentDictionary<nint, string> _thumbprints = new();
 
     private OpenSslServerContext(TlsServerSettings settings, TimeProvider time)
@@ -44,7 +45,7 @@ internal sealed unsafe class OpenSslServerContext
     /// Returns the contexts for these settings. Throws <see cref="System.Security.Cryptography.CryptographicException"/> if OpenSSL refuses a certificate or
     /// key.
     /// </summary>
-    /// <param name="settings">For the same settings object, the result is always the same object.</param>
+    /// <param name="settings">The TLS settings. Calls with the same settings object return the same contexts.</param>
     /// <param name="time">The clock that decides when random ticket keys change. Random keys are used if the settings contain no ticket keys.</param>
     public static OpenSslServerContext Of(TlsServerSettings settings, TimeProvider time) =>
         Known.TryGetValue(settings, out var known) ? known : Known.GetValue(settings, key => new OpenSslServerContext(key, time));

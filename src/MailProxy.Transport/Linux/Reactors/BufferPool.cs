@@ -9,8 +9,7 @@ internal sealed class BufferPool(Reactor owner)
     /// <summary>The size of a buffer in octets, enough for the lines of mail commands. Larger buffers come from the runtime's pool.</summary>
     public const int BufferSize = 4096;
 
-    // The maximum number of free buffers that are kept, which is enough for 256 sessions at the same time. Beyond this number, free buffers are left to the
-    // garbage collector.
+    // The pool keeps at most this many free buffers, which is enough for 256 sessions at the same time. Further free buffers are left to the garbage collector.
     private const int MaxKept = 512;
 
     private readonly Stack<byte[]> _free = new();

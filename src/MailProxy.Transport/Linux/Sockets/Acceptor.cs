@@ -6,7 +6,7 @@ namespace MailProxy.Transport.Linux.Sockets;
 internal sealed unsafe class Acceptor(
     Reactor reactor, SafeDescriptor socket, IPEndPoint bound, Action<LinuxConnection> offer, TimeProvider time, ILogger logger) : EventTarget, IDisposable
 {
-    // The maximum number of connections that are accepted before open connections are served again.
+    // The reactor accepts at most this many connections in a row. Then it serves its existing connections again.
     private const int MaxAtOnce = 64;
 
     // The pause after an accept that failed because no descriptor was free. Sessions may end during the pause, and free their descriptors.
@@ -126,7 +126,7 @@ internal sealed unsafe class Acceptor(
             return isOver;
         }
 
-        // The descriptor is closed before logging, because logging may need a descriptor.
+        // Close the accepted connection first, because logging may need a free descriptor.
         _ = Libc.Close(accepted);
         _spare.TryTakeBack();
         ReportClosed();

@@ -6,7 +6,7 @@ namespace MailProxy.Transport.Linux.Sockets;
 /// </summary>
 internal static unsafe class ListeningSocket
 {
-    // The maximum number of connections that wait to be accepted, as in Kestrel. The kernel's limit for this number is net.core.somaxconn.
+    // The maximum number of connections that wait to be accepted, as in Kestrel. If net.core.somaxconn is lower, the kernel uses that value.
     private const int Backlog = 4096;
 
     /// <summary>

@@ -6,12 +6,11 @@ namespace MailProxy.Transport.Linux.Sockets;
 /// </summary>
 internal sealed class SocketPipeReader(LinuxConnection connection) : PipeReader, IReadinessWaiter
 {
-    // The maximum number of octets in one receive. A typical message fits into one receive. If a caller stops reading at a size limit of its own, the received
-    // data exceeds that limit by at most this many octets.
+    // The maximum number of octets that one receive call takes from the socket. This is enough for a typical message. If the caller has a size limit of its
+    // own, at most this many octets are received beyond that limit.
     private const int MaxReceive = 16 * 1024;
 
-    // The maximum number of receives from one connection in a round over the sockets. The limit gives other connections their turn, even if a peer keeps
-    // sending.
+    // After this many receive calls on one connection, the other connections get their turn, even if the peer keeps sending.
     private const int MaxReceivesPerTurn = 8;
 
     private readonly Completion<ReadResult> _completion = new();
@@ -31,7 +30,7 @@ internal sealed class SocketPipeReader(LinuxConnection connection) : PipeReader,
     private int _most = MaxReceive;
     private CancellationToken _token;
 
-    // The token of the last read. This token stays registered, because a session normally uses the same token for all reads.
+    // The cancellation token of the last read. This token stays registered, because a session normally uses the same token for all reads.
     private CancellationToken _registered;
     private CancellationTokenRegistration _registration;
 
@@ -92,8 +91,8 @@ internal sealed class SocketPipeReader(LinuxConnection connection) : PipeReader,
         var (reactor, socket) = (connection.Reactor, connection.Socket);
         if (target.IsEmpty)
         {
-            // An empty target only waits for data. If the last receive filled its buffer, the socket probably has more, so the call returns at once. The data
-            // stays in the socket, so that the next call can receive a large piece.
+            // A call with an empty target only waits for data. If the last receive filled its buffer, the socket probably has more, so the call returns at
+            // once. The data stays in the socket, so that the next call can receive a large piece.
             return reactor.IsCurrent && socket.IsReadable ? ValueTask.FromResult(0) : WaitForDataAsync(cancellationToken);
         }
 
@@ -294,7 +293,7 @@ internal sealed class SocketPipeReader(LinuxConnection connection) : PipeReader,
         _isPending = false;
         connection.Socket.StopWaiting(this);
 
-        // The token stays registered, because its callback does nothing if no read is pending or another token is in use.
+        // The token can safely stay registered: its callback does nothing if no read is pending or another token is in use.
         _token = default;
     }
 

@@ -40,7 +40,7 @@ internal sealed class PipePool : IDisposable
         }
         catch (System.Net.Sockets.SocketException)
         {
-            // The acceptor logs the shortage of descriptors. A running transfer can go on without a pipe.
+            // Nothing is logged here, because the class Acceptor logs the shortage of descriptors. A running transfer can go on without a pipe.
             return null;
         }
     }

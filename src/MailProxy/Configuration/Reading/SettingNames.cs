@@ -22,8 +22,8 @@ internal static class SettingNames
         path.Equals(section, StringComparison.OrdinalIgnoreCase) || path.StartsWith(section + ":", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
-    /// Returns the second sentence of an error about an unknown setting. This sentence names the setting that was probably meant. If there is no such setting,
-    /// it lists all settings of the section.
+    /// Returns the second sentence of an error about an unknown setting. This sentence names the setting that was probably meant. If no setting is similar, the
+    /// sentence lists all settings of the section.
     /// </summary>
     public static string Suggest(string written, Type section, Type root)
     {

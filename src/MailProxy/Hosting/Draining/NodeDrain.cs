@@ -5,13 +5,13 @@ namespace MailProxy.Hosting.Draining;
 
 /// <summary>
 /// Takes a node out of service, and puts it back into service. In a drain, the node first says that it is not ready, and then accepts no more sessions. The
-/// open sessions are ended evenly over time, and those that are left at the deadline are cut. A new drain replaces a running one, and continues at the stage
-/// that the old drain had reached.
+/// node ends its open sessions at a steady rate, and cuts off those that are left at the deadline. A new drain replaces a running one, and continues at the
+/// stage that the old drain had reached.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The token source holds no timer, and may still be cancelled after the node has stopped.")]
 internal sealed class NodeDrain(LiveSessions sessions, NodeListeners listeners, TimeProvider time, ILogger logger)
 {
-    // Sessions are ended in steps of 100 ms. Going through 100,000 sessions takes a few milliseconds.
+    // Every 100 ms, the drain ends some more sessions. One pass over 100,000 sessions takes a few milliseconds.
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
 
     // How long a drain waits for logins in progress; most logins take less time. The wait must be short, because with systemd's socket activation, new clients
@@ -166,7 +166,7 @@ internal enum DrainState
 {
     Serving,
 
-    /// <summary>The node says that it is not ready, and still accepts connections, because load balancers need some time to notice this.</summary>
+    /// <summary>The node says that it is not ready. It still accepts connections, because load balancers need some time to react.</summary>
     Refusing,
 
     /// <summary>The node accepts no connections, and is ending its sessions.</summary>

@@ -3,8 +3,8 @@ using System.Buffers;
 namespace MailProxy.Logging.Access;
 
 /// <summary>
-/// Lines of the access log that are waiting to be written. All lines share one reusable buffer. Allocating thousands of lines a second would keep the garbage
-/// collector busy.
+/// Lines of the access log that are waiting to be written. All lines share one reusable buffer, because allocating thousands of lines a second would keep the
+/// garbage collector busy.
 /// </summary>
 internal sealed class AccessBatch
 {
@@ -20,7 +20,7 @@ internal sealed class AccessBatch
 
     public int Count => _lines.Count - _written;
 
-    /// <param name="session">The session's id, or an empty string for a line that reports dropped lines.</param>
+    /// <param name="session">The session's id, or an empty string for the notice that log lines were dropped.</param>
     public void Add(DateTimeOffset at, string session, string user)
     {
         var start = _lines.Count == 0 ? 0 : _lines[^1].End + 1;

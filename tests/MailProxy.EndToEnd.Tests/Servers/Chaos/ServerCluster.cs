@@ -24,7 +24,7 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
     private const UnixFileMode Passable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute
         | UnixFileMode.OtherExecute;
 
-    // Offsets of ports that PortBase has found free.
+    // The IMAP, POP3 and MX ports of each proxy, as offsets from the base port that PortBase has found.
     private static readonly int[][] ProxyPorts = [[143, 110, 25], [993, 995, 24], [9143, 9110, 9124]];
 
     private readonly TempDirectory _folder = new();
