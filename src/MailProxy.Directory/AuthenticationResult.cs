@@ -11,8 +11,8 @@ namespace MailProxy.Directory;
 public sealed record AuthenticationResult(AuthenticationOutcome Outcome, DirectoryUser? User = null, string Detail = "", RefusalWords? Refusal = null)
 {
     /// <summary>
-    /// Set if one user logs in on behalf of another: this is the first user, whose password was checked. Null for a normal login. The access rules of both
-    /// users apply to the login.
+    /// The user who logs in on behalf of another user, or null for a normal login. The password that was checked is this acting user's. The access rules of
+    /// both users apply to the login.
     /// </summary>
     public DirectoryUser? Actor { get; init; }
 
@@ -29,7 +29,8 @@ public sealed record AuthenticationResult(AuthenticationOutcome Outcome, Directo
     public bool HasAnswered { get; init; }
 
     /// <summary>
-    /// True if the directory cannot tell an operator the account's state and mail store. Some directories reveal these only when they get the user's password.
+    /// True if an operator asked about an account, but the directory cannot report its state and its mail store. Some directories reveal these only when they
+    /// get the user's password.
     /// </summary>
     public bool IsUntold { get; init; }
 

@@ -7,7 +7,7 @@ namespace MailProxy.Directory;
 public interface IUserDirectory
 {
     /// <summary>
-    /// The kinds of credentials that this directory can check. The proxy sends it no other kinds. Otherwise the directory could mistake a token for a password.
+    /// The kinds of credentials that this directory can check. The proxy sends only these kinds, so that the directory cannot mistake a token for a password.
     /// </summary>
     CredentialKinds Takes => CredentialKinds.Passwords;
 
@@ -21,7 +21,7 @@ public interface IUserDirectory
     ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken);
 
     /// <summary>
-    /// The reason why the directory cannot answer: one sentence for <c>/readyz?verbose</c>. Null if the directory can answer. Answers from its cache count too.
+    /// The reason why the directory cannot answer: one sentence for <c>/readyz?verbose</c>. Null if the directory can answer, even if only from its cache.
     /// </summary>
     string? Unreadiness { get; }
 

@@ -13,7 +13,7 @@ public static class NumberedMessage
     /// <summary>A user whose mailboxes change all the time. This user's messages have no numbers.</summary>
     public static string Churner => "churner@example.org";
 
-    /// <summary>One user, or two for every fifth message.</summary>
+    /// <summary>Returns a message's recipients. Every fifth message has two, and the others have one.</summary>
     public static IReadOnlyList<string> Recipients(int number)
         => number % 5 == 0 ? [Users[number % 7], Users[(number + 3) % 7]] : [Users[number % 7]];
 

@@ -192,7 +192,7 @@ public abstract class ConnectionServerSuite(Func<TimeProvider, IMailTransport> c
 
         public void Stop()
         {
-            // This session never reaches a point between responses where it could send a closing message.
+            // Stop does nothing: this fake session is always in the middle of a response, so it can never send a closing message.
         }
 
         public void Cut()

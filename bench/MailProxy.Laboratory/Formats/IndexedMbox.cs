@@ -46,7 +46,7 @@ internal sealed class IndexedMbox(string folder, bool isStatusApart) : MboxForma
             });
         }
 
-        // The index needs an fsync only if nothing else records which messages were read. Otherwise the index is just a cache.
+        // The index needs an fsync if it is the only record of which messages were read. Otherwise the index is just a cache.
         var first = Math.Min(unchanged, known.Count);
         Files.Write(index, [.. after.Skip(first).SelectMany(WriteEntry)], first * EntryOctets);
         if (after.Count < known.Count)

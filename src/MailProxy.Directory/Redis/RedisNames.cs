@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Redis;
 
 /// <summary>
-/// Builds the names of the Redis keys for the shared counts. The names are hashes, made with a secret key that only the nodes know. So user names, IP addresses
-/// and passwords never appear in Redis, in its backups or in its network traffic.
+/// Builds the names of the Redis keys that hold the counts which all nodes share. The names are hashes, made with a secret key that only the nodes know. So
+/// user names, IP addresses and passwords never appear in Redis, in its backups or in its network traffic.
 /// </summary>
 internal sealed class RedisNames(byte[] key)
 {
@@ -29,7 +29,7 @@ internal sealed class RedisNames(byte[] key)
     /// <summary>
     /// Returns a few bits of a password's hash. Redis uses these bits to recognise a password that was tried before for the same user from the same IP address.
     /// </summary>
-    /// <param name="mark">The password. For SCRAM, CRAM-MD5 and APOP, which do not send the password, a value that is unique to this login.</param>
+    /// <param name="mark">The password. SCRAM, CRAM-MD5 and APOP do not send the password, so for them pass a value that is unique to this login.</param>
     public int Guess(string owner, ReadOnlySpan<byte> mark)
     {
         using var hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, key);

@@ -8,7 +8,7 @@ public sealed class ChallengeOptions
 {
     /// <summary>Number of PBKDF2 iterations. Use the same number as in the stored SCRAM keys.</summary>
     /// <remarks>
-    /// The default is the number that doveadm writes, and the minimum of RFC 5802 5.1. The number must be the same as in the stored keys, so that clients
+    /// The default is the number that doveadm uses. It is also the minimum in RFC 5802 5.1. The number must be the same as in the stored keys, so that clients
     /// cannot find out which users have keys.
     /// </remarks>
     [Range(4_096, PasswordLimits.Pbkdf2Rounds)]

@@ -99,7 +99,9 @@ public sealed record ImapReadLimits(int Line, int Literal, int Total, int Litera
     /// <summary>The limits before login, which allow LOGIN with two literals, and AUTHENTICATE with an initial response of several kilobytes.</summary>
     public static ImapReadLimits BeforeLogin { get; } = new(Line: 12_288, Literal: 4_096, Total: 16_384, Literals: 8);
 
-    /// <summary>The limits for the command ID, which may have 30 names of 30 octets with values of 1,024 octets (RFC 2971 3.3).</summary>
+    /// <summary>
+    /// The limits for the command ID, which may have 30 fields. Each field has a name of up to 30 octets and a value of up to 1,024 octets (RFC 2971 3.3).
+    /// </summary>
     public static ImapReadLimits Id { get; } = BeforeLogin with { Line = 32_768, Total = 32_768 };
 }
 

@@ -241,8 +241,8 @@ public sealed record SieveLimits(int Octets, int Tokens)
     public static SieveLimits BeforeLogin { get; } = new(Octets: 12_288 + 64, Tokens: 8);
 
     /// <summary>
-    /// The limits for lines that a store sends during login. A list of all Sieve extensions has less than 1 KB. A SASL challenge with an error in JSON has a
-    /// few KB.
+    /// The limits for lines that a store sends during login. Such lines are short: a list of all Sieve extensions is under 1 KB, and a SASL challenge that
+    /// reports an error as JSON is a few KB.
     /// </summary>
     public static SieveLimits OfStore { get; } = new(Octets: 8_192, Tokens: 64);
 }

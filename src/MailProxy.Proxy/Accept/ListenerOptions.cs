@@ -29,8 +29,8 @@ public sealed class ListenerOptions
     public ProxyHeaderMode ProxyHeader { get; set; } = ProxyHeaderMode.Off;
 
     /// <summary>
-    /// Networks (192.0.2.0/24) or addresses of the balancers and proxies in front of this listener. Only they may send the address of the real client: in a
-    /// PROXY header (if ProxyHeader is required or trusted), by XCLIENT or by IMAP ID.
+    /// Networks (192.0.2.0/24) or addresses of the balancers and proxies in front of this listener. Only these peers are allowed to pass on the real client's
+    /// address. They can use XCLIENT, IMAP ID or a PROXY header. The header needs ProxyHeader set to required or trusted.
     /// </summary>
     public List<string> TrustedPeers { get; set; } = [];
 

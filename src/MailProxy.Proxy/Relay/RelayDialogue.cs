@@ -2,7 +2,7 @@ namespace MailProxy.Proxy.Relay;
 
 /// <summary>Serves the commands of clients that deliver mail, on MX and LMTP listeners and in submission after login (RFC 5321 4.1, RFC 2033).</summary>
 /// <param name="submitter">The user who logged in, or null on MX and LMTP listeners.</param>
-/// <param name="helo">The client's name in EHLO before login, or empty if the client has sent none.</param>
+/// <param name="helo">The name that the client sent with EHLO before login, or empty if it sent none.</param>
 internal sealed class RelayDialogue(
     SessionContext session, SessionServices services, DialogueSettings settings, ProtocolConnection wire, DirectoryUser? submitter, string helo) :
         IAsyncDisposable
@@ -234,7 +234,7 @@ internal sealed class RelayDialogue(
     }
 
     // Refused recipients do not count as bad commands, because mailing lists contain old addresses. But a client may be guessing addresses, so the session ends
-    // if more than Limits:Recipients are refused.
+    // if the number of refused recipients exceeds Limits:Recipients.
     private string CountRefused(RelayReply reply) =>
         reply.IsPositive || ++_refused <= settings.Limits.Recipients ? reply.Line : End(ProxyFailure.TooManyErrors);
 

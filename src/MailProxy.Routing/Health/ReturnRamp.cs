@@ -1,8 +1,8 @@
 namespace MailProxy.Routing.Health;
 
 /// <summary>
-/// Limits the logins at a store that was down, so that its returning users do not overload it. A server that takes over the users of another server is
-/// protected in the same way. The allowed number of simultaneous logins doubles each second. Further logins wait in a queue. The limit ends after some seconds.
+/// Limits the logins at a store that has just come back up, so that its returning users do not overload it. The same limit protects a server that takes over
+/// users from another server. The allowed number of simultaneous logins doubles each second. Further logins wait in a queue. The limit ends after some seconds.
 /// </summary>
 internal sealed class ReturnRamp
 {
@@ -112,8 +112,8 @@ internal sealed class ReturnRamp
     }
 
     /// <summary>
-    /// Lets all waiting logins begin. Call this when the store works normally again, or when it has gone down again. In the second case, the logins find out
-    /// for themselves that it is down.
+    /// Lets all waiting logins begin. Call this when the store works normally again. Also call it when the store has gone down again: each login then finds
+    /// that out for itself.
     /// </summary>
     public void End()
     {

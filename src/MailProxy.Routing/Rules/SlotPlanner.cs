@@ -4,8 +4,8 @@ namespace MailProxy.Routing.Rules;
 public static class SlotPlanner
 {
     /// <summary>
-    /// Gives each store its share of the slots with as few moves as possible. The share is count * weight / sum of weights, rounded up or down. Stores with
-    /// weight 0 or without a weight lose all their slots. In the result, every slot has a store. The moves are sorted by slot.
+    /// Gives each store its share of the slots with as few moves as possible. The share is (number of slots) * weight / (sum of all weights), rounded up or
+    /// down. A store loses all its slots if its weight is 0 or missing. In the result, every slot has a store. The moves are sorted by slot.
     /// </summary>
     /// <exception cref="ArgumentException">No store has a weight above 0.</exception>
     public static IReadOnlyList<SlotMove> Rebalance(SlotTable table, IReadOnlyDictionary<string, int> weights) =>
@@ -52,7 +52,8 @@ public static class SlotPlanner
         return [.. given.Zip(takers, (slot, taker) => new SlotMove(slot, table.StoreOf(slot), taker))];
     }
 
-    // Computes each store's share of the slots, rounded down. Rounding leaves some slots over. They go first to stores that already have more than their share.
+    // Computes each store's share of the slots, rounded down. Rounding leaves some slots over. They go first to stores that already have more than their share,
+    // so that fewer slots move.
     private static Dictionary<string, int> Quotas(SlotTable table, IReadOnlyDictionary<string, int> weights)
     {
         var takers = Takers(weights).ToList();

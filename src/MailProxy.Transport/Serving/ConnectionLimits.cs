@@ -44,8 +44,8 @@ public sealed class ConnectionLimits(int total, int perNetwork)
     }
 
     /// <summary>
-    /// Counts a connection for the network of <paramref name="after"/> instead of the network of <paramref name="before"/>. Returns false and changes nothing
-    /// if the new network has reached its limit. An endpoint that is null or has no IP address counts only in the total.
+    /// Moves a connection from one client network's count to another's: from the network of <paramref name="before"/> to that of <paramref name="after"/>.
+    /// Returns false and changes nothing if the new network has reached its limit. An endpoint that is null or has no IP address counts only in the total.
     /// </summary>
     internal bool TryExchange(EndPoint? before, EndPoint? after)
     {

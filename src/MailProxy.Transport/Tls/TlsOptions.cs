@@ -17,8 +17,8 @@ public sealed class TlsOptions
     public List<CertificateFiles> Additional { get; } = [];
 
     /// <summary>
-    /// Folder with further certificates, chosen by the host names in them. Each certificate is either NAME.crt or NAME.pem with NAME.key, or a subfolder as
-    /// certbot creates it. New, changed and deleted files are noticed within 30 s.
+    /// Folder with further certificates, chosen by the host names in them. A certificate is a file NAME.crt or NAME.pem, with its key in NAME.key. Subfolders
+    /// as certbot creates them work too. New, changed and deleted files are noticed within 30 s.
     /// </summary>
     public string? Folder { get; set; }
 
@@ -50,9 +50,9 @@ public sealed class TlsOptions
     public bool RequireClientCertificate { get; set; }
 
     /// <summary>
-    /// File with the keys of TLS session tickets. Use the same file on all proxies, so that clients can resume their TLS session at any of them. It holds 1 to
-    /// 16 keys of 80 bytes, in the format of nginx's ssl_session_ticket_key. The first key encrypts new tickets. The file is read again when it changes.
-    /// Proxies with Transport portable ignore this setting, and stores refuse it. Not set: each node uses its own random keys.
+    /// File with the keys of TLS session tickets. Use the same file on all proxies, so that clients can resume their TLS session at any of them. The file holds
+    /// 1 to 16 keys of 80 bytes, in the format of nginx's ssl_session_ticket_key. The first key encrypts new tickets. The file is read again when it changes.
+    /// A proxy ignores this setting if its Transport is set to portable. Stores refuse this setting. Not set: each node uses its own random keys.
     /// </summary>
     public string? TicketKeys { get; set; }
 

@@ -21,8 +21,8 @@ internal abstract class WarmupRunner : IAsyncDisposable
     private readonly List<(ConnectionServer Server, Func<CancellationToken, Task> Session)> _servers = [];
 
     /// <summary>
-    /// Runs sessions until the JIT compiler has nothing more to do, or the time limit is reached. Never throws: errors are logged, because without a warm-up
-    /// the node is only slower for some seconds.
+    /// Runs sessions until the JIT compiler has nothing more to do, or the time limit is reached. Errors are logged and never thrown, because a failed warm-up
+    /// only makes the node slower for some seconds.
     /// </summary>
     /// <param name="limit">Maximum duration; zero for no warm-up.</param>
     public static async Task RunAsync(Func<Task<WarmupRunner>> open, TimeSpan limit, ILogger logger, TimeProvider time, CancellationToken cancellationToken)

@@ -8,7 +8,7 @@ internal sealed record WarmupScript(MailProtocol Protocol, bool IsEncrypted, str
 {
     public const string Password = "rehearsal";
 
-    /// <summary>The name of the store's master user, with which proxies log in for other users.</summary>
+    /// <summary>The name of the store's master user. Proxies use this account to log in on behalf of other users.</summary>
     public const string Master = "rehearsal";
 
     private const string User = "nobody@example.invalid";
@@ -63,7 +63,7 @@ internal sealed record WarmupScript(MailProtocol Protocol, bool IsEncrypted, str
 
     /// <exception cref="InvalidDataException">The connection was closed too early.</exception>
     /// <exception cref="IOException">The connection broke.</exception>
-    /// <param name="tls">Needed only if the script <see cref="IsEncrypted"/>.</param>
+    /// <param name="tls">Needed only if <see cref="IsEncrypted"/> is true.</param>
     public async Task RunAsync(IMailTransport transport, EndPoint node, TlsClientSettings? tls, CancellationToken cancellationToken)
     {
         await using var connection = await transport.ConnectAsync(node, cancellationToken);

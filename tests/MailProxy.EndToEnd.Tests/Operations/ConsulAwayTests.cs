@@ -4,8 +4,8 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary>
-/// If an operator's command cannot reach Consul, it uses the last list of proxies that the local node had, and asks those proxies. Also tests <c>user why</c>
-/// for a user whose logins wait for a move.
+/// If an operator's command cannot reach Consul, it uses the last list of proxies that the local node had, and asks those proxies. This class also tests
+/// <c>user why</c> for a user whose logins must wait until a move has ended.
 /// </summary>
 [Collection(nameof(DevClusterCollection))]
 public sealed class ConsulAwayTests(DevClusterFixture cluster)
@@ -75,7 +75,7 @@ public sealed class ConsulAwayTests(DevClusterFixture cluster)
     [Fact]
     public async Task A_proxy_of_an_older_version_is_named()
     {
-        // Give the health port as the admin port. The health port lacks the API path for "user why", like the admin port of an older version.
+        // To imitate a proxy of an older version, set Admin:Port to the health port. That port does not know the API path for "user why" either.
         await using var why =
             Run(isAway: false, "user", "why", cluster.TakeUser(), "--set", $"Routing:Mode=static", "--set", "Routing:Stores:0:Id=store-1", "--set",
                 "Routing:Stores:0:Address=127.0.0.1",

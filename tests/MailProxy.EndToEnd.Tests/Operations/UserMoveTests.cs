@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary><c>mailproxy user move</c> in a running cluster. The mail is copied by a command of the test, which can pause the move.</summary>
+/// <summary><c>mailproxy user move</c> in a running cluster. The test supplies the command that copies the mail, and can use it to pause the move.</summary>
 [Collection(nameof(MovesCollection))]
 public sealed class UserMoveTests(DevClusterFixture cluster) : IDisposable
 {

@@ -105,7 +105,8 @@ public sealed class ReturnRampTests : IDisposable
         Assert.Equal(10, _store.Health.Waiting);
     }
 
-    // The number of admitted logins rises slowly, for two reasons. Every proxy admits this many at each server, and the server already has other users.
+    // The number of admitted logins rises slowly, for two reasons. All proxies send logins to the server at the same time, and the server already has other
+    // users.
     [Fact]
     public async Task A_server_takes_over_users_one_by_one_for_two_seconds()
     {

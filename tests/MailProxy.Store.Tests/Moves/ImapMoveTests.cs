@@ -40,7 +40,7 @@ public sealed class ImapMoveTests : IAsyncLifetime
 
         await _moves.HoldAsync(Alice, "m-1", TimeSpan.FromSeconds(60), Stop);
 
-        // The session has ended before the request to hold the user returns.
+        // When the request to hold the user returns, the user's session has already ended.
         Assert.Equal((0, 1), (_server.Engine.Sessions.Count(Alice), _server.Engine.Sessions.Count(Bob)));
         Assert.EndsWith("* BYE [UNAVAILABLE] Your mail is being moved; please connect again.\r\n", await idle.ReadToEndAsync(), StringComparison.Ordinal);
         Assert.Equal("* BYE [UNAVAILABLE] Your mail is being moved; please connect again.\r\n", await waiting.ReadToEndAsync());

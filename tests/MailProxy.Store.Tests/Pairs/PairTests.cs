@@ -137,7 +137,8 @@ public sealed class PairTests
         Assert.Contains("mail of another store", (await Assert.ThrowsAsync<StoreUnusableException>(() => second.Turn)).Message, StringComparison.Ordinal);
     }
 
-    // After a power failure, the serving node may have lost changes that the standby has stored. The link numbers in those changes must not be used again.
+    // After a power failure, the serving node may have lost changes that the standby has stored. Those changes contain link numbers (ids of message content),
+    // which must not be used again.
     [Fact]
     public async Task A_node_that_serves_again_skips_the_link_numbers_that_it_may_have_sent()
     {

@@ -9,8 +9,8 @@ public sealed class ChainLinkOptions : ProviderOptions
     internal string EffectiveName => Name.Length > 0 ? Name : Provider;
 
     /// <summary>
-    /// Domains of this provider; *.example.org means all subdomains. If any providers list a domain, only they are asked about it. Empty: this provider is
-    /// asked about all unlisted domains, and about names without a domain.
+    /// Domains of this provider; *.example.org means all subdomains. A listed domain is handled only by the providers that list it. Empty: this provider is
+    /// asked about all domains that no provider lists, and about names without a domain.
     /// </summary>
     public List<string> Domains { get; set; } = [];
 

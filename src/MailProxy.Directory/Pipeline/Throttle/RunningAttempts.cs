@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>
-/// The passwords that are being checked for one user and address. If several programs of a user log in at once, they send the same password. Somebody who sends
-/// many different passwords at once is guessing. This class is not thread-safe.
+/// The passwords that are being checked for one user and IP address. If a user's mail programs log in at the same time, they send the same password. Somebody
+/// who sends many different passwords at once is guessing. This class is not thread-safe.
 /// </summary>
 internal sealed class RunningAttempts
 {

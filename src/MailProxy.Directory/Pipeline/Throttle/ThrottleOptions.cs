@@ -4,10 +4,10 @@ namespace MailProxy.Directory.Pipeline.Throttle;
 public sealed class ThrottleOptions
 {
     /// <summary>
-    /// Number of different wrong passwords that a user may send from one address before delays begin. One address may send 25 times as many for all users
-    /// together. All addresses together may send 4 times as many for one user.
+    /// Number of different wrong passwords that a user may send from one address before delays begin. For one address, counted over all users, the limit is 25
+    /// times this number. For one user, counted over all addresses, the limit is 4 times this number.
     /// </summary>
-    /// <remarks>Most people have a few passwords and mistype them, so five wrong passwords are normal.</remarks>
+    /// <remarks>Most people have several passwords and sometimes mistype them, so five wrong passwords are normal.</remarks>
     [Range(1, 1_000_000)]
     public int Free { get; set; } = 5;
 
@@ -20,8 +20,8 @@ public sealed class ThrottleOptions
     public TimeSpan FirstDelay { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Longest delay between two attempts. After twice the allowed number of wrong passwords, a new attempt is possible only when an old wrong password has
-    /// been forgotten (see Memory).
+    /// Longest delay between two attempts. Once the count of wrong passwords reaches twice the allowed number, each new attempt must wait until an old wrong
+    /// password is forgotten (see Memory).
     /// </summary>
     /// <remarks>
     /// The longest delay also applies while somebody guesses a user's password from many addresses. It then affects every address from which the user has not
@@ -39,7 +39,7 @@ public sealed class ThrottleOptions
     [Range(typeof(TimeSpan), "00:00:00", "90.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan Memory { get; set; } = TimeSpan.FromMinutes(15);
 
-    /// <summary>How long an address stays known for a user after a login.</summary>
+    /// <summary>How long an address counts as known for a user, after the user has logged in from it.</summary>
     /// <remarks>At a known address, only wrong passwords for this user from this address can delay a login.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "90.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan Known { get; set; } = TimeSpan.FromDays(7);
@@ -60,8 +60,8 @@ public sealed class ThrottleOptions
     public List<string> Exempt { get; set; } = [];
 
     /// <summary>
-    /// Log the names of users that do not exist. People sometimes type their password in place of their name. If off, only the names of existing users are
-    /// logged.
+    /// Log user names even if no such user exists. This can put passwords into the log, because people sometimes type their password in place of their name. If
+    /// off, only the names of existing users are logged.
     /// </summary>
     public bool ShowUnknownUsers { get; set; } = true;
 

@@ -37,8 +37,8 @@ internal sealed class ThrottledDirectory(
     {
         if (request.IsVouched || request.Proof is { IsVerified: true } || (!_exempt.IsEmpty && _exempt.Contains(request.Client)))
         {
-            // This login is not throttled, for one of two reasons. Either the client was already verified and so is not guessing a password, or its IP address
-            // is exempt.
+            // This login is not throttled, for one of two reasons. The client's IP address may be exempt. Or the client's identity was already verified, so the
+            // client is not guessing a password.
             return await Inner.AuthenticateAsync(request, cancellationToken);
         }
 

@@ -3,7 +3,7 @@ namespace MailProxy.Directory.Pipeline.Throttle;
 /// <summary>Lets login attempts begin one after the other, even if many arrive at once. This type is not thread-safe.</summary>
 internal struct Turns
 {
-    // A wait of less than this many seconds is a rounding error, and counts as no wait.
+    // Waits shorter than this (in seconds) come from rounding errors, and count as zero.
     private const double Instant = 0.001;
 
     private double _next;

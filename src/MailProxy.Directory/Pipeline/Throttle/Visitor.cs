@@ -35,8 +35,8 @@ internal sealed class Visitor
     }
 
     /// <summary>
-    /// Returns true if this address has sent no wrong password for this user yet. There is one more condition if an earlier attempt was refused before its
-    /// password was checked: this attempt must have the same password. Real users repeat their password, but attackers try another one.
+    /// Returns true if this address has sent no wrong password for this user yet. If an earlier attempt was refused without a check of its password, the
+    /// current attempt must also repeat that password. Real users repeat their password, but attackers try another one.
     /// </summary>
     public bool IsNew(ulong hash)
     {
@@ -47,8 +47,8 @@ internal sealed class Visitor
     }
 
     /// <summary>
-    /// Joins a running attempt with the same password, because mail programs open several connections at once. If the result is true, the caller must call
-    /// <see cref="Leave"/> when the attempt ends.
+    /// If an attempt with the same password is running, joins that attempt and returns true. This is common, because mail programs open several connections at
+    /// once. If the result is true, the caller must call <see cref="Leave"/> when the attempt ends.
     /// </summary>
     public bool TryJoin(int mark)
     {

@@ -12,7 +12,8 @@ public sealed class FileDirectoryOptions
     public string Path { get; set; } = "";
 
     /// <summary>
-    /// Domain that is added to user names without a domain. Empty: the file's only domain. If the file has several domains, every user name must have a domain.
+    /// Domain that is added to user names without a domain. If this is empty and the file has one domain, that domain is added. If this is empty and the file
+    /// has several domains, user names must include their domain.
     /// </summary>
     public string DefaultDomain { get; set; } = "";
 

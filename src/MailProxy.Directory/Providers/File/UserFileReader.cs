@@ -334,8 +334,8 @@ internal sealed class UserFileReader(FileErrors errors, FileDomains domains, str
     }
 
     /// <summary>
-    /// Adds a member of an alias to the address book, and returns its index. If the member is a whole domain or an address in a foreign domain, the result is
-    /// the complement (~) of the index.
+    /// Adds one of an alias's targets to the address book, and returns the target's index. Returns ~index instead if the target is a whole domain, or if it is
+    /// an address in a foreign domain.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private int Member(ref JsonEntry entry, bool isOfDomain)

@@ -28,7 +28,7 @@ internal static class StoreInspection
     }
 }
 
-/// <param name="Problem">The problem of the address, or null if it sends a greeting and has a valid certificate.</param>
+/// <param name="Problem">What is wrong at this address, or null if the store there sends a greeting and has a valid certificate.</param>
 /// <param name="DownSince">
 /// The time at which this node found the address to be down, or null if it is not down. Sessions do not use an address that is down.
 /// </param>

@@ -8,7 +8,7 @@ namespace MailProxy.Store.Engine.Blobs;
 internal static class Base64Lines
 {
     /// <summary>
-    /// The maximum size of one piece of a message in base64. A piece is largest with the shortest allowed lines, because it then has the most CRLFs.
+    /// The maximum size of one piece of a message in base64. The value assumes the shortest allowed lines, because they need the most CRLFs.
     /// </summary>
     public const int MaxEncodedOctets = DecodedOctets / 3 * 4 / MinLine * (MinLine + 2);
 

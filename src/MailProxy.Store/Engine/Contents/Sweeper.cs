@@ -1,9 +1,9 @@
 namespace MailProxy.Store.Engine.Contents;
 
 /// <summary>
-/// Removes expunged messages from the disk, in the background. The batch that expunges a message also records its link in the garbage table. The record in the
-/// garbage table is deleted only after the removal is durable, so that a crash leaves nothing behind. Repeating a removal is harmless, because link numbers are
-/// never reused.
+/// Removes expunged messages from the disk, in the background. The database batch that expunges a message also records the message's link (the number of its
+/// content) in the garbage table. That record is deleted only after the removal is durable, so that a crash leaves nothing behind. Repeating a removal is
+/// harmless, because link numbers are never reused.
 /// </summary>
 internal sealed class Sweeper(StoreDatabase database, IMessageContents contents, LinkReaders readers, ILogger logger) : IDisposable
 {
@@ -13,7 +13,7 @@ internal sealed class Sweeper(StoreDatabase database, IMessageContents contents,
     private readonly WorkQueue<Action> _queue = new();
     private readonly List<ulong> _removed = [];
 
-    // Removals that must be repeated, because the committer refused changes. The committer reports why it refuses them.
+    // Removals that must be repeated, because the committer was refusing changes. The committer itself reports the reason.
     private readonly List<Action> _postponed = [];
     private Committer? _committer;
     private Thread? _thread;

@@ -9,7 +9,7 @@ internal sealed class RelayClient(PipeReader input, PipeWriter output, Cancellat
     private const int ReplyLimit = 16 * 1024;
 
     /// <summary>Returns null if the relay has accepted the message, otherwise an error text. Both addresses must be valid.</summary>
-    /// <param name="head">Octets that are sent before the rest of <paramref name="content"/>.</param>
+    /// <param name="head">The first octets of the message. The unread part of <paramref name="content"/> is sent after them.</param>
     public static async Task<string?> SendAsync(SieveOptions options, string from, string to, byte[] head, Stream content, CancellationToken stop)
     {
         try

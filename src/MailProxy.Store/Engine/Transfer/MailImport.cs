@@ -79,8 +79,8 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
     {
         group.MustServe(user.Name);
 
-        // No two mailboxes of a user may have the same UIDVALIDITY, because MAILBOXID is made from it. Another mailbox may already have the imported value. If
-        // that mailbox has never had a message, it gives up the value and gets a new one.
+        // No two mailboxes of a user may have the same UIDVALIDITY, because MAILBOXID is made from it. If another mailbox already has the imported value but
+        // has never had a message, that other mailbox gets a new UIDVALIDITY.
         var twins = user.PendingMailboxes.Where(pair => pair.Value.Mailbox?.UidValidity == uidValidity).ToList();
         if (uidValidity == 0 || !IsUnused(user.PendingMailboxes.GetValueOrDefault(name)) || twins.Exists(twin => twin.Key == name || !IsUnused(twin.Value)))
         {

@@ -31,7 +31,7 @@ public sealed record ExportHead(
 /// <param name="UidNext">The mailbox's next UID, or 0 for a \Noselect name.</param>
 /// <param name="HighestModSeq">The mailbox's highest mod-sequence (RFC 7162), or 0 for a \Noselect name.</param>
 /// <param name="FirstRecent">
-/// The first UID whose message has not yet been \Recent in any session (RFC 3501 2.3.2). If this UID is 0, no message counts as \Recent.
+/// Messages from this UID on are still \Recent: no session has been told about them yet (RFC 3501 2.3.2). If the value is 0, no message counts as \Recent.
 /// </param>
 public sealed record ExportedName(string Name, byte SpecialUse, ulong Mailbox, uint UidValidity, uint UidNext, ulong HighestModSeq, uint FirstRecent = 0);
 

@@ -26,7 +26,7 @@ internal sealed class ConfigText(byte[] octets, string? warning)
     }
 
     /// <summary>
-    /// Returns the number of the line that contains an octet. The first line has number 1. Each call must name a later octet than the previous call.
+    /// Returns the line number for an offset in the text. The first line has number 1. The offset must grow from call to call.
     /// </summary>
     public int LineAt(long octet)
     {

@@ -12,7 +12,7 @@ internal sealed class UserInspection(string node, ProxyNode proxy, IDirectoryPro
     // The state that is reported if the account cannot be inspected. Some directories tell about an account only when they get the user's password or token.
     private const string Untold = "untold";
 
-    // Clients may write a user's name in several ways. The number of look-ups is limited, because each is a request to the directory.
+    // Clients may spell a user's name in several ways. At most this many spellings are looked up, because each costs a request to the directory.
     private const int MostSpellings = 8;
 
     // The directory has 2 seconds to answer. The command waits only 5 seconds for a node, and a test connection to the store may take half of this time.
@@ -20,7 +20,7 @@ internal sealed class UserInspection(string node, ProxyNode proxy, IDirectoryPro
 
     /// <param name="typed">The user's name as typed for a login.</param>
     /// <param name="protocol">The protocol. Null means the protocol of the user's last refused login, or IMAP if there was none.</param>
-    /// <param name="client">The user's address; null if it is not known.</param>
+    /// <param name="client">The user's IP address; null if it is not known.</param>
     public async Task<AdminUser> LookAsync(string typed, string? protocol, IPAddress? client, CancellationToken cancellationToken)
     {
         var name = typed.Trim();
@@ -37,8 +37,7 @@ internal sealed class UserInspection(string node, ProxyNode proxy, IDirectoryPro
         var isMeant = await SpellingsAsync([name, canonical], user, cancellationToken);
         bool IsTheirs(RefusedLogin login) => login.Name.Length > 0 && (login.User == canonical || isMeant(login.Name) || isMeant(proxy.LoginOf(login.Name)));
 
-        // If TLS fails, the client never sends a name. Such failures are therefore matched to the user by IP address: they count if the user has connected from
-        // there.
+        // If TLS fails, the client never sends a name. So such a failure counts as this user's if it came from an IP address from which the user has connected.
         var sessions = proxy.Sessions.Page(canonical, null, MostRefused);
         HashSet<ClientNetwork?> places =
         [

@@ -4,7 +4,7 @@ namespace MailProxy.Logging.Access;
 
 /// <summary>
 /// Keeps a growing file out of Linux's page cache, so that Linux reuses the same few memory pages for it. In a virtual machine, allocating a new page can cost
-/// more CPU time than producing all the log lines in it.
+/// more CPU time than filling the page with log lines.
 /// </summary>
 internal static class PageCache
 {

@@ -53,7 +53,7 @@ internal static partial class ChaosRunner
         return (summary.ToString(), journal.Violations.Count == 0 ? "" : journal.Explain(stretches));
     }
 
-    // A killed process may cause warnings in the log but never errors, because errors page the operators.
+    // Killing a process is allowed to cause warnings in the log. It must not cause errors, because errors alert the operators.
     private static void NoteErrors(ChaosNode node, ChaosJournal journal)
     {
         foreach (var line in node.Runs.SelectMany(run => run.Output.Split('\n')).Where(line => ErrorPattern().IsMatch(line)))
