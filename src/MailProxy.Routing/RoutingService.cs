@@ -5,7 +5,7 @@ using MailProxy.Routing.Consul.Servers;
 namespace MailProxy.Routing;
 
 /// <summary>
-/// Provides the routes from Consul, which is watched until this object is disposed. While Consul does not answer, the last known routes stay in use.
+/// Provides the routes from Consul, and watches Consul until this object is disposed. While Consul does not answer, the last known routes stay in use.
 /// </summary>
 public sealed class RoutingService : IRoutingSource
 {
@@ -65,8 +65,8 @@ public sealed class RoutingService : IRoutingSource
     }
 
     /// <summary>
-    /// Lists this proxy in Consul. When a move puts a user on hold, a listed proxy confirms the hold once it has no more sessions of this user. Call this
-    /// before <see cref="Start"/>.
+    /// Lists this proxy in Consul. A move puts a user on hold, which makes the user's new logins wait. Each listed proxy confirms the hold when the user's last
+    /// session at that proxy has ended. Call this before <see cref="Start"/>.
     /// </summary>
     public void TakePart(MoveParticipation participation, IUserPresence presence)
     {
@@ -88,8 +88,8 @@ public sealed class RoutingService : IRoutingSource
         _places.TakePart(node, options, keep.File, probe, uncountedUsersOf);
 
     /// <summary>
-    /// Tells the other proxies that this proxy has stopped serving users of stores with several servers. Call this after the last session, before the transport
-    /// is disposed.
+    /// Tells the other proxies that this proxy no longer uses any store that has several servers. Call this after the last session has ended, and before the
+    /// transport is disposed.
     /// </summary>
     public ValueTask LeaveServersAsync() => _places.DisposeAsync();
 
@@ -126,8 +126,8 @@ public sealed class RoutingService : IRoutingSource
         _stop.Dispose();
     }
 
-    // The proxy must be listed in Consul before it loads routes. A move of a user waits only for the listed proxies to confirm it. An unlisted proxy could miss
-    // the move and send the user to the old store.
+    // The proxy must be listed in Consul before it loads routes. When a user is moved, only the listed proxies have to confirm the move. An unlisted proxy
+    // could miss the move and send the user to the old store.
     private async Task WatchAsync()
     {
         if (_membership is not null)

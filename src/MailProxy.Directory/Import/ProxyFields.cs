@@ -56,8 +56,8 @@ internal sealed class ProxyFields
     public string Tls { get; private set; } = "none";
 
     /// <summary>
-    /// How the proxy logs in to the server. The value is the one that a mail store has as metadata in Consul. If the fields contain no password, Dovecot sends
-    /// the user's own password.
+    /// How the proxy logs in to the server. A mail store's metadata in Consul uses the same values. The default is <c>password</c>, because Dovecot sends the
+    /// user's own password if the fields contain none.
     /// </summary>
     public string Login { get; private set; } = "password";
 

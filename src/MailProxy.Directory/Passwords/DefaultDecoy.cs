@@ -2,7 +2,7 @@ namespace MailProxy.Directory.Passwords;
 
 /// <summary>
 /// A dummy hash against timing attacks. If the user is unknown, the password is compared with this hash, so that the refusal takes as long as for a wrong
-/// password. Once a real user's hash is known, that hash is used instead.
+/// password. As soon as the hash of any real user is known, it replaces this dummy.
 /// </summary>
 internal static class DefaultDecoy
 {

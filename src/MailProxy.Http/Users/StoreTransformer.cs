@@ -58,7 +58,7 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
         }
 
         // A store may refuse a large body without reading it all. HttpClient sees such a refusal only if it has sent "Expect: 100-continue" and waited (RFC
-        // 9110 10.1.1). Small bodies are sent without this header, because some stores ignore it, and the proxy would wait for nothing.
+        // 9110 10.1.1). Small bodies are sent without this header, because some stores ignore it, and the proxy would wait in vain.
         var isLarge = proxyRequest.Content is not null && !(request.ContentLength < LargeBody);
         if (isLarge || request.Headers.Expect.Count > 0)
         {
@@ -94,7 +94,7 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
         var isPassedOn = await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
         StayEncrypted(httpContext);
 
-        // Some servers send Content-Length with status 204. Kestrel refuses to pass this on, because it is not allowed (RFC 9110 8.6).
+        // Some servers send Content-Length with status 204. RFC 9110 8.6 forbids this, so Kestrel would refuse to send such a response.
         if (httpContext.Response.StatusCode == StatusCodes.Status204NoContent)
         {
             httpContext.Response.ContentLength = null;
@@ -135,7 +135,7 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
     {
         List<string>? found = null;
 
-        // Only the names are needed. NonValidated does not parse the values, which would take longer than the rest of this method.
+        // Only the names are needed. NonValidated skips parsing the values. Parsing would take longer than the rest of this method.
         foreach (var header in headers.NonValidated)
         {
             if (IsOurs(header.Key))

@@ -1,8 +1,8 @@
 namespace MailProxy.Protocols.Smtp;
 
 /// <summary>
-/// An extension of LMTP. XREPEAT tells a store that a message is sent again. The store may already have accepted the message at the first attempt. The store
-/// offers <c>XREPEAT</c> after LHLO.
+/// An extension of LMTP. XREPEAT tells a store that a message is a retry, so the store might have this message already. The store offers <c>XREPEAT</c> after
+/// LHLO.
 /// <code>
 /// MAIL FROM:&lt;sender> XREPEAT=attempt                      identifies the message that follows
 /// XREPEAT attempt 1*( SP mailbox )                        the recipients for whom it is repeated; mailboxes in xtext (RFC 3461 4)
@@ -48,7 +48,7 @@ public sealed record Xrepeat(string Attempt, IReadOnlyList<string> Mailboxes)
         return ReadStatus.Done;
     }
 
-    /// <summary>Returns the commands with their CRLFs. Many mailboxes need several commands.</summary>
+    /// <summary>Returns the commands with their CRLFs. A long list of mailboxes is split across several commands.</summary>
     public IReadOnlyList<string> ToCommands()
     {
         var commands = new List<string>();

@@ -56,7 +56,7 @@ internal sealed class MilterChain : IAsyncDisposable
     }
 
     /// <summary>
-    /// Connects to every milter, and tells it about the client's connection and the command MAIL. Returns the reply to the client if a milter refuses,
+    /// Connects to the milters, and tells each one about the client's connection and its MAIL command. Returns the reply to the client if a milter refuses,
     /// otherwise null.
     /// </summary>
     public async ValueTask<RelayReply?> OpenAsync(RelayEnvelope envelope)

@@ -129,7 +129,7 @@ internal sealed class Pop3ClientDialogue(ProtocolConnection wire, DialogueSettin
             return await RefuseInClearAsync(cancellationToken);
         }
 
-        // The client computes its digest from a challenge in the greeting. So APOP is refused if the greeting had no challenge.
+        // APOP is refused if the greeting had no challenge, because the client must compute its digest from that challenge.
         return CramResponse.TryParse(argument, out var response) == ReadStatus.Done && _isBannerSent
             ? (Outcome<LoginAttempt>)new LoginAttempt(response!.UserName, "", new Secret([]), SaslMechanisms.Apop)
             {

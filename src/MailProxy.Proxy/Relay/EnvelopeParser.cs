@@ -4,8 +4,7 @@ namespace MailProxy.Proxy.Relay;
 /// <param name="options">The extensions that clients are offered. Parameters of other extensions are refused.</param>
 /// <param name="isSubmission">True if the sender is a user who has logged in.</param>
 /// <param name="hostName">
-/// This node's host name. If a sender address has no domain, the host name is added as its domain. Devices often send their reports from such an address, e.g.
-/// <c>root</c>.
+/// This node's host name. It is appended to a sender address that has no domain, such as <c>root</c>. Devices often send their reports from such addresses.
 /// </param>
 internal sealed class EnvelopeParser(long sizeLimit, RelayOptions options, bool isSubmission, string hostName)
 {

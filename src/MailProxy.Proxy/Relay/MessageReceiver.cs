@@ -8,8 +8,8 @@ internal sealed class MessageReceiver : IDisposable
     /// <summary>The reply after a timeout, for a client that probably believes it has ended its message (<see cref="HasMissedEnd"/>).</summary>
     public const string MissedEnd = "421 4.4.2 The message has not ended: that takes a dot on a line of its own, with CR LF before and behind it.\r\n";
 
-    // If the milters take longer than one minute, the transactions with the stores are started again, because they may have timed out. Stores should wait 5
-    // minutes for the next command (RFC 5321 4.5.3.2.7), but some wait less.
+    // If the milters take longer than one minute, the stores may have stopped waiting. The proxy then starts its transactions with the stores again. Stores
+    // should wait 5 minutes for the next command (RFC 5321 4.5.3.2.7), but some wait less.
     private static readonly TimeSpan StorePatience = TimeSpan.FromMinutes(1);
 
     private readonly RelayTransaction _transaction;
@@ -18,8 +18,8 @@ internal sealed class MessageReceiver : IDisposable
     private readonly RelayPolicy _policy;
     private readonly MilterChain? _milters;
 
-    // Without milters, this object sends the message to the stores while it arrives. With milters, it checks the message, but sends nothing until the milters
-    // have accepted it.
+    // Sends the message to the stores as it arrives. If there are milters, the arriving message is only checked. Nothing is sent until the milters have
+    // accepted the message.
     private readonly MessageFanOut _fanOut;
 
     // Prevents duplicate deliveries when the sender retries the message.

@@ -21,7 +21,7 @@ public sealed record SessionRecord(string Id, string Listener)
 
     public string? Store { get; init; }
 
-    /// <summary>The store's server, if the store keeps each user on one of several servers.</summary>
+    /// <summary>The server that served the user. Set only if the store has several servers and keeps each user on one of them.</summary>
     public string? Server { get; init; }
 
     /// <summary>The routing rule that chose the store.</summary>

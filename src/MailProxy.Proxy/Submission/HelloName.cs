@@ -2,8 +2,8 @@ namespace MailProxy.Proxy.Submission;
 
 /// <summary>
 /// The name that a client gives itself in EHLO, HELO or LHLO. Many computers send names with spaces or umlauts, and Postfix accepts them all. The proxy
-/// corrects the name for trace headers and milters. If a character is not allowed in a host name or address literal (RFC 5321 4.1.3), it becomes a question
-/// mark.
+/// corrects the name for trace headers and milters. A question mark replaces each character that neither a host name nor an address literal may contain (RFC
+/// 5321 4.1.3).
 /// </summary>
 internal static class HelloName
 {

@@ -4,7 +4,8 @@ namespace MailProxy.Proxy.Submission;
 /// The replies to EHLO before login (RFC 5321 4.1.1.1). Every client sends EHLO, so the replies are made in advance for each state of a connection.
 /// </summary>
 /// <param name="relayed">
-/// The extensions that the proxy itself supports. They matter when the proxy relays a user's mail instead of connecting the user to a store.
+/// The extensions that the proxy itself supports. Clients are offered an extension only if it is in this set. This matters when the proxy relays a user's mail
+/// instead of connecting the user to a store.
 /// </param>
 internal sealed class SubmissionOffers(string hostName, long messageSize, SaslMechanisms mechanisms, MailExtensions relayed)
 {

@@ -1,8 +1,8 @@
 namespace MailProxy.Proxy.Submission;
 
 /// <summary>
-/// Limits how much each user sends within an hour. This node's own count always applies. If all nodes share a counter, the shared count also applies, as long
-/// as the counter answers.
+/// Limits how much each user sends within an hour. This node always checks its own count. If the nodes share a counter, this node checks that counter too,
+/// unless it does not answer.
 /// </summary>
 internal sealed class SubmissionRates(ISharedRates? shared, TimeProvider time)
 {
@@ -46,8 +46,8 @@ internal sealed class SubmissionRates(ISharedRates? shared, TimeProvider time)
         {
             if (_counts.TryGetValue((what, user), out var count))
             {
-                // The shared counter has refused the event, so undo this node's count. Undo it for the hour in which it was counted, because a new hour may
-                // have begun.
+                // The shared counter has refused the event, so subtract the event from this node's count. A new hour may have begun since the event was
+                // counted, so Back is told the original hour.
                 _counts[(what, user)] = count.Back(hour);
             }
         }

@@ -21,12 +21,12 @@ public sealed record StoreNode(
     public IReadOnlyList<StoreCandidate> Candidates { get => field ??= [new(Address, Ports, Health)]; private init; }
 
     /// <summary>
-    /// The server that the user must use, as the name of its Consul node. It is set in a user's route if the store keeps each user on one server. Null if the
-    /// user may use any server.
+    /// The Consul node name of the server that the user must use. A user's route has this name if the store keeps each user on one server. Null if the user may
+    /// use any server.
     /// </summary>
     public string? Server { get; internal init; }
 
-    /// <summary>Counts this proxy's logins, sessions and deliveries at the server. Null if the store's sessions need not be counted.</summary>
+    /// <summary>Counts this proxy's logins, sessions and deliveries at the server. Null if they need not be counted for this store.</summary>
     public PlaceUses? Uses { get; private init; }
 
     /// <summary>

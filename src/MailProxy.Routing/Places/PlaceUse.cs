@@ -1,9 +1,12 @@
 namespace MailProxy.Routing.Places;
 
-/// <summary>Stands for one login, session or delivery in this proxy's count for a server. The struct's default value is not part of any count.</summary>
+/// <summary>
+/// This proxy counts its logins, sessions and deliveries at a server. This struct stands for one of them. The value <c>default</c> means that nothing was
+/// counted.
+/// </summary>
 public readonly struct PlaceUse
 {
-    // When a connection breaks, the server may still be working on the last commands. If the server still answers, it finishes this work within 10 s.
+    // When a connection breaks, the server may still be working on the last commands. A server that is not frozen finishes this work within 10 s.
     internal static readonly TimeSpan Leftover = TimeSpan.FromSeconds(10);
 
     private readonly PlaceUses? _uses;
@@ -28,8 +31,8 @@ public readonly struct PlaceUse
     }
 
     /// <summary>
-    /// Stops counting this login, session or delivery, if the server answers this proxy. A server that does not answer may be frozen, so it is checked again
-    /// every 10 s. Call this only after the server has had 10 s to finish its work.
+    /// Removes this login, session or delivery from the count. If the server does not answer this proxy, it might be frozen. The removal then waits until the
+    /// server answers, which is checked every 10 s. Call this only after the server has had 10 s to finish its work.
     /// </summary>
     public void EndUnlessSilent(TimeProvider time)
     {
@@ -44,8 +47,8 @@ public readonly struct PlaceUse
     }
 
     /// <summary>
-    /// Stops counting this login, session or delivery after 10 s. Call this when the connection broke, because the server may still be working for the user. If
-    /// the server does not answer, the counting goes on for longer.
+    /// Removes this login, session or delivery from the count after 10 s, or later if the server does not answer. Call this when the connection broke, because
+    /// the server may still be working for the user.
     /// </summary>
     public void EndLater(TimeProvider time)
     {

@@ -39,7 +39,7 @@ internal static class DomainForm
         return Other(domain) is { } other && other != domain ? name[..at] + other : null;
     }
 
-    /// <summary>Lists each value under both forms of its domain (ASCII and Unicode). If both forms have a value already, each form keeps its own.</summary>
+    /// <summary>Makes each value available under both forms of the domain in its key (ASCII and Unicode). Existing values are never overwritten.</summary>
     /// <param name="values">The values, by user or domain.</param>
     /// <param name="unreadable">The users or domains whose values cannot be read. They stay without a value, even if the domain's other form has one.</param>
     /// <param name="isExact">

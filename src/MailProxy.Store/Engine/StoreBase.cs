@@ -89,8 +89,8 @@ internal sealed class StoreBase : IDisposable
 
     private StoreDatabase OpenDatabase()
     {
-        // A store with mail but without a database must not start. The crash recovery would find none of the messages in the new, empty database, and would
-        // delete them all.
+        // A store that has mail but no database must not start. It would create an empty database, and crash recovery would then delete every message, because
+        // the database lists none.
         if (Engine is EngineKind.Hashed or EngineKind.Maildir && !RocksDatabase.Exists(Folders.Database)
             && Directory.EnumerateFileSystemEntries(Folders.Messages).Any())
         {

@@ -52,7 +52,7 @@ public sealed class ImapServer(IStoreEngine engine, StoreAccess access, ImapServ
         }
     }
 
-    // Sends a BYE, unless a literal is only partly sent. The client would then take the BYE for part of the literal, so the connection is just closed.
+    // Sends a BYE. In the middle of sending a literal, the connection is closed without a BYE, because the client would read the BYE as part of the literal.
     private static async ValueTask SayGoodbyeAsync(ImapConnection client, string text)
     {
         if (client.IsMidLiteral || client.Disconnected.IsCancellationRequested)

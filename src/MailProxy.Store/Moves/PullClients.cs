@@ -37,7 +37,7 @@ public static class PullClients
         return new HttpClient(handler) { MaxResponseContentBufferSize = PullSource.MaxAnswerOctets, Timeout = AnswerLimit };
     }
 
-    /// <summary>The settings with which a store asks proxies and other stores for their certificates.</summary>
+    /// <summary>Returns a store's TLS server settings. The store asks proxies and other stores for their client certificates.</summary>
     internal static SslServerAuthenticationOptions ServerOptions(ServerTls tls)
     {
         var isRequired = tls.Current.RequireClientCertificate;

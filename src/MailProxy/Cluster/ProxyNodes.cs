@@ -32,8 +32,7 @@ internal sealed class ProxyNodes : IDisposable
     public ServerAdmin? Servers => Consul?.Servers;
 
     /// <summary>
-    /// True if there is a proxy to ask. Without Consul, the only known proxy is the one to which this configuration belongs. It can be asked if it has an admin
-    /// API.
+    /// True if there is a proxy to ask. Without Consul, the only known proxy is the one that uses this configuration. That proxy needs an admin API to answer.
     /// </summary>
     public bool CanAsk => Consul is not null || _config.Admin.IsOn;
 
@@ -127,7 +126,7 @@ internal sealed class ProxyNodes : IDisposable
 
     /// <summary>Sends a request to all proxies, and waits until the last answer has ended. An answer can take minutes.</summary>
     /// <param name="follow">
-    /// Runs the request at one proxy, whose name it gets as an argument. Returns null if the proxy answered, otherwise the reason why it did not.
+    /// Runs the request at one proxy. The string argument is the proxy's name. Returns null if the proxy answered, otherwise the reason why it did not.
     /// </param>
     public async Task<IReadOnlyList<NodeAnswer<string>>> FollowAsync(
         Func<AdminClient, string, Uri, CancellationToken, Task<string?>> follow, CancellationToken cancellationToken) =>

@@ -91,7 +91,7 @@ internal static class UserMoveCommand
 
         void OnSignal(PosixSignalContext context)
         {
-            // A second signal ends the process at once. After either signal, the move can be resumed.
+            // The first signal cancels the command, and a second signal ends the process at once. In both cases, the move can be resumed.
             context.Cancel = !stop.IsCancellationRequested;
             stop.Cancel();
         }

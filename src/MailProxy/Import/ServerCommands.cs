@@ -1,7 +1,7 @@
 namespace MailProxy.Import;
 
 /// <summary>
-/// Writes a shell script that registers mail servers with Consul. Each server gets its own node in Consul. The servers of a store get the same service id.
+/// Writes a shell script that registers mail servers with Consul. Each server gets its own node in Consul. All servers of one store share a service id.
 /// </summary>
 internal static class ServerCommands
 {

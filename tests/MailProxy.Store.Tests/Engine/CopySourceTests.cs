@@ -6,8 +6,8 @@ namespace MailProxy.Store.Tests.Engine;
 
 public sealed class CopySourceTests
 {
-    // The standby asks for each missing link (a reference to message content) until it has that link. The answer may refer to another link with equal content.
-    // If such answers formed a cycle, the standby would never get the content.
+    // A link is a reference to message content. The standby keeps asking for the content of each link that it lacks. Instead of the content, the answer may
+    // name another link with equal content. If link A named B and B named A, the standby would never get the content.
     [Fact]
     public async Task Links_whose_shared_content_the_copy_has_lost_get_it_again()
     {

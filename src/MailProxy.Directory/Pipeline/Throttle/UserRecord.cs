@@ -15,8 +15,8 @@ internal sealed class UserRecord
     /// </summary>
     /// <param name="now">The current time in seconds.</param>
     /// <param name="isNew">
-    /// True if nobody has tried to log in as this user from the client's address before. Attempts from new addresses have a separate queue, so the user can log
-    /// in from a new address even while attackers guess from many others.
+    /// True if nobody has tried to log in as this user from the client's address before. Such first attempts have their own queue. So the real user can log in
+    /// from a new address even while attackers keep guessing from many other addresses.
     /// </param>
     public double? Enter(double now, bool isNew, ThrottleLimits limits, Chance chance)
     {
@@ -49,7 +49,7 @@ internal sealed class UserRecord
         }
     }
 
-    /// <summary>Adds new wrong passwords to the count. A negative number subtracts wrong passwords that were the real user's own mistakes.</summary>
+    /// <summary>Adds new wrong passwords to the count. Pass a negative number to take the real user's own mistakes off the count.</summary>
     public void Count(double now, int more, ThrottleLimits limits)
     {
         lock (_gate)

@@ -19,8 +19,8 @@ internal sealed record LdapEntry(string Dn, IReadOnlyDictionary<string, string[]
             string[] these = [.. entry.Attributes[name].GetValues(typeof(byte[])).Select(octets => Encoding.UTF8.GetString((byte[])octets))];
             if (!ValueRange.TryParse(name, out var range))
             {
-                // A server may return only a range of an attribute's values. It then also returns the same attribute without a range and without values. The
-                // values are appended here, so that this empty list cannot overwrite the range.
+                // A server may return an attribute twice: as "member;range=0-1499" with a part of the values, and as "member" with no values. Append instead of
+                // assigning, so that the empty list does not overwrite the values.
                 values[name] = [.. values.GetValueOrDefault(name) ?? [], .. these];
                 continue;
             }

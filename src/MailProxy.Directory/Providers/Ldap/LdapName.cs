@@ -7,11 +7,11 @@ internal sealed record LdapName(string Local, string Domain)
     public string Text => Domain.Length == 0 ? Local : $"{Local}@{Domain}";
 
     /// <summary>Reads a name, or returns null if the name is not valid.</summary>
-    /// <param name="defaultDomain">The domain that is added to names without a domain, in lower case. Empty if names without a domain are valid.</param>
+    /// <param name="defaultDomain">The lower-case domain to append to a bare name such as "alice". If empty, a bare name is accepted as it is.</param>
     public static LdapName? Parse(string text, string defaultDomain)
     {
-        // Without a default domain, "alice" is a valid name. To make AddressName.Parse accept such a name, pass an empty text as the default domain. With null,
-        // it would refuse the name.
+        // Without a default domain, "alice" is a valid name. AddressName.Parse accepts such a name if its second argument is "", and refuses the name if that
+        // argument is null.
         var isBare = defaultDomain.Length == 0 && !text.Contains('@', StringComparison.Ordinal);
         return AddressName.Parse(text, isBare ? "" : defaultDomain.Length == 0 ? null : DomainForms.ToAscii(defaultDomain)) is { } name
             ? new LdapName(name.Local, name.Domain) : null;

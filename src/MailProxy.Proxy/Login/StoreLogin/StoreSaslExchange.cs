@@ -5,8 +5,8 @@ namespace MailProxy.Proxy.Login.StoreLogin;
 
 /// <summary>
 /// The proxy's side of a SASL login at a store, for all protocols. The proxy sends one message, either in the command or when the store asks for it. LOGIN is
-/// the only mechanism with two messages: the name and the password. A store may refuse a token with an error in JSON (RFC 7628 3.2.2), which the proxy must
-/// answer to end the exchange.
+/// the only mechanism with two messages: the name and the password. A store that refuses a token may send a JSON error (RFC 7628 3.2.2). The proxy must answer
+/// this error to end the exchange.
 /// </summary>
 internal sealed class StoreSaslExchange
 {
@@ -72,8 +72,8 @@ internal sealed class StoreSaslExchange
     };
 
     /// <summary>
-    /// Writes the answer to the store's challenge, without CRLF. The answer is the proxy's next SASL message. If no message is left, the answer is the text
-    /// that ends the exchange.
+    /// Answers the store's challenge with the proxy's next SASL message. If all messages have been sent, writes the text that ends the exchange. No CRLF is
+    /// written.
     /// </summary>
     public ProtocolConnection Answer(ProtocolConnection store, string challenge)
     {

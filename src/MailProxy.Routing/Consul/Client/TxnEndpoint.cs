@@ -28,7 +28,7 @@ internal sealed class TxnEndpoint(ConsulHttp http) : IConsulTxn
         return answer.Errors?.FirstOrDefault(e => ConsulFaults.IsDenied(e.What)) is { } denied ? throw Denied(reply, denied, operations) : answer;
     }
 
-    // If the ACL forbids an operation, Consul reports a conflict. MailProxy turns it into ConsulFault.Denied, because a retry would not help.
+    // If the ACL forbids an operation, Consul reports a conflict. MailProxy turns this conflict into ConsulFault.Denied, because a retry would not help.
     private static ConsulException Denied(ConsulReply reply, TxnError error, IReadOnlyList<TxnKvOperation> operations)
     {
         var operation = operations[Math.Clamp(error.OpIndex, 0, operations.Count - 1)];

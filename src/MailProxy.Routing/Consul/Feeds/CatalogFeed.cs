@@ -51,8 +51,8 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
 
     public Task<ConsulAnswer<IReadOnlyList<ServiceHealth>>> ReadAsync(ConsulQuery query, CancellationToken cancellationToken)
     {
-        // A store is dropped once it has been missing from Consul for an hour. This is checked before each query, so at most Consul:WaitTime passes between two
-        // checks.
+        // A store is dropped once it has been missing from Consul for an hour. This is checked before each query, which means at least once every
+        // Consul:WaitTime.
         if (_vanished.IsDue)
         {
             Take([.. _current.Where(instance => !_vanished.Ids.Contains(instance.Service.Id))]);

@@ -55,7 +55,7 @@ internal sealed class GreetingProbe(IReadOnlyCollection<IPEndPoint> own) : IGree
         return true;
     }
 
-    // Returns true if the connection leads to this process itself. In such a connection, both ends have the same IP address, or both have a loopback address.
+    // Returns true if the connection leads to this process itself. The peer must be on this machine, at an address and port on which this process listens.
     private bool IsOwn(IPEndPoint here, IPEndPoint there)
     {
         var address = Plain(there.Address);

@@ -20,7 +20,7 @@ internal sealed class Committer : IDisposable
     private readonly Thread _thread;
     private readonly TaskCompletionSource _mustRestart = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // Links that are left over from failed groups of changes. The next group records these links for removal.
+    // Links to message content that were created for a group of changes that then failed. The next group records these links for removal.
     private readonly List<Garbage> _leftOver = [];
     private volatile ImmutableList<ICommitWatcher> _watchers = [];
     private volatile StoreFaultException? _broken;
@@ -109,8 +109,8 @@ internal sealed class Committer : IDisposable
                 changes.ForEach(change => change.Fail(fault));
             }
 
-            // Each group costs one sync, however small it is. So a busy store waits a moment, until 40% of its active callers have submitted a change. The
-            // store does not wait for all callers, because all sessions would then be idle during the sync.
+            // Each group costs one sync, however small it is. So a busy store waits a moment, until 40% of its active callers have submitted a change. If the
+            // store waited for all callers, every session would be idle during the sync.
             if (_callers * 2 / 5 is > 1 and var wanted)
             {
                 _queue.Gather(wanted, MaxGatherTime);

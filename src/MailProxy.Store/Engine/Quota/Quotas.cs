@@ -1,6 +1,8 @@
 namespace MailProxy.Store.Engine.Quota;
 
-/// <summary>Checks quotas, and warns users who have nearly reached their quota. Each copy of a message counts, even if the disk has it only once.</summary>
+/// <summary>
+/// Checks quotas, and warns users who have nearly reached their quota. Each copy of a message counts, even if the copies share their content on disk.
+/// </summary>
 internal sealed class Quotas(StoreParts parts)
 {
     private readonly QuotaOptions _options = parts.Options.Quota;

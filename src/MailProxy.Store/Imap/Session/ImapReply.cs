@@ -19,8 +19,8 @@ internal readonly record struct ImapReply(string Status, string Text)
     public static ImapReply Ok(string text) => new("OK", text);
 
     /// <summary>
-    /// Returns OK. If <paramref name="isGone"/> is true, the response announces that EXPUNGE responses will follow (RFC 5530). For UID commands, such as UID
-    /// FETCH, pass false, because these commands ignore missing messages (RFC 3501 6.4.8).
+    /// Returns OK. If <paramref name="isGone"/> is true, the reply has the code EXPUNGEISSUED: some of the messages were expunged (RFC 5530). For UID commands,
+    /// such as UID FETCH, pass false, because these commands ignore missing messages (RFC 3501 6.4.8).
     /// </summary>
     public static ImapReply Done(string verb, bool isGone) => Ok(isGone ? $"[EXPUNGEISSUED] {verb}: some messages were expunged." : $"{verb} completed.");
 

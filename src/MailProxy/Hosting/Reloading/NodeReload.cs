@@ -20,7 +20,7 @@ internal abstract class NodeReload<TConfig>(string name, TConfig first, ConfigSo
     /// <summary>The configuration in use. Changed settings that need a restart still have their old values here.</summary>
     public TConfig Running => _running;
 
-    /// <summary>The reason why the configuration file, or a part of it, is not in use; null if all of it is.</summary>
+    /// <summary>Says why some or all settings in the configuration file are not in effect. Null if all settings are in effect.</summary>
     public string? Notice => _notice ?? (_late is [_, ..] late ? $"these changes need a restart: {string.Join(", ", late)}" : null);
 
     /// <summary>Begins to watch the configuration file, and reads it again when it changes.</summary>
@@ -77,8 +77,8 @@ internal abstract class NodeReload<TConfig>(string name, TConfig first, ConfigSo
         string[] late = [.. changes[true]];
         Keep(next);
 
-        // Settings that need a restart keep their old values. These may conflict with the new values of other settings, so the mix is validated again. For
-        // example, a new login method may need a new certificate.
+        // Settings that need a restart keep their old values, while other settings get new values. Old and new values may conflict, so they are validated
+        // together. For example, a new login method may need a new certificate.
         string[] errors =
             [.. next.Validate().Select(error => $"{error} (Because {string.Join(", ", late)} can only change with a restart: restart the node.)")];
         if (errors.Length > 0)

@@ -15,6 +15,6 @@ public sealed record SessionDefinition
     /// <summary>What happens to the session's keys when the session ends: <c>release</c> (the default) unlocks them, and <c>delete</c> deletes them.</summary>
     public string Behavior { get; init => field = value ?? ""; } = "";
 
-    /// <summary>The time for which nobody can lock the session's keys after the session was lost. Null means 15 s.</summary>
+    /// <summary>After the session is lost, nobody can lock its keys for this long. Null means 15 s.</summary>
     public string? LockDelay { get; init; }
 }

@@ -11,7 +11,7 @@ public sealed record SessionInfo
     /// <summary>The name of the node whose failure ends the session.</summary>
     public string Node { get; init => field = value ?? ""; } = "";
 
-    /// <summary>The lock delay in nanoseconds. In requests, the lock delay is a text like <c>15s</c>.</summary>
+    /// <summary>The lock delay in nanoseconds. Only answers use a number; requests use a text like <c>15s</c>.</summary>
     public long LockDelay { get; init; }
 
     /// <summary>What happens to the session's keys when the session ends: <c>release</c> or <c>delete</c>.</summary>
