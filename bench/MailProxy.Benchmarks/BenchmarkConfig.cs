@@ -10,8 +10,8 @@ using Perfolizer.Horology;
 namespace MailProxy.Benchmarks;
 
 /// <summary>
-/// Settings for all benchmarks. A run takes a minute or two. It shows every allocation, and whether code has become twice as slow or fast. It cannot show small
-/// differences in time.
+/// Settings for all benchmarks. A run takes a minute or two. It shows every allocation, and large changes in speed such as a factor of two. It cannot show
+/// small changes in speed.
 /// </summary>
 internal sealed class BenchmarkConfig : ManualConfig
 {

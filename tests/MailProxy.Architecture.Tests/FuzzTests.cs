@@ -32,7 +32,7 @@ public sealed partial class FuzzTests
     [GeneratedRegex(@"^public ", RegexOptions.Multiline)]
     private static partial Regex PublicType();
 
-    // TryCreate is excluded. It only checks attributes that another parser has read. TryParse calls TryCreate, so the fuzz tests of TryParse cover both.
+    // TryCreate needs no fuzz test of its own. It only checks attributes that another parser has read, and the fuzz tests of TryParse call it indirectly.
     [GeneratedRegex(@"^    public (?!override)[\w<>?\[\], ]+ (?<method>(?:Try(?!Create)|Read|Find|Scan|Parse|Decode)\w*)\(", RegexOptions.Multiline)]
     private static partial Regex Parser();
 }

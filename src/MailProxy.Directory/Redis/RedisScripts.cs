@@ -14,8 +14,7 @@ namespace MailProxy.Directory.Redis;
 internal static class RedisScripts
 {
     /// <summary>
-    /// Adds or renews a session. Returns 0 if the session was added. Returns 1 if the user has too many sessions, and 2 if the user has too many from one
-    /// address.
+    /// Adds or renews a session. Returns 0 on success, 1 if the user has too many sessions, and 2 if the user has too many from the client's IP address.
     /// </summary>
     /// <remarks>
     /// KEYS: (1) all sessions of the user, (2) the user's sessions from the client's IP address. ARGV: (1) the session, (2) its lifetime if it is not renewed,

@@ -246,8 +246,8 @@ public sealed record AdminAnswer<T>(T? Value, string? Problem)
 
 /// <param name="Token">The token to send; null if the nodes need none.</param>
 /// <param name="Authorities">
-/// The client accepts only nodes whose certificate is from one of these CAs; null if no node uses HTTPS. A public CA is not enough: it would sign a certificate
-/// for anyone.
+/// The CAs that are trusted to sign the nodes' certificates; null if no node uses HTTPS. Do not use a public CA, because it would sign a certificate for
+/// anyone.
 /// </param>
 /// <param name="Certificate">The client certificate with its key; null if the nodes ask for none.</param>
 /// <param name="Patience">The longest time to wait for an answer.</param>

@@ -14,8 +14,7 @@ public sealed class ConsoleSignIn(Func<AdminToken?> token, Func<AdminToken?> rea
 {
     public const string Page = "/console/sign-in";
 
-    // The form is posted to a path of its own. If it were posted to the path of the sign-in page, two endpoints would match the request: the form's and the
-    // page's.
+    // The form is posted to its own path. At the path of the sign-in page, the request would match both the form's endpoint and the page's endpoint.
     private const string Form = Page + "/form";
     private const string Root = "/console";
     private const string CookieName = "mailproxy-console";

@@ -21,8 +21,8 @@ internal sealed class SignInPage(string title, string home)
     private readonly string _title = HtmlEncoder.Default.Encode(title);
 
     /// <summary>
-    /// Asks for the user's name and password. The form has no <c>action</c> attribute, so the browser posts it to the page's own URL. The URL that the user
-    /// wanted to open may have a fragment (the part after <c>#</c>). With an <c>action</c> attribute, the browser would lose this fragment.
+    /// Asks for the user's name and password. The form has no <c>action</c> attribute, so the browser posts it to the page's own URL. This preserves the
+    /// fragment (the part after <c>#</c>) of the URL that the user wanted to open.
     /// </summary>
     /// <param name="target">The path and query that the user wanted to open.</param>
     /// <param name="user">The user name from the previous attempt, or an empty string.</param>

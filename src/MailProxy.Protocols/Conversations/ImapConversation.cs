@@ -7,8 +7,8 @@ namespace MailProxy.Protocols.Conversations;
 /// client  tag SP verb ... [literal ...] LF       after IDLE one line that is no command (RFC 2177)
 /// store   "*" SP data ... [literal ...] LF / tag SP text LF / "+" text LF
 /// </code>
-/// Tagged responses, continuations, and untagged OK, NO, BAD and BYE contain free text. If free text ends in something like <c>{5}</c>, no literal follows.
-/// After STARTTLS, COMPRESS or AUTHENTICATE the proxy cannot follow the conversation.
+/// Tagged responses, continuations, and untagged OK, NO, BAD and BYE contain free text. In free text, a final <c>{5}</c> does not announce a literal. After
+/// STARTTLS, COMPRESS or AUTHENTICATE the proxy cannot follow the conversation.
 /// </summary>
 public struct ImapConversation : IConversation, IConversationSteps
 {

@@ -9,7 +9,7 @@ public sealed class ImapSequenceSet
     /// <summary>The greatest number that a set can contain. Some clients write <c>1:4294967295</c> for all messages, in place of 1:*.</summary>
     public const uint Star = uint.MaxValue;
 
-    // The marker for "*", which means the largest number in the mailbox. The marker is 0, because no message has the number 0.
+    // In a set, "*" means the largest number in the mailbox. It is stored as 0, because no message has that number.
     private const uint Largest = 0;
 
     private readonly List<(uint First, uint Last)> _ranges;

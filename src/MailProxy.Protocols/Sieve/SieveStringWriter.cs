@@ -16,8 +16,8 @@ public static class SieveStringWriter
     }
 
     /// <summary>
-    /// A long base64 text is sent to a server as a literal. Returns the literal's header, <c>{n+}</c>, for a text of this length. Returns null if the text is
-    /// short enough for a quoted string.
+    /// Returns the header <c>{n+}</c> for sending a base64 text of this length to a server as a literal. Returns null if the text is short enough for a quoted
+    /// string.
     /// </summary>
     public static string? LiteralHeader(int octets) =>
         octets <= QuotedLimit ? null : string.Create(CultureInfo.InvariantCulture, $"{{{octets}+}}\r\n");

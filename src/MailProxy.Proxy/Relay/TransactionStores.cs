@@ -13,8 +13,8 @@ internal sealed class TransactionStores(RelayEnvelope envelope, SessionContext s
     public IReadOnlyList<StoreTransaction> WithRecipients => [.. _transactions.Values.Where(static transaction => transaction.Recipients.Count > 0)];
 
     /// <summary>
-    /// Asks the stores whether they accept the recipients. If one of a recipient's stores cannot be reached, the recipient is refused before any store is asked
-    /// about it. This saves removing the recipient again from stores that have already accepted it.
+    /// Asks the stores whether they accept the recipients. A recipient, such as an alias, may need several stores. If one of them cannot be reached, the proxy
+    /// refuses the recipient without asking the others. Otherwise it would have to undo their RCPT commands.
     /// </summary>
     /// <param name="recipients">The recipients, in order. Recipients that were already refused are skipped.</param>
     /// <param name="refuse">Logs a failure, and returns the reply to the client.</param>
@@ -69,8 +69,8 @@ internal sealed class TransactionStores(RelayEnvelope envelope, SessionContext s
     }
 
     /// <summary>
-    /// An alias may lead to several stores. If one store refuses the alias, this method removes the alias from the stores that have accepted it. Also drops
-    /// broken transactions without recipients, so that the next recipient gets a new transaction.
+    /// An alias may lead to several stores. If one of them refuses its RCPT, this method undoes the RCPT at the others. Also drops broken transactions without
+    /// recipients, so that the next recipient gets a new transaction.
     /// </summary>
     public async ValueTask TakeBackAsync(IReadOnlyCollection<Delivery> deliveries)
     {

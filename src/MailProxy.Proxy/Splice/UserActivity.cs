@@ -4,8 +4,8 @@ namespace MailProxy.Proxy.Splice;
 
 /// <summary>
 /// For each user, counts the logins and messages that are on their way to a store. A login counts until its session is registered. Callers must increment the
-/// count first, and read the user's route afterwards. This order makes moves safe. A move first puts the user's new logins on hold. If the count is zero after
-/// that, nothing can reach the old store any more.
+/// count first, and read the user's route afterwards. This order makes it safe to move a user to another store. The move first changes the route so that new
+/// logins wait. If the count is zero after that, nothing can reach the old store any more.
 /// </summary>
 internal sealed class UserActivity
 {

@@ -4,15 +4,15 @@ namespace MailProxy.Proxy.Transcripts;
 /// <param name="isStore">True for the connection to the store, where the proxy sends the commands.</param>
 internal sealed class WireTap(LoginTranscript transcript, MailProtocol protocol, bool isStore)
 {
-    // The maximum number of words that are remembered in _leftOut, to be hidden in answers. By default, a client may send 20 invalid commands before its
-    // session is ended.
+    // The maximum number of words in _leftOut, which holds the words of unrecognised commands. Few are needed: by default, a session ends after 20 invalid
+    // commands.
     private const int MostLeftOut = 1000;
 
     // Collects the proxy's output until it is sent, because one line may be written in several pieces.
     private readonly StringBuilder _written = new();
 
-    // The words of unrecognised commands. Such a command may really be a password. The server may echo a part of it, as IMAP does with the tag, so these words
-    // are hidden in answers too.
+    // The words of unrecognised commands. The transcript hides them, because such a command could be a password. It hides them in answers too, because the
+    // server might echo a word, as IMAP does with the tag.
     private readonly HashSet<string> _leftOut = new(StringComparer.Ordinal);
 
     /// <summary>Records what the proxy has received: a command from the client, or an answer from the store.</summary>

@@ -2,9 +2,9 @@ namespace MailProxy.Routing.Consul;
 
 /// <summary>
 /// The source-generated JSON serializer for Consul's API. The serializer ignores the case of member names, as Go does. Go writes null for empty lists and maps,
-/// so the model classes read null as an empty value. Members that are null are not sent, because Consul refuses empty durations and unknown fields. There is
-/// one exception. The command <c>mailproxy dev</c> imitates a Consul agent with the same classes, and must send null for some members, as Consul does. These
-/// members have the attribute <c>JsonIgnore</c> with the condition <c>Never</c>.
+/// so the model classes read null as an empty value. Members that are null are not sent, because Consul refuses empty durations and unknown fields. Only
+/// members marked <c>JsonIgnoreCondition.Never</c> are sent as null. The command <c>mailproxy dev</c> needs this, because it imitates Consul's answers with the
+/// same classes.
 /// </summary>
 // The generated fast path is switched off: it would write a null byte array as "", but Consul needs null.
 [JsonSourceGenerationOptions(

@@ -25,17 +25,17 @@ public sealed class StoreHealthOptions
 
     /// <summary>Unanswered logins that are older than this do not count for SilentUsers.</summary>
     /// <remarks>
-    /// The default is six times SilentAfter, which is long enough to count five users who get no answer one after the other. Old logins must expire, because
-    /// even a healthy store does not answer users whose mailboxes are locked. At night, these users may be the only ones who log in. Their logins are further
-    /// apart than SilentWindow, so the address stays up.
+    /// The default is six times SilentAfter, which is long enough to count five users who get no answer one after the other. Older logins must not count,
+    /// because even a healthy store does not answer users whose mailboxes are locked. At night, these users might be the only ones who log in. Without this
+    /// window, their rare logins would add up until the address counted as down.
     /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "00:10:00")]
     public TimeSpan SilentWindow { get; set; } = TimeSpan.FromMinutes(2);
 
     /// <summary>Time between two logins that test a store which did not answer logins.</summary>
     /// <remarks>
-    /// Only a login can test a store that does not answer logins, because probes have no account there. A test login may take as long as Limits:StoreLogin,
-    /// which by default is six times this interval. So at most six test logins wait at the same time.
+    /// A probe cannot tell whether logins work again, because it has no account at the store. A test login may take as long as Limits:StoreLogin, which by
+    /// default is six times this interval. So at most six test logins wait at the same time.
     /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00.1", "00:10:00")]
     public TimeSpan TrialEvery { get; set; } = TimeSpan.FromSeconds(10);
@@ -55,8 +55,8 @@ public sealed class StoreHealthOptions
 
     /// <summary>Maximum number of simultaneous logins at a store that has just come back. The number doubles every second.</summary>
     /// <remarks>
-    /// After a restart, a store reads each mailbox's index from disk, and one disk can serve ten logins at a time. The setting also applies while a store is
-    /// down because it did not answer logins: this many users may still try to log in there.
+    /// After a restart, a store reads each mailbox's index from disk, and one disk can serve ten logins at a time. The setting has a second use. If a store
+    /// counts as down because of unanswered logins, this many users are still allowed to try it.
     /// </remarks>
     [Range(1, 1000)]
     public int ReturnLogins { get; set; } = 10;

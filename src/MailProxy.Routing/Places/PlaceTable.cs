@@ -72,12 +72,12 @@ public sealed class PlaceTable
         return counts;
     }
 
-    /// <summary>Returns the places (groups of users) whose users may have to leave their server after a change of the table.</summary>
+    /// <summary>Returns the places (groups of users) that a change of the table affects. These users might have to leave their server.</summary>
     /// <param name="before">The table before the change, or null if there was none.</param>
     public BitArray ChangesSince(PlaceTable? before)
     {
-        // If a server comes back into use, the users who are pinned to it must go there. Pinned users may belong to any place, so the result then has all
-        // places.
+        // If a server comes back into use, the users who are pinned to it must go there. These users could be in any place (group of users), so all places are
+        // returned.
         var isAny = before is null || Servers.Any(
             server => server.State != ServerState.Gone && before.Servers.All(old => old.Name != server.Name || old.State == ServerState.Gone));
         var changes = new BitArray(Count, isAny);

@@ -56,7 +56,7 @@ public sealed class ServingNode : IAsyncDisposable
     {
         await _stop.CancelAsync();
 
-        // Closing needs a timeout. If the standby is gone and Consul does not answer, the last changes would wait forever.
+        // Without a timeout, the last changes would wait forever if the standby is gone and Consul does not answer.
         await using (TimeProvider.System.CreateTimer(_ => _feed.GiveUp(), null, Patience, Timeout.InfiniteTimeSpan))
         {
             await Task.Run(Engine.Close);

@@ -7,8 +7,8 @@ namespace MailProxy.Transport.Connections;
 public interface IHalfCloseFeature
 {
     /// <summary>
-    /// True if the peer has finished sending and the connection is not broken. The peer either still reads, or has closed the connection. To find out which,
-    /// the caller has to send something.
+    /// True if the peer has finished sending and the connection is not broken. The peer might still be reading, or might have closed the connection completely.
+    /// The caller can find out only by sending something.
     /// </summary>
     bool MayListen { get; }
 }

@@ -2,8 +2,8 @@ namespace MailProxy.Transport.Portable;
 
 /// <summary>
 /// A transport for all systems on which .NET runs, with System.Net.Sockets and SslStream. A process needs only one instance of this transport. Kestrel's socket
-/// connections are not used, for two reasons. They read ahead, so they could take the ClientHello after STARTTLS for clear text. And they can only shut down
-/// both directions together.
+/// connections are not used, for two reasons. They read ahead, so after STARTTLS they could read the ClientHello as clear text. And they cannot shut down
+/// sending while they go on receiving.
 /// </summary>
 public sealed class PortableTransport(TimeProvider? time = null) : IMailTransport
 {

@@ -94,8 +94,8 @@ internal sealed class SocketChannel : ByteChannel
         Span<byte> scrap = stackalloc byte[4096];
         try
         {
-            // The receive must not block. A blocking receive would first wait for any unfinished asynchronous receive, and that one needs a thread of the pool
-            // to complete. If all threads of the pool waited here, none would be left to complete the asynchronous receive.
+            // The receive must not block. A blocking call would first wait for any pending asynchronous receive, which needs a pool thread to complete. If all
+            // pool threads were blocked here, they would deadlock.
             _socket.Blocking = false;
             for (var left = ClosingLimits.DiscardedOctets; left > 0; left -= scrap.Length)
             {

@@ -30,7 +30,7 @@ public sealed record ConnectionServerOptions
     public Func<ConnectionContext, Task>? OnRefused { get; init; }
 
     /// <summary>
-    /// Called for every connection that was refused, for metrics. This callback is not called if <see cref="ServedConnection.TrySpeakFor"/> returns false.
+    /// Called for each refused connection, for metrics. Connections that <see cref="ServedConnection.TrySpeakFor"/> refuses are not reported here.
     /// </summary>
     public Action<LimitReached>? Refused { get; init; }
 }

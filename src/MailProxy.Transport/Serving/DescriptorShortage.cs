@@ -1,8 +1,8 @@
 namespace MailProxy.Transport.Serving;
 
 /// <summary>
-/// Tells whether this process closes new connections for lack of file descriptors (LimitNOFILE, <c>ulimit -n</c>). During a shortage, load balancers should use
-/// other nodes.
+/// Tells whether this process has run out of file descriptors and must close new connections (LimitNOFILE, <c>ulimit -n</c>). During a shortage, load balancers
+/// should use other nodes.
 /// </summary>
 /// <param name="hasRoom">Returns true if another connection could be accepted.</param>
 public sealed class DescriptorShortage(TimeProvider time, Func<bool> hasRoom)

@@ -1,8 +1,8 @@
 namespace MailProxy.Commands;
 
 /// <summary>
-/// <c>mailproxy user flush USER</c>: deletes the directory's answers about a user from the proxies' caches. A changed password or a disabled account then has
-/// effect at once. Open sessions go on.
+/// <c>mailproxy user flush USER</c>: makes the proxies forget what they have cached about a user from the directory. A new password, or the disabling of the
+/// account, then takes effect at once. Open sessions go on.
 /// </summary>
 internal static class UserFlushCommand
 {

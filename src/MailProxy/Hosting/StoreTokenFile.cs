@@ -9,12 +9,13 @@ internal static class StoreTokenFile
     public static StoreTokenSigner? Signer(StoresOptions options, ILogger logger, TimeProvider time) =>
         string.IsNullOrEmpty(options.TokenKeyFile) ? null : new StoreTokenSigner(options.TokenKeyFile, options.TokenIssuer, logger, time);
 
-    /// <summary>Creates the verifier of a store. Returns null if no keys are configured.</summary>
+    /// <summary>Creates the verifier with which a store checks the proxies' tokens. Returns null if no keys are configured.</summary>
     public static StoreTokenVerifier? Verifier(AccessOptions options, string storeId, ILogger logger, TimeProvider time) =>
         options.TokenKeysFile.Length == 0 ? null : new StoreTokenVerifier(options.TokenKeysFile, options.TokenIssuer, storeId, logger, time);
 
     /// <summary>
-    /// Returns the function that says how users' HTTP requests log in at a store. With the login method <c>token</c>, the function signs a token.
+    /// Returns a function that chooses the credentials with which the proxy forwards a user's HTTP request to a store. With the login method <c>token</c>, the
+    /// function signs a token.
     /// </summary>
     public static StoreTokenSource Source(StoresOptions options, StoreTokenSigner? signer) => (store, user) =>
         StoreLoginMethods.Of(store, options.Login) switch

@@ -3,8 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace MailProxy.Hosting;
 
 /// <summary>
-/// Lists the certificates that a node has loaded, so that it can warn before they expire. The files on disk may already hold newer certificates, which are not
-/// listed.
+/// Lists the certificates that a node has loaded, so that the node can warn before they expire. A newer certificate on disk is not listed until it is loaded.
 /// </summary>
 internal static class UsedCertificates
 {

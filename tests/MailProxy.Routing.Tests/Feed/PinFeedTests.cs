@@ -244,8 +244,7 @@ public sealed class PinFeedTests
         Assert.Empty(rig.Pins.Problems);
     }
 
-    // Consul may have lost its data. An operator may then stop it, start it again later, and only then import a backup. The proxy must keep its routes until
-    // then.
+    // If Consul loses its data, an operator might stop Consul, restart it later, and then import a backup. The proxy must keep its routes until the import.
     [Fact]
     public async Task While_Consul_is_away_missing_entries_are_not_dropped()
     {

@@ -141,7 +141,8 @@ public sealed class MoveDriverTests
         Assert.False(world.SourceServes || world.TargetServes);
     }
 
-    // The command dies while it tells the old store to refuse the user for good (the fence). That request arrives while another command undoes the move.
+    // A fence request tells the old store to refuse the user permanently. The move command sends this request and dies. The request arrives late, while another
+    // command is undoing the move.
     [Theory]
     [InlineData("drop")]
     [InlineData("release")]

@@ -1,9 +1,9 @@
 namespace MailProxy.Directory.Pipeline.Access;
 
 /// <summary>
-/// Lets a master user log in on behalf of another user, with a name such as <c>alice@example.org*admin</c> (see <see cref="MasterName"/>). If the whole name,
-/// including the separator, belongs to an existing user, the name is not split, and the login is a normal one. Wrong passwords are counted for the master user,
-/// whose password is checked.
+/// Lets a master user log in on behalf of another user, with a name such as <c>alice@example.org*admin</c> (see <see cref="MasterName"/>). The master user's
+/// password is checked, so wrong passwords count against the master user. If a user is really called <c>alice@example.org*admin</c>, the name is not split, and
+/// the login is a normal one.
 /// </summary>
 /// <param name="guarded">The directory that checks logins and counts wrong passwords. The directory is disposed together with this object.</param>
 /// <param name="users">The directory that is asked whether a user exists. This lookup does not count as a login attempt.</param>

@@ -7,7 +7,8 @@ namespace MailProxy.Directory.Providers.File;
 internal sealed record FileContent(Stream? Stream, FileStamp? Stamp, string Problem) : IDisposable
 {
     /// <summary>
-    /// The maximum size of a users' file in octets. A file of 100 MB has about 285,000 users with 600,000 aliases. More users need a database.
+    /// The maximum size of a users' file in octets. For scale, 100 MB hold about 285,000 users with 600,000 aliases. Sites that exceed the maximum need a
+    /// database.
     /// </summary>
     public const int MaxOctets = 256 * 1024 * 1024;
 

@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Providers.Ldap;
 
 /// <summary>
-/// Remembers how long the LDAP server took for the last password checks. The proxy refuses some logins without asking the server. It delays such a refusal by
-/// the duration of a recent password check. A quick refusal could reveal who has an account.
+/// Remembers how long the LDAP server took for the last password checks. The proxy refuses some logins without asking the server. Such a refusal would be
+/// faster than a real check, and could reveal who has an account. So the proxy delays the refusal by the duration of a recent check.
 /// </summary>
 internal sealed class BindTimes
 {
@@ -18,7 +18,7 @@ internal sealed class BindTimes
     public void Learn(TimeSpan time) => Volatile.Write(ref _ticks[(Interlocked.Increment(ref _learnt) - 1) % Places], time.Ticks);
 
     /// <summary>
-    /// Returns the duration of a recent password check, or zero if no delay is needed. Successive calls go through the recent checks in turn.
+    /// Returns the duration of a recent password check, or zero if no delay is needed. Each call takes the next of the remembered durations.
     /// </summary>
     public TimeSpan Next()
     {

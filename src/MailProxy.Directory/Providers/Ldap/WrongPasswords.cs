@@ -38,8 +38,8 @@ internal sealed class WrongPasswords(TimeSpan longest, TimeProvider time)
         var key = KeyOf(account, password);
         var isKnown = _known.TryGet(key, out var known);
 
-        // One kind of refusal is not remembered: the server has accepted this password before, and the user's LDAP entry has not changed since. The password is
-        // then probably still right. The server refuses it for another reason, for example because the account is locked.
+        // A refusal is ignored if the server has accepted this password before, and the user's LDAP entry has not changed since. The password is then probably
+        // still right, and the refusal has another cause, such as a locked account.
         if (!isWrong || !isKnown || known.Refusals > 0)
         {
             _known.AddOrUpdate(key, (account.User.Name, time.GetTimestamp(), isWrong ? known.Refusals + 1 : 0));
@@ -65,8 +65,8 @@ internal sealed class WrongPasswords(TimeSpan longest, TimeProvider time)
             return TimeSpan.Zero;
         }
 
-        // The pause grows only if the server reports when the user's LDAP entry last changed. Without that time, the proxy cannot notice a password change. A
-        // user may try a new password before it is set, and would then have to wait out a long pause.
+        // The pause grows only if the server reports when the user's LDAP entry last changed. Otherwise the proxy cannot notice a password change and end the
+        // pause early. A user who tried a new password before it was set would then have to wait a long time.
         var pause = First;
         for (var refusal = 1; refusal < refusals && pause < longest && account.Changed.Length > 0; refusal++)
         {

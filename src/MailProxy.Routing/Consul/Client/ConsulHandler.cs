@@ -8,7 +8,7 @@ namespace MailProxy.Routing.Consul.Client;
 /// <summary>Creates the HTTP handler for an agent's address, which may be a TCP port or a unix socket. The handler never follows redirects.</summary>
 internal static class ConsulHandler
 {
-    // Consul accepts 200 connections from one IP address. This limit is much lower, because several processes may share that address.
+    // Consul accepts 200 connections from one IP address. This process uses far fewer, because other processes may connect from the same address.
     private const int MaxConnections = 32;
 
     /// <exception cref="ConsulException">A file with certificates or keys cannot be used.</exception>

@@ -44,7 +44,7 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
         {
             parameters.Add(string.Create(CultureInfo.InvariantCulture, $"index={query.Index}&wait={(long)query.Wait.TotalMilliseconds}ms"));
 
-            // Consul adds a random time to the requested wait: up to a sixteenth of that wait.
+            // Consul lengthens the requested wait by a random amount, up to one sixteenth.
             timeout += query.Wait + (query.Wait / 16);
         }
 

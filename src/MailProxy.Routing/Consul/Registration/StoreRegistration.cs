@@ -110,7 +110,7 @@ public sealed class StoreRegistration : IAsyncDisposable
             Port = options.Ports.GetValueOrDefault(StoreService.Imap),
             Meta = meta,
 
-            // The check begins as passing. With the state critical, which is Consul's default, every start would look like a short outage.
+            // The check's first state is "passing". With Consul's default, "critical", every start of the store would look like a short outage.
             Check = new CheckDefinition { Name = "heartbeat of the store", Ttl = GoDuration.Format(options.Ttl), Status = HealthStatus.Passing },
         };
     }

@@ -30,7 +30,7 @@ internal sealed class StoreFolders(string data)
 
     public string LockFile => Path.Combine(Data, "lock");
 
-    /// <summary>The folder for links that the committer has most recently created and marked for syncing.</summary>
+    /// <summary>The last folder that the committer has prepared for new links. Preparing means creating the folder and marking it for syncing.</summary>
     public string? PreparedFolder { get; set; }
 
     /// <summary>Creates missing folders and makes them durable.</summary>

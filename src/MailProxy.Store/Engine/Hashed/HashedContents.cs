@@ -33,8 +33,9 @@ internal sealed class HashedContents : IMessageContents
 
     public MessageDraft NewDraft() => new HashedDraft(Folders, _store.Sequences.Links, _store.Analyzer, _store.Options.MaxMessageOctets);
 
-    // Preparing means writing and syncing the message's file before the commit. A small message skips this in two cases. (a) It goes to a single mailbox, so
-    // the database batch can hold its content. (b) This store is a copy of another store, so the link number that names the file is not known until the commit.
+    // Preparing means writing and syncing the message's file before the commit. A small message, which is still in memory, needs no preparing if it goes to a
+    // single mailbox and the database has room for its content. If this store is a copy of another store, small messages are never prepared, because the file's
+    // name (the link number) is not known until the commit.
     public bool NeedsPreparing(MessageDraft draft, int links) => !draft.IsInMemory || (!_store.IsCopy && (links != 1 || !_deferredSync.HasRoom));
 
     public void Prepare(MessageDraft draft) => ((HashedDraft)draft).MakeDurable();

@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Engine.State;
 
-/// <summary>Keeps a user's mailbox names in memory while they are in use. Afterwards, the names stay cached, for a limited number of recent users.</summary>
+/// <summary>Keeps a user's mailbox names in memory while they are in use. The names of a limited number of recent users stay cached after use.</summary>
 internal sealed class UserCache(StoreDatabase database, LoadedMailboxes loaded, int maxIdle) : IdleCache<UserState>(maxIdle)
 {
     private readonly Dictionary<string, UserState> _users = new(StringComparer.Ordinal);

@@ -13,7 +13,7 @@ internal sealed class MailboxArgument
 
     public bool IsUtf8 { get; }
 
-    /// <summary>Writes INBOX in capitals, even if it is only the first level of a name.</summary>
+    /// <summary>Returns the name with INBOX in capitals: "inbox" becomes "INBOX", and "inbox/Work" becomes "INBOX/Work".</summary>
     public static string Canonical(string name)
     {
         const string Inbox = "INBOX";

@@ -114,8 +114,8 @@ internal sealed unsafe class Reactor : IDisposable
     {
         get
         {
-            // Linux builds the id of a thread's CPU clock from the inverted thread id, shifted left by 3 bits. The low bits are 6, which means "the time for
-            // which this one thread was scheduled".
+            // Linux builds the id of a thread's CPU clock from the inverted thread id, shifted left by 3 bits. The three low bits have the value 6, which means
+            // "the time for which this one thread was scheduled".
             var time = stackalloc nint[2];
             return _threadId == 0 || _hasEnded || Libc.ClockTime((~_threadId << 3) | 6, time) != 0
                 ? TimeSpan.Zero : TimeSpan.FromSeconds(time[0]) + TimeSpan.FromMicroseconds(time[1] / 1000);

@@ -45,8 +45,8 @@ public sealed class TicketKeys : IDisposable
     }
 
     /// <summary>
-    /// Stops using the keys of the file, and uses random keys instead. The file's first key is kept for decrypting older tickets, until the random key is
-    /// replaced for the first time.
+    /// Stops using the keys of the file, and uses random keys instead. The file's first key can still decrypt older tickets until the next automatic key
+    /// change.
     /// </summary>
     internal void Randomize()
     {
@@ -113,7 +113,7 @@ public sealed class TicketKeys : IDisposable
             return;
         }
 
-        // If the keys were not used for a long time, the current key is too old to be kept as the previous key.
+        // The outgoing key is normally kept to decrypt older tickets. After a long idle time, it is too old and is dropped.
         var keepsLast = age < Rotation * 2;
         Clear(_keys.AsSpan(keepsLast ? 1 : 0));
         _keys = keepsLast ? [TicketKey.Generate(), _keys[0]] : [TicketKey.Generate()];

@@ -98,7 +98,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         await store.AcceptImapLoginAsync();
         await client.ExpectAsync("b OK *");
 
-        // The probe marks the store as working before it logs that, so wait for the line.
+        // Wait for the log line, because it is written only after the store is marked as working.
         await UntilAsync(() => rig.Log.Entries.Any(entry => entry.Text.Contains("works again after", StringComparison.Ordinal)));
     }
 
@@ -299,8 +299,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         var others = new[] { await AgainAsync(rig), await AgainAsync(rig) };
         await UntilAsync(() => rig.Router.HealthOf("store-1").Waiting == 2);
 
-        // After a second, one of the two waiting logins may still be let through to the store, which does not answer it. So expect a refusal for only one of
-        // them.
+        // Two logins are waiting. After a second, the proxy might pass one of them to the store, where it gets no answer. So expect only one refusal.
         rig.Time.Advance(TimeSpan.FromSeconds(1));
         var line = await await Task.WhenAny(others.Select(other => other.ReadLineAsync()));
         Assert.StartsWith("a NO [UNAVAILABLE]", line, StringComparison.Ordinal);
