@@ -30,8 +30,8 @@ public sealed class MessageListTests
             list = list.With(changes);
 
             List<uint> uids = [.. model.Keys], old = [.. known.Keys];
-            Assert.Equal(model.Select(pair => (pair.Key, pair.Value)), list.Select(message => (message.Uid, message.ModSeq)));
-            Assert.Equal(old, Enumerable.Range(0, earlier.Length).Select(index => earlier[index].Uid));
+            AssertEqual(model.Select(pair => (pair.Key, pair.Value)), list.Select(message => (message.Uid, message.ModSeq)));
+            AssertEqual(old, Enumerable.Range(0, earlier.Length).Select(index => earlier[index].Uid));
             Assert.Equal((uids.IndexOf(first), uids.Count(uid => uid < first)), (list.IndexOf(first), list.FirstAtLeast(first)));
             Assert.Equal(
                 changes.Keys.Where(uid => known.GetValueOrDefault(uid) != model.GetValueOrDefault(uid))
@@ -60,9 +60,18 @@ public sealed class MessageListTests
                 uids.Remove(gone);
             }
 
-            Assert.Equal<uint>([.. uids], list.Select(message => message.Uid).ToArray().AsSpan());
+            AssertEqual(uids, list.Select(message => message.Uid));
         }
 
         Assert.InRange(list.Chunks.Length, 1, 30);
+    }
+
+    // Assert.Equal is slow for long lists, so it only describes a difference.
+    private static void AssertEqual<T>(IEnumerable<T> expected, IEnumerable<T> actual)
+    {
+        if (!expected.SequenceEqual(actual))
+        {
+            Assert.Equal(expected, actual);
+        }
     }
 }
