@@ -118,14 +118,17 @@ internal sealed class KeyRing(Func<CancellationToken, Task<KeySet>> load, OAuthO
         try
         {
             var keys = await load(_stop.Token);
-            if (!keys.IsSame(Volatile.Read(ref _keys)))
+            var isNew = !keys.IsSame(Volatile.Read(ref _keys));
+            Interlocked.Exchange(ref _loadedAt, time.GetTimestamp());
+            Volatile.Write(ref _keys, keys);
+
+            // The version changes after the keys. Otherwise a token with a withdrawn key could be cached as valid under the new version.
+            if (isNew)
             {
                 Interlocked.Increment(ref _version);
                 OAuthLog.Keys(logger, options.Issuer, keys.Count);
             }
 
-            Interlocked.Exchange(ref _loadedAt, time.GetTimestamp());
-            Volatile.Write(ref _keys, keys);
             Volatile.Write(ref _failures, 0);
             Volatile.Write(ref _problem, null);
         }
