@@ -23,8 +23,8 @@ public sealed class UserSession(UserSessions sessions, string user, Action goodb
         if (Interlocked.Exchange(ref _isOver, 1) == 0)
         {
             _ending?.Invoke();
-            _over.TrySetResult();
             sessions.Leave(this);
+            _over.TrySetResult();
         }
     }
 
