@@ -60,6 +60,9 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
     {
         var api = new FixedOperatorApi();
         await using var page = await browser.OpenAsync(api, "/console");
+
+        // Blazor moves the focus to the heading a moment after the page is shown. Keys that are typed meanwhile would be lost.
+        await Expect(page.Page.GetByRole(AriaRole.Heading, new() { Level = 1 })).ToBeFocusedAsync();
         await page.Page.GetByRole(AriaRole.Searchbox, new() { Name = "User" }).FillAsync("alice@example.org");
         await page.Page.Keyboard.PressAsync("Enter");
         await page.Page.GetByLabel("Move to").SelectOptionAsync("store-3");

@@ -25,6 +25,7 @@ public sealed class RedisThrottleTests
         await using var server = await RedisServer.StartNewAsync();
         await using var one = await SharedNode.StartAsync(server);
         await using var two = await SharedNode.StartAsync(server);
+        var linesAtStart = one.Log.Entries.Count;
         await FailAsync(one, "a", "b", "c", "c");
 
         // The first attempt above the limit is still checked. Further attempts would have to wait longer than allowed, so they are throttled.
@@ -39,7 +40,7 @@ public sealed class RedisThrottleTests
         Assert.Equal(Wrong, await two.AskAsync("a"));
         Assert.Equal(Wrong, await two.AskAsync("e", "bob"));
         Assert.Equal(Wrong, await two.AskAsync("e", from: "198.51.100.5"));
-        Assert.DoesNotContain(one.Log.Entries, entry => entry.Level >= LogLevel.Warning);
+        Assert.DoesNotContain(one.Log.Entries.Skip(linesAtStart), entry => entry.Level >= LogLevel.Warning);
     }
 
     [Fact]
@@ -201,6 +202,7 @@ public sealed class RedisThrottleTests
         await using var server = await RedisServer.StartNewAsync();
         await using var one = await SharedNode.StartAsync(server);
         await using var two = await SharedNode.StartAsync(server);
+        var linesAtStart = one.Log.Entries.Count;
         Assert.Equal(Wrong, await one.AskAsync("a", "carol", "203.0.113.1"));
         await server.KillAsync();
 
@@ -225,7 +227,7 @@ public sealed class RedisThrottleTests
 
         // The log has one line for each change between shared and local counting.
         Assert.Single(
-            one.Log.Entries,
+            one.Log.Entries.Skip(linesAtStart),
             entry => entry.Level == LogLevel.Warning && entry.Text.Contains("counts wrong passwords and sessions by itself", StringComparison.Ordinal));
         Assert.Equal(2, one.Log.Entries.Count(entry => entry.Text.Contains("of all nodes are counted together", StringComparison.Ordinal)));
     }

@@ -57,6 +57,7 @@ public sealed class CaldavDiscoveryTests : IDisposable
         await File.WriteAllTextAsync(_folder.File("moved"), "");
         Assert.True(await program.ExitAsync() == 0, $"{program.Output}\n{proxy.Process.Output}");
         Assert.Contains("['event 1', 'event 2']", program.Output, StringComparison.Ordinal);
+        await Task.WhenAll(first.SeeAsync("PUT request"), second.SeeAsync("PUT request"));
         Assert.Equal((1, 1), (first.CountOf("PUT request"), second.CountOf("PUT request")));
     }
 

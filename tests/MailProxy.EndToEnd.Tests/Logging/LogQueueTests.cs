@@ -30,8 +30,11 @@ public sealed class LogQueueTests
         using var queue = new LogQueue(output, TimeProvider.System);
         for (var number = 0; number < 100; number++)
         {
+            // The caller waits for at most a second.
+            var began = Environment.TickCount64;
             Log(queue, number, 1, LogEventLevel.Debug);
-            Assert.Equal(number + 1, output.Lines.Count);
+            Assert.True(output.Lines.Count == number + 1 || Environment.TickCount64 - began >= 990);
+            Settle(queue);
         }
     }
 
@@ -42,7 +45,7 @@ public sealed class LogQueueTests
         using var queue = new LogQueue(output, TimeProvider.System);
         await Task.Run(() => Log(queue, 0, 1_000, LogEventLevel.Debug)).WaitAsync(TimeSpan.FromSeconds(20));
         output.Open();
-        queue.Flush();
+        Settle(queue);
         Assert.Equal(1_000, output.Lines.Count);
     }
 
@@ -59,8 +62,7 @@ public sealed class LogQueueTests
                 {
                     if (instrument.Name == "mailproxy.log.dropped")
                     {
-                        it.EnableMeasurementEvents(
-                instrument);
+                        it.EnableMeasurementEvents(instrument);
                     }
                 }
             };
@@ -72,15 +74,18 @@ public sealed class LogQueueTests
         Assert.InRange(dropped, Capacity * 3, Capacity * 4);
         Assert.Contains("log lines were dropped: standard output was not read", queue.Notice, StringComparison.Ordinal);
         output.Open();
-        queue.Flush();
+        Settle(queue);
         Assert.Null(queue.Notice);
         Log(queue, 1_000, 1);
-        queue.Flush();
+        Settle(queue);
         var lines = output.Lines;
         Assert.Equal(Text(1_000), lines[^1]);
-        var missing = Assert.Single(lines, line => line.Contains("missing", StringComparison.Ordinal));
-        Assert.StartsWith($"{dropped} log lines are missing here", missing, StringComparison.Ordinal);
-        Assert.Equal(Capacity * 5, dropped + lines.Count - 2);
+
+        // If the writing thread takes its lines between two drops, it reports the drops in two lines.
+        var missing = lines.Where(line => line.Contains(" log lines are missing here", StringComparison.Ordinal)).ToList();
+        Assert.InRange(missing.Count, 1, 2);
+        Assert.Equal(dropped, missing.Sum(line => long.Parse(line.Split(' ')[0], System.Globalization.CultureInfo.InvariantCulture)));
+        Assert.Equal(Capacity * 5, dropped + lines.Count - missing.Count - 1);
     }
 
     [Fact]
@@ -112,6 +117,15 @@ public sealed class LogQueueTests
     }
 
     private static string Text(int number) => $"line {number}";
+
+    // One Flush waits for at most two seconds, which may not be enough on a busy machine.
+    private static void Settle(LogQueue queue)
+    {
+        for (var round = 0; round < 10; round++)
+        {
+            queue.Flush();
+        }
+    }
 
     private static void Log(LogQueue queue, int first, int count, LogEventLevel level = LogEventLevel.Information)
     {

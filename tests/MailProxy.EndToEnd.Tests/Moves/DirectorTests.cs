@@ -19,8 +19,11 @@ public sealed class DirectorTests(DevClusterFixture cluster)
     {
         var user = await NewUserAsync("before");
         using var slow = await BeginMessageAsync(user);
+
+        // When this session ends, the proxy has seen the hold.
+        using var witness = await PlainClient.SelectAsync(cluster.Port(143), user);
         await using var move = Move(user, "store-2");
-        await move.SeeAsync("waiting for proxy-1");
+        Assert.Equal(Bye, await witness.RestAsync());
         using var client = await PlainClient.ConnectAsync(cluster.Port(143));
         await client.SayAsync($"a LOGIN {user} secret\r\n");
         var answer = client.LineAsync();

@@ -48,7 +48,8 @@ public sealed class BadFilesTests : IDisposable
 
         WriteCertificate(DateTimeOffset.UtcNow.AddDays(300));
         await ConfigureAsync("2h");
-        Assert.Contains("Limits:Idle", await ReloadAsync(api), StringComparison.Ordinal);
+        await ReloadAsync(api);
+        await process.SeeAsync("was read again: Limits:Idle changed");
         Assert.NotEqual(good, await ThumbprintAsync(imaps));
         Assert.Contains("[+] configuration ok\n[+] certificates ok\n", await ReadyAsync(health), StringComparison.Ordinal);
     }

@@ -39,10 +39,17 @@ public sealed class LiveCommandTests(DevClusterFixture cluster)
             Assert.Contains($"To end the hold: mailproxy user release {user}", hold.Output, StringComparison.Ordinal);
         }
 
-        await using (var why = Run("user", "why", user))
+        // The proxy learns of the hold a moment after the command has ended.
+        for (var attempt = 0; ; attempt++)
         {
-            Assert.Equal(1, await why.ExitAsync());
-            Assert.Contains($"{user} is on hold, so logins wait.", why.Output, StringComparison.Ordinal);
+            await using var why = Run("user", "why", user);
+            var exit = await why.ExitAsync();
+            if (exit != 0 || attempt == 30)
+            {
+                Assert.Equal(1, exit);
+                Assert.Contains($"{user} is on hold, so logins wait.", why.Output, StringComparison.Ordinal);
+                break;
+            }
         }
 
         var login = MailClients.ImapAsync(cluster, user);

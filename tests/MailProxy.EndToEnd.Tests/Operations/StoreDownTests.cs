@@ -64,7 +64,7 @@ public sealed class StoreDownTests
         await using var store = new GreetingStore();
         var file = await SmallProxy.ConfigureAsync(folder, transport, store.Port);
         var configuration = System.Text.Json.Nodes.JsonNode.Parse(await File.ReadAllTextAsync(file))!;
-        configuration["Limits"] = new System.Text.Json.Nodes.JsonObject { ["StoreLogin"] = "00:00:02" };
+        configuration["Limits"] = new System.Text.Json.Nodes.JsonObject { ["StoreLogin"] = "00:00:04" };
         configuration["Stores"]!["Health"] = new System.Text.Json.Nodes.JsonObject { ["SilentUsers"] = 3, ["TrialEvery"] = "00:00:00.5" };
         configuration["Log"]!["Level"] = "debug";
         await File.WriteAllTextAsync(file, configuration.ToJsonString());

@@ -227,7 +227,15 @@ public sealed class UserWhyTests : IAsyncLifetime
 
     private async Task<(int Exit, string Said)> WhyAsync(string user)
     {
-        await using var why = MailProxyProcess.Start("user", "why", user, "--config", Config);
-        return (await why.ExitAsync(), why.Output);
+        // The command waits only about two seconds for the directory and the store, which may not be enough on a busy machine.
+        for (var attempt = 0; ; attempt++)
+        {
+            await using var why = MailProxyProcess.Start("user", "why", user, "--config", Config);
+            var exit = await why.ExitAsync();
+            if (attempt == 2 || why.CountOf("no greeting within") + why.CountOf("no answer within") == 0)
+            {
+                return (exit, why.Output);
+            }
+        }
     }
 }

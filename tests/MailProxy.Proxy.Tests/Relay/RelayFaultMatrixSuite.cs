@@ -78,7 +78,8 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
 
             while (isStalling && !reply.IsCompleted)
             {
-                await Beat.WaitAsync(25);
+                // The good store has the same time limit. Eight slices of it must last longer than a stall of the machine.
+                await Beat.WaitAsync(isSeveral && isLmtp && step is StoreStep.Data or StoreStep.AfterDot ? 400 : 25);
                 var isGoodBusy = isSeveral && step == StoreStep.AfterDot && good.CopiesOf(Bob, First) == 0;
                 rig.Time.Advance(reply.IsCompleted || isGoodBusy ? TimeSpan.Zero : slice);
             }

@@ -62,7 +62,7 @@ internal sealed class TableRouter(Func<string, string> addressOf, Func<string, i
         }
     }
 
-    /// <summary>Users of this store may use only its first server, as in a store whose servers share the mailboxes.</summary>
+    /// <summary>Assigns all users of this store to its first server. The proxy must then not try the other servers.</summary>
     public void KeepOnFirstServer(string id)
     {
         lock (_lock)

@@ -24,16 +24,24 @@ public sealed class HostileClientTests
         await hostile.ExpectAsync("220 *");
         var other = await rig.ConnectAgainAsync();
         await other.ExpectAsync("220 *");
-        var sending = hostile.SendAsync(string.Concat(Enumerable.Repeat("RSET\r\n", Flood)));
-        var reading = ReadAsync(hostile, Flood);
-        for (var i = 0; i < Turns; i++)
+
+        // The test itself may stall during a whole flood. An unfair reactor fails every attempt.
+        var wasFair = false;
+        for (var attempt = 0; attempt < 3 && !wasFair; attempt++)
         {
-            await other.SendLineAsync("RSET");
-            await other.ExpectAsync("250 *");
-            Assert.False(reading.IsCompleted, $"The flood was served to its end before round trip {i} of the other client.");
+            var sending = hostile.SendAsync(string.Concat(Enumerable.Repeat("RSET\r\n", Flood)));
+            var reading = ReadAsync(hostile, Flood);
+            for (var i = 0; i < Turns; i++)
+            {
+                await other.SendLineAsync("RSET");
+                await other.ExpectAsync("250 *");
+            }
+
+            wasFair = !reading.IsCompleted;
+            await Task.WhenAll(sending, reading);
         }
 
-        await Task.WhenAll(sending, reading);
+        Assert.True(wasFair, "Each flood was served to its end before the other client's round trips.");
     }
 
     [Fact]

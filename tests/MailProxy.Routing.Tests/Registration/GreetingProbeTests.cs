@@ -7,6 +7,8 @@ namespace MailProxy.Routing.Tests.Registration;
 
 public sealed class GreetingProbeTests : IDisposable
 {
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+
     private readonly TcpListener _server = new(IPAddress.Loopback, 0);
 
     public GreetingProbeTests() => _server.Start();
@@ -23,7 +25,7 @@ public sealed class GreetingProbeTests : IDisposable
     public async Task A_server_answers_if_it_sends_something(string greeting, bool isTls, bool answers)
     {
         var serving = ServeAsync(greeting);
-        Assert.Equal(answers, await new GreetingProbe([]).AnswersAsync("127.0.0.1", Port, isTls, CancellationToken.None));
+        Assert.Equal(answers, await new GreetingProbe([], Patience).AnswersAsync("127.0.0.1", Port, isTls, CancellationToken.None));
         await serving;
     }
 
@@ -44,7 +46,7 @@ public sealed class GreetingProbeTests : IDisposable
     {
         var serving = ServeAsync("* OK ready\r\n");
         Assert.Equal(
-            answers, await new GreetingProbe([new IPEndPoint(IPAddress.Parse(listening), Port)]).AnswersAsync(
+            answers, await new GreetingProbe([new IPEndPoint(IPAddress.Parse(listening), Port)], Patience).AnswersAsync(
                 "127.0.0.1", Port, isTls: false, CancellationToken.None));
         await serving;
     }

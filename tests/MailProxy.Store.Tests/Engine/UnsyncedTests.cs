@@ -120,8 +120,13 @@ public sealed class UnsyncedTests() : EngineTests(EngineKind.Hashed)
 
         // The timer starts again for the next message.
         await store.DeliverAsync(Content, Alice);
-        _clock.Advance(TimeSpan.FromSeconds(1));
-        await ForSyncsAsync(store.Engine.Counters.Files, 2);
+        for (var beat = 0; store.Engine.Counters.FileSystemSyncs < 2; beat++)
+        {
+            Assert.True(beat < 4_000, "The timer did not start again.");
+            _clock.Advance(TimeSpan.FromSeconds(1));
+            await Beat.WaitAsync(5, Stop);
+        }
+
         await store.DeliverAsync(Content, Alice);
         await store.CloseAsync();
         Assert.Equal(0, Rows(store));

@@ -169,7 +169,7 @@ public sealed class ImapLoginTests
             {
                 return await end.WaitAsync(TimeSpan.FromSeconds(2));
             }
-            catch (TimeoutException) when (!end.IsCompleted)
+            catch (TimeoutException) when (!end.IsFaulted)
             {
                 step = TimeSpan.FromMinutes(1);
             }

@@ -10,7 +10,7 @@ namespace MailProxy.Routing.Consul.Registration;
 /// also accept connections for servers that are gone.
 /// </summary>
 /// <param name="own">The addresses on which this process listens.</param>
-internal sealed class GreetingProbe(IReadOnlyCollection<IPEndPoint> own) : IGreetingProbe
+internal sealed class GreetingProbe(IReadOnlyCollection<IPEndPoint> own, TimeSpan? patience = null) : IGreetingProbe
 {
     // The timeout for an answer. It is short, because the probe delays the start of this store. Even a busy store answers sooner.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
@@ -18,7 +18,7 @@ internal sealed class GreetingProbe(IReadOnlyCollection<IPEndPoint> own) : IGree
     public async Task<bool> AnswersAsync(string host, int port, bool isTls, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Patience);
+        limit.CancelAfter(patience ?? Patience);
         try
         {
             using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);

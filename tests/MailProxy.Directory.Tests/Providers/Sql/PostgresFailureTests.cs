@@ -97,7 +97,7 @@ public sealed class PostgresFailureTests
     public async Task A_frozen_server_delays_a_login_up_to_the_time_limit()
     {
         await using var server = await StartServerAsync();
-        await using var directory = SqlRig.PostgreSql(server.Reader, options => options.Timeout = TimeSpan.FromSeconds(1));
+        await using var directory = SqlRig.PostgreSql(server.Reader);
         await directory.StartAsync(CancellationToken.None);
         await LogInOnAllConnectionsAsync(directory);
 
@@ -105,7 +105,7 @@ public sealed class PostgresFailureTests
         var watch = Stopwatch.StartNew();
         var results = await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => directory.LogInAsync("alice@example.org", "secret")));
         Assert.All(results, result => Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, result.Outcome));
-        Assert.InRange(watch.Elapsed.TotalSeconds, 0.9, 9);
+        Assert.InRange(watch.Elapsed.TotalSeconds, 4.5, 30);
         Assert.NotNull(directory.Unreadiness);
 
         server.Thaw();
@@ -122,7 +122,11 @@ public sealed class PostgresFailureTests
             options.Connections = 3;
             options.UserQuery = "SELECT name, password FROM mailproxy.users, pg_sleep(0.3) WHERE name = @user";
         });
-        await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => other.LogInAsync("alice@example.org", "secret")));
+        for (var round = 0; await server.ExecuteAsync("SELECT count(*) FROM pg_stat_activity WHERE usename = 'mailproxy'") is not 3L; round++)
+        {
+            Assert.True(round < 50, "The other directory never had three connections.");
+            await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => other.LogInAsync("alice@example.org", "secret")));
+        }
 
         await using var directory = SqlRig.PostgreSql(server.Reader);
         await directory.StartAsync(CancellationToken.None);

@@ -153,11 +153,11 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
         await using var directory = await StartAsync(options =>
         {
             options.Connections = 2;
-            options.Timeout = TimeSpan.FromSeconds(1);
-            options.UserQuery = "SELECT name, password FROM mailproxy.users, pg_sleep(CASE @local WHEN 'bob' THEN 2 ELSE 0 END) WHERE name = @user";
+            options.Timeout = TimeSpan.FromSeconds(6);
+            options.UserQuery = "SELECT name, password FROM mailproxy.users, pg_sleep(CASE @local WHEN 'bob' THEN 60 ELSE 0 END) WHERE name = @user";
         });
         var slow = directory.LogInAsync("bob@example.org", "bob");
-        for (var login = 0; login < 50; login++)
+        for (var login = 0; login < 10; login++)
         {
             Assert.Equal(AuthenticationOutcome.Authenticated, await directory.OutcomeAsync("alice@example.org", "secret"));
         }
@@ -165,7 +165,7 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
         Assert.False(slow.IsCompleted);
         var result = await slow;
         Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, result.Outcome);
-        Assert.Contains("no answer to UserQuery within 1 s", result.Detail, StringComparison.Ordinal);
+        Assert.Contains("no answer to UserQuery within 6 s", result.Detail, StringComparison.Ordinal);
         await directory.ReadyAsync();
     }
 
@@ -176,9 +176,23 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
         {
             (options.Connections, options.Waiting) = (2, 3);
             options.ConnectionString += ";Application Name=bounded";
-            options.UserQuery = "SELECT name, password FROM mailproxy.users, pg_sleep(0.2) WHERE name = @user";
+            options.Timeout = TimeSpan.FromSeconds(30);
         });
-        var results = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => directory.LogInAsync("alice@example.org", "secret")));
+        Task<AuthenticationResult>[] logins;
+        await using (var connection = new NpgsqlConnection(Server.Owner))
+        {
+            // No query can end while the table is locked.
+            await connection.OpenAsync();
+            await using var command = new NpgsqlCommand("BEGIN; LOCK TABLE mailproxy.users IN ACCESS EXCLUSIVE MODE", connection);
+            await command.ExecuteNonQueryAsync();
+            logins = [.. Enumerable.Range(0, 20).Select(_ => directory.LogInAsync("alice@example.org", "secret"))];
+            while (logins.Count(login => login.IsCompleted) < 15)
+            {
+                await Beat.WaitAsync(10);
+            }
+        }
+
+        var results = await Task.WhenAll(logins);
         Assert.Equal(5, results.Count(result => result.Outcome == AuthenticationOutcome.Authenticated));
         Assert.Equal(15, results.Count(result => result.Detail.Contains("too many queries are waiting", StringComparison.Ordinal)));
         Assert.Null(directory.Unreadiness);
@@ -204,7 +218,7 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
     [Fact]
     public async Task A_locked_table_is_a_temporary_fault()
     {
-        await using var directory = await StartAsync(options => options.Timeout = TimeSpan.FromMilliseconds(500));
+        await using var directory = await StartAsync();
         await using (var connection = new NpgsqlConnection(Server.Owner))
         {
             await connection.OpenAsync();

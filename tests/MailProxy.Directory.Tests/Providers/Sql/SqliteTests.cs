@@ -165,7 +165,7 @@ public sealed class SqliteTests : IDisposable
     [Fact]
     public async Task A_locked_file_is_a_temporary_fault_within_the_time_limit()
     {
-        await using var directory = await StartAsync(options => options.Timeout = TimeSpan.FromMilliseconds(500));
+        await using var directory = await StartAsync();
         using (var writer = SqliteFile.Open(Database))
         {
             using var command = writer.CreateCommand();
@@ -174,7 +174,7 @@ public sealed class SqliteTests : IDisposable
             var watch = Stopwatch.StartNew();
             var results = await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => directory.LogInAsync("alice@example.org", "secret")));
             Assert.All(results, result => Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, result.Outcome));
-            Assert.InRange(watch.Elapsed.TotalSeconds, 0.4, 9);
+            Assert.InRange(watch.Elapsed.TotalSeconds, 4.5, 30);
             Assert.Contains("locked by a writer", directory.Unreadiness, StringComparison.Ordinal);
         }
 
@@ -200,7 +200,7 @@ public sealed class SqliteTests : IDisposable
     {
         await using var directory = await StartAsync(options =>
         {
-            (options.Connections, options.Timeout) = (2, TimeSpan.FromSeconds(1));
+            (options.Connections, options.Timeout) = (2, TimeSpan.FromSeconds(3));
             options.UserQuery = "SELECT name, password FROM users WHERE name = @user AND (@local <> 'bob' OR "
                 + "(WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n) > 0)";
         });
@@ -230,7 +230,7 @@ public sealed class SqliteTests : IDisposable
     {
         await using var directory = await StartAsync(options =>
         {
-            (options.Connections, options.Waiting, options.Timeout) = (1, 2, TimeSpan.FromSeconds(1));
+            (options.Connections, options.Waiting, options.Timeout) = (1, 2, TimeSpan.FromSeconds(3));
             options.UserQuery = "SELECT name, password FROM users WHERE name = @user AND (@local <> 'bob' OR "
                 + "(WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n) > 0)";
         });

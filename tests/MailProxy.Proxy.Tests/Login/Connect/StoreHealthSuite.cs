@@ -46,11 +46,14 @@ public abstract class StoreHealthSuite(RigTransport on)
     public async Task An_address_that_does_not_answer_uses_only_its_part_of_the_time()
     {
         await using var rig = new ProxyRig(on);
+        rig.Limits.StoreConnect = rig.Limits.StoreGreeting = TimeSpan.FromSeconds(100);
         var (first, second) = await TwoAsync(rig, 143);
         var client = await LogInAsync(rig);
         await first.AcceptOneAsync();
         var accepted = second.AcceptImapLoginAsync();
-        await rig.AdvanceUntilAsync(accepted, rig.Limits.StoreConnect + TimeSpan.FromSeconds(2));
+        await Eventually.TrueAsync(() => rig.Node.Sessions.Page(null, null, 10).Sessions is [{ Phase: "StoreLogin" }], "the wait for the greeting");
+        rig.Time.Advance(rig.Limits.StoreConnect / 2);
+        await rig.AdvanceUntilAsync(accepted, TimeSpan.FromSeconds(30));
         await client.ExpectAsync("a OK *");
     }
 
