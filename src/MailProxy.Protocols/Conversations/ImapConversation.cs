@@ -4,7 +4,7 @@ namespace MailProxy.Protocols.Conversations;
 /// Follows IMAP (RFC 9051) after login. A command counts as sent at the end of its first line, and as answered at the end of its tagged response. The octets of
 /// literals, which both sides may send, are counted and not read. A line may end in a bare LF.
 /// <code>
-/// client  tag SP verb ... [literal ...] LF       after IDLE one line that is no command (RFC 2177)
+/// client  tag SP verb ... [literal ...] LF / "DONE" LF (ends IDLE, RFC 2177)
 /// store   "*" SP data ... [literal ...] LF / tag SP text LF / "+" text LF
 /// </code>
 /// Tagged responses, continuations, and untagged OK, NO, BAD and BYE contain free text. In free text, a final <c>{5}</c> does not announce a literal. After

@@ -21,8 +21,8 @@ public sealed record RouteDecision(RouteOutcome Outcome, string? StoreId, StoreN
     public bool IsPlaceMoving { get; init; }
 
     /// <summary>
-    /// The session counters of the server to which the user is pinned. The value is null, except while that server is out of use and another one serves the
-    /// user. During that time, the user's sessions are counted for both servers.
+    /// Normally null. If a user is pinned to a server that is out of use, another server serves the user. This property then has the session counters of the
+    /// pinned server, because the user's sessions count for both servers.
     /// </summary>
     internal PlaceUses? PinnedUses { get; init; }
 

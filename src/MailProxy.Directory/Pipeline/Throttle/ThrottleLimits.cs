@@ -43,8 +43,8 @@ internal sealed class ThrottleLimits(ThrottleOptions options)
     public int AddressFree { get; } = options.Free * UsersOfAnAddress;
 
     /// <summary>
-    /// The allowed number of wrong passwords for one user, from all addresses where the user has not logged in. Above this number, attempts from new addresses
-    /// are checked one at a time.
+    /// The number of wrong passwords that one user may get from new IP addresses, in total. An IP address is new if the user has not logged in from it. Above
+    /// this number, attempts from new IP addresses are checked one at a time.
     /// </summary>
     public int UserFree { get; } = options.Free * AddressesOfAUser;
 

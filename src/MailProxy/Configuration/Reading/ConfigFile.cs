@@ -127,7 +127,7 @@ internal sealed class ConfigFile
 
     private void ReadArray(ref Utf8JsonReader json, string path)
     {
-        // .NET's configuration treats an empty string as an empty list, or as a list entry without settings.
+        // In .NET's configuration, an empty string marks a list that exists, even if it has no entries.
         _values[path] = "";
         var index = 0;
         while (json.Read() && json.TokenType != JsonTokenType.EndArray)
