@@ -68,6 +68,9 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
             _ => rig.Limits.StoreLogin / 8,
         };
 
+        // In these cases, the good store must answer within the same eight slices. They must last longer than a stall of the machine.
+        var beat = isSeveral && isLmtp && (step == StoreStep.AfterDot || (step == StoreStep.Data && !isChunked)) ? 400 : 25;
+
         // Advance the clock only while the broken store hangs and the good store is idle, so that no other timeout expires.
         async Task<string> HearAsync(Task<string> reply)
         {
@@ -78,8 +81,7 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
 
             while (isStalling && !reply.IsCompleted)
             {
-                // The good store has the same time limit. Eight slices of it must last longer than a stall of the machine.
-                await Beat.WaitAsync(isSeveral && isLmtp && step is StoreStep.Data or StoreStep.AfterDot ? 400 : 25);
+                await Beat.WaitAsync(beat);
                 var isGoodBusy = isSeveral && step == StoreStep.AfterDot && good.CopiesOf(Bob, First) == 0;
                 rig.Time.Advance(reply.IsCompleted || isGoodBusy ? TimeSpan.Zero : slice);
             }
