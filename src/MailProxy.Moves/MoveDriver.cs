@@ -278,8 +278,8 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
     private Task CopyAsync(bool isLast, CancellationToken cancellationToken) =>
         stores.CopyAsync(handle.Move, isLast, copied => progress(new MoveProgress(handle.Move.Step, Elapsed, "copied", copied)), cancellationToken);
 
-    // One transaction writes the move's record and the user's pin (per-user route). At the last step the pin names the new store, so the user's logins need not
-    // wait any longer.
+    // One Consul transaction writes the move's record and the user's pin (MoveMachine.PinOf). This is how the proxies learn of each step. The last step's pin
+    // names the new store, which releases the user's waiting logins.
     private async Task WriteAsync(MoveRecord next, CancellationToken cancellationToken)
     {
         await handle.WriteAsync(next, cancellationToken);

@@ -19,6 +19,17 @@ internal static class MoveMachine
     };
 
     /// <summary>
+    /// The user's pin during the move's current step. The pin is the Consul key that routes this one user, and every proxy watches it. While the pin is
+    /// held, the proxies end the user's sessions and make new logins wait. When the pin names the new store, the waiting logins continue there.
+    /// </summary>
+    public static Pin PinOf(MoveRecord move) => move.Step switch
+    {
+        MoveStep.Copying => new Pin(move.From, PinState.Active, move.To, move.Id) { Server = move.FromServer },
+        MoveStep.Finishing => new Pin(move.To) { Server = move.Server },
+        _ => new Pin(move.From, PinState.Held, move.To, move.Id),
+    };
+
+    /// <summary>
     /// The actions with which a later command resumes a move at this step. At <see cref="MoveStep.Fencing"/>, the rest of the mail is copied again, because the
     /// old store may have taken new mail after the last copy.
     /// </summary>

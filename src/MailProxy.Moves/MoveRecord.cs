@@ -37,16 +37,6 @@ internal sealed record MoveRecord(string Id, string User, string From, string To
 
     /// <summary>The server that the user's pin (per-user route) named before the move, or null if the pin named no server.</summary>
     public string? FromServer { get; init; }
-
-    /// <summary>The value of the user's pin (per-user route) during the current step.</summary>
-    public Pin Pin => Step switch
-    {
-        MoveStep.Finishing => new Pin(To) { Server = Server },
-
-        // During the copy, the user's old server still serves the user.
-        MoveStep.Copying => new Pin(From, PinState.Active, To, Id) { Server = FromServer },
-        _ => new Pin(From, PinState.Held, To, Id),
-    };
 }
 
 /// <summary>A move, and whether a command is working on it.</summary>

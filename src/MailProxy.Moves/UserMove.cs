@@ -1,14 +1,19 @@
 using MailProxy.Directory;
+using MailProxy.Moves.Stores;
 
 namespace MailProxy.Moves;
 
-/// <summary>Runs <c>mailproxy user move</c>, which begins, resumes, undoes or shows the move of one user.</summary>
-internal sealed class UserMove(MoveContext context, MoveReport report)
+/// <summary>
+/// Begins, resumes or undoes the move of one user. <see cref="RunAsync"/> is the command <c>mailproxy user move</c>. Bulk moves call
+/// <see cref="BeginAsync"/> and <see cref="ResumeAsync"/> for each of their users.
+/// </summary>
+/// <param name="copierOutput">Receives the output of the operator's <c>--via</c> command.</param>
+internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
 {
     /// <returns>The exit code.</returns>
     /// <exception cref="MoveException">The request cannot be carried out, and the message tells the operator what to do.</exception>
     /// <exception cref="OperationCanceledException">The operator interrupted the command.</exception>
-    public async Task<int> RunAsync(MoveRequest request, CancellationToken stop)
+    public async Task<int> RunAsync(MoveRequest request, MoveReport report, CancellationToken stop)
     {
         await context.StartAsync(stop);
         var user = await context.FindUserAsync(request.User, stop);
@@ -19,10 +24,62 @@ internal sealed class UserMove(MoveContext context, MoveReport report)
                 report.Status(unfinished, user.Name);
                 return 0;
             case MoveRequestKind.Begin:
-                return await BeginAsync(request, user, unfinished, stop);
+                return await BeginCommandAsync(request, user, unfinished, report, stop);
             default:
-                return await ResumeAsync(request, unfinished ?? throw new MoveException($"{user.Name} is not being moved."), stop);
+                return await ResumeCommandAsync(request, unfinished ?? throw new MoveException($"{user.Name} is not being moved."), report, stop);
         }
+    }
+
+    /// <summary>Records a new move in Consul, and carries it out.</summary>
+    /// <param name="user">The user's canonical name.</param>
+    /// <param name="isPinned">True if the user already has a pin (per-user route).</param>
+    /// <param name="isPlanned">True if the user's pin (per-user route) was written by a bulk move.</param>
+    /// <param name="stop">Cancel this to stop the move immediately. A stopped move can be resumed later.</param>
+    /// <exception cref="MoveException">The move cannot begin, or cannot continue.</exception>
+    public async Task<MoveResult> BeginAsync(
+        string user, string from, string to, bool isPinned, bool isPlanned, MoveSettings settings, Action<MoveProgress> progress, CancellationToken stop)
+    {
+        var move = new MoveRecord(Guid.NewGuid().ToString("N"), user, from, to, MoveStep.Copying, context.Time.GetUtcNow(), Terminal.Operator)
+        {
+            Via = settings.Via,
+            Pinned = isPinned,
+            Planned = isPlanned,
+            Purge = settings.Purge,
+            Server = settings.Server,
+        };
+        var stores = MoverFor(settings.Via, settings.Server);
+        await stores.CheckAsync(move, stop);
+        await using var handle = await context.Moves.BeginAsync(move, stop);
+        return await DriveAsync(handle, stores, settings, progress, stop);
+    }
+
+    /// <summary>Takes over a move that an earlier command did not finish.</summary>
+    /// <param name="isAbort">True to undo the move, false to continue it.</param>
+    /// <param name="stop">Cancel this to stop the move immediately. A stopped move can be resumed later.</param>
+    /// <exception cref="MoveException">Another command is working on the move, or the move cannot continue.</exception>
+    public async Task<MoveResult> ResumeAsync(MoveRecord unfinished, bool isAbort, MoveSettings settings, Action<MoveProgress> progress, CancellationToken stop)
+    {
+        // The move's record in Consul names the --via command, but anybody who can write to Consul could change the record. So the recorded command is never
+        // run, and the operator must give --via again.
+        if (unfinished.Via is not null && settings.Via is null && !isAbort && !unfinished.Undo)
+        {
+            throw new MoveException($"A command copies the mail of this move. Give it again with --via. {MoveReport.HowToContinue(unfinished)}");
+        }
+
+        var stores = MoverFor(unfinished.Via is null ? null : settings.Via ?? "", unfinished.Server);
+        await using var handle = await context.Moves.TakeOverAsync(unfinished.Id, Terminal.Operator, stop);
+        if (isAbort && !handle.Move.Undo)
+        {
+            if (!MoveMachine.MayUndo(handle.Move.Step))
+            {
+                throw new MoveException(
+                    $"{handle.Move.To} serves {handle.Move.User} already, so the move cannot be undone. Finish it with --resume, then move the user back to {handle.Move.From}.");
+            }
+
+            await handle.WriteAsync(handle.Move with { Undo = true }, stop);
+        }
+
+        return await DriveAsync(handle, stores, settings, progress, stop);
     }
 
     /// <summary>
@@ -35,7 +92,7 @@ internal sealed class UserMove(MoveContext context, MoveReport report)
             + MoveReport.HowToContinue(move)
         : null;
 
-    private async Task<int> BeginAsync(MoveRequest request, DirectoryUser user, MoveListing? unfinished, CancellationToken stop)
+    private async Task<int> BeginCommandAsync(MoveRequest request, DirectoryUser user, MoveListing? unfinished, MoveReport report, CancellationToken stop)
     {
         if (unfinished is not null)
         {
@@ -57,13 +114,13 @@ internal sealed class UserMove(MoveContext context, MoveReport report)
         var from = route.StoreId ?? throw new MoveException($"{user.Name} has no store to move from: {route.Detail}.");
         var to = context.RequireTarget(request.To!).Id;
         context.RequireStore(from);
-        var result = await Runner(request).BeginAsync(user.Name, from, to, isPinned: pin is not null, isPlanned: false, ProgressOf(request), stop);
+        var result = await BeginAsync(user.Name, from, to, isPinned: pin is not null, isPlanned: false, request.Settings, ProgressOf(request, report), stop);
         report.End(user.Name, from, request.Settings.Server is { } chosen ? $"{chosen} of {to}" : to, result);
         return result.Outcome == MoveOutcome.Moved ? 0 : 1;
     }
 
     // A move to another server of the same store copies no mail. The only step that is reported is the wait for the proxies' confirmations.
-    private Action<MoveProgress> ProgressOf(MoveRequest request) => request.Settings.Server is null
+    private static Action<MoveProgress> ProgressOf(MoveRequest request, MoveReport report) => request.Settings.Server is null
         ? report.Report
         : progress =>
         {
@@ -87,7 +144,7 @@ internal sealed class UserMove(MoveContext context, MoveReport report)
             ? throw new MoveException($"The user is on {found.Server} already.") : found.Server;
     }
 
-    private async Task<int> ResumeAsync(MoveRequest request, MoveListing unfinished, CancellationToken stop)
+    private async Task<int> ResumeCommandAsync(MoveRequest request, MoveListing unfinished, MoveReport report, CancellationToken stop)
     {
         var move = unfinished.Move;
         if (move.Via is null && request.Settings.Via is not null)
@@ -102,12 +159,16 @@ internal sealed class UserMove(MoveContext context, MoveReport report)
         }
 
         var isAbort = request.Kind == MoveRequestKind.Abort;
-        var result = await Runner(request).ResumeAsync(move, isAbort, report.Report, stop);
+        var result = await ResumeAsync(move, isAbort, request.Settings, report.Report, stop);
         report.End(move.User, move.From, move.To, result);
         return (result.Outcome == MoveOutcome.Moved) != isAbort ? 0 : 1;
     }
 
-    private MoveRunner Runner(MoveRequest request) => new(context, request.Settings, report.CopierOutput);
+    private Task<MoveResult> DriveAsync(IMoveHandle handle, IStoreMover stores, MoveSettings settings, Action<MoveProgress> progress, CancellationToken stop) =>
+        new MoveDriver(handle, stores, new MoveTimes { Hold = settings.Hold }, context.Time, progress).RunAsync(stop);
+
+    private IStoreMover MoverFor(string? via, string? server) =>
+        server is not null ? new NoMover() : via is null ? new StoreApiMover(context.Clients, context.NodeOf) : new CommandMover(via, copierOutput);
 
     // The user's pin (per-user route) normally contains the id of the move. If somebody has changed the pin, the move is looked up in the list of all moves.
     private async Task<MoveListing?> FindMoveAsync(string user, CancellationToken stop)
@@ -117,17 +178,4 @@ internal sealed class UserMove(MoveContext context, MoveReport report)
             ? found
             : (await context.Moves.ListAsync(stop)).FirstOrDefault(listing => listing.Move.User == user);
     }
-}
-
-/// <summary>The options of <c>mailproxy user move</c>.</summary>
-/// <param name="User">The user's name or address, as the operator typed it.</param>
-/// <param name="To">The new store, or null if the command does not begin a move.</param>
-internal sealed record MoveRequest(string User, string? To, MoveRequestKind Kind, MoveSettings Settings);
-
-internal enum MoveRequestKind
-{
-    Begin,
-    Resume,
-    Abort,
-    Status,
 }

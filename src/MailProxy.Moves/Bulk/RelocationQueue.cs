@@ -7,7 +7,7 @@ namespace MailProxy.Moves.Bulk;
 internal sealed class RelocationQueue(
     MoveContext context, BulkMoveRequest request, BulkMoveReport report, Func<string, CancellationToken, Task<int>> maxPulls) : IDisposable
 {
-    private readonly MoveRunner _runner = new(context, request.Settings, report.CopierOutput);
+    private readonly UserMove _move = new(context, report.CopierOutput);
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _targets = new(StringComparer.Ordinal);
     private readonly ConcurrentBag<Relocation> _done = [];
     private readonly ConcurrentDictionary<string, (Relocation Move, string Reason)> _failed = new(StringComparer.Ordinal);
@@ -117,14 +117,14 @@ internal sealed class RelocationQueue(
         var pin = await context.Moves.PinAsync(user.User, stop);
         if ((pin?.Move ?? user.UnfinishedMove) is { } id && await context.Moves.FindAsync(id, stop) is { } unfinished)
         {
-            return await _runner.ResumeAsync(unfinished.Move, isAbort: false, _ => { }, stop);
+            return await _move.ResumeAsync(unfinished.Move, isAbort: false, request.Settings, _ => { }, stop);
         }
 
         // An earlier command may have moved the user already.
         return pin is { State: PinState.Active } && pin.Store == user.To
             ? new MoveResult(MoveOutcome.Moved, "", TimeSpan.Zero)
-            : await _runner.BeginAsync(
+            : await _move.BeginAsync(
                 user.User, user.From, user.To, isPinned: pin is not null, isPlanned: pin is { State: PinState.Active, Moving: not null, Move: null },
-                _ => { }, stop);
+                request.Settings, _ => { }, stop);
     }
 }

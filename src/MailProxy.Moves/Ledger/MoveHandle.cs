@@ -56,7 +56,7 @@ internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulL
                 + $"Undo the move with 'mailproxy user move {Move.User} --abort', then begin again.");
         }
 
-        operations.Add(new() { Verb = "cas", Key = _keys.Pin(Move.User), Value = PinParser.Write(next.Pin), Index = pin.Index });
+        operations.Add(new() { Verb = "cas", Key = _keys.Pin(Move.User), Value = PinParser.Write(MoveMachine.PinOf(next)), Index = pin.Index });
         await ApplyAsync(operations, cancellationToken);
     }
 

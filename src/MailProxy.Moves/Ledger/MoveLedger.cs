@@ -130,7 +130,7 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
         var answer = await consul.Client.Txn.ApplyAsync(
             [
                 new TxnKvOperation { Verb = "lock", Key = _keys.Move(move.Id), Value = MoveText.Write(move), Session = lease.Id },
-                new TxnKvOperation { Verb = "cas", Key = _keys.Pin(move.User), Value = PinParser.Write(move.Pin), Index = index },
+                new TxnKvOperation { Verb = "cas", Key = _keys.Pin(move.User), Value = PinParser.Write(MoveMachine.PinOf(move)), Index = index },
             ],
             cancellationToken);
         if (answer.Errors is { Count: > 0 } errors)

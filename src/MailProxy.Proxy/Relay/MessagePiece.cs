@@ -11,10 +11,24 @@ internal sealed class MessagePiece : IBufferWriter<byte>, IDisposable
     /// <summary>The number of free bytes in front of the content, for a command such as <c>BDAT 123456789 LAST</c> and its CRLF.</summary>
     public const int Headroom = 32;
 
-    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(MessageFanOut.PieceLength + MessageFanOut.ReadLength + Headroom);
+    /// <summary>
+    /// A piece is sent to the stores when it has this many bytes. Half of all messages are shorter than 20 KiB, and so are sent in one piece. A transaction
+    /// needs less than 128 KiB of memory, including the dot-stuffed copy for DATA and the bytes that were read ahead.
+    /// </summary>
+    public const int FullLength = 24 * 1024;
+
+    /// <summary>
+    /// One read from the client takes at most this many bytes. The value is chosen so that one read and a nearly full piece fit into 32 KiB. The array pool has
+    /// buffers of exactly that size.
+    /// </summary>
+    public const int ReadLength = (8 * 1024) - Headroom;
+
+    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(FullLength + ReadLength + Headroom);
     private int _end = Headroom;
 
     public int Length => _end - Headroom;
+
+    public bool IsFull => Length >= FullLength;
 
     public ReadOnlySpan<byte> Content => _buffer.AsSpan(Headroom, Length);
 

@@ -15,7 +15,7 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
     private byte[]? _ahead;
 
     // The last message that was answered. The client may not have read the answer yet.
-    private MessageReceiver? _lastMessage;
+    private RelayMessage? _lastMessage;
     private bool _closedBeforeAnswer;
 
     /// <exception cref="OperationCanceledException">The node is shutting down, or the client sent nothing for <see cref="LimitOptions.RelayIdle"/>.</exception>
@@ -64,7 +64,7 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
     }
 
     /// <summary>Sends the answer to a message. Returns false if the client has left.</summary>
-    public async ValueTask<bool> AnswerMessageAsync(string reply, MessageReceiver message)
+    public async ValueTask<bool> AnswerMessageAsync(string reply, RelayMessage message)
     {
         (_lastMessage, _closedBeforeAnswer) = (message, session.Connection.ConnectionClosed.IsCancellationRequested);
         if (await AnswerAsync(reply, isAtOnce: true))

@@ -15,7 +15,7 @@ internal sealed class RelayDialogue(
     private string _helo = helo;
     private RelayTransaction? _transaction;
     private MilterChain? _milters;
-    private MessageReceiver? _receiver;
+    private RelayMessage? _message;
     private bool _isChunked;
     private int _commands;
     private int _refused;
@@ -51,7 +51,7 @@ internal sealed class RelayDialogue(
                 return;
             }
 
-            if (reply is null || !await (_endsTransaction ? _client.AnswerMessageAsync(reply, _receiver!) : _client.AnswerAsync(reply, isAtOnce: false)))
+            if (reply is null || !await (_endsTransaction ? _client.AnswerMessageAsync(reply, _message!) : _client.AnswerAsync(reply, isAtOnce: false)))
             {
                 session.EndedBy = session.EndedBy.Length > 0 ? session.EndedBy : "client closed";
                 return;
@@ -229,6 +229,7 @@ internal sealed class RelayDialogue(
             return Count(refusal!.Line);
         }
 
+        // This also reads the RCPT commands that follow directly, and passes all recipients to RelayTransaction.AddAsync.
         var replies = await (_recipients ??= new(_client, _parser, _rules)).AddAsync(_transaction, first, _milters);
         return replies.Count == 1 ? CountRefused(replies[0]) : string.Concat(replies.Select(reply => _isOver ? "" : CountRefused(reply)));
     }
@@ -264,7 +265,7 @@ internal sealed class RelayDialogue(
 
         // From here on, the message is received completely even if the node is shutting down. The transaction ends after the client has got its answer.
         _endsTransaction = true;
-        var receiver = await StartMessageAsync();
+        var message = await StartMessageAsync();
         if (!await _client.AnswerAsync("354 Send the message, end it with a dot on a line of its own.\r\n", isAtOnce: true))
         {
             return null;
@@ -272,12 +273,12 @@ internal sealed class RelayDialogue(
 
         try
         {
-            return await receiver.ReceiveDottedAsync(wire) ? await receiver.AnswerAsync() : null;
+            return await message.ReceiveDottedAsync(wire) ? await message.AnswerAsync() : null;
         }
         catch (OperationCanceledException)
         {
             var goodbye = End(ProxyFailure.ClientTimeout);
-            return receiver.HasMissedEnd ? MessageReceiver.MissedEnd : goodbye;
+            return message.HasMissedEnd ? RelayMessage.MissedEnd : goodbye;
         }
     }
 
@@ -311,20 +312,20 @@ internal sealed class RelayDialogue(
         {
             if (NotReady() is { } refusal)
             {
-                return await MessageReceiver.SkipAsync(wire, chunk.Size, services) ? refusal : null;
+                return await ContentReader.SkipChunkAsync(wire, chunk.Size, services) ? refusal : null;
             }
 
             if (_transaction!.BeginMessage() is { } moved)
             {
                 await ResetAsync();
-                return await MessageReceiver.SkipAsync(wire, chunk.Size, services) ? moved.Line : null;
+                return await ContentReader.SkipChunkAsync(wire, chunk.Size, services) ? moved.Line : null;
             }
 
             _isChunked = true;
             await StartMessageAsync();
         }
 
-        if (!await _receiver!.ReceiveChunkAsync(wire, chunk.Size))
+        if (!await _message!.ReceiveChunkAsync(wire, chunk.Size))
         {
             return null;
         }
@@ -335,7 +336,7 @@ internal sealed class RelayDialogue(
         }
 
         _endsTransaction = true;
-        return await _receiver.AnswerAsync();
+        return await _message.AnswerAsync();
     }
 
     private string? NotReady() => _transaction switch
@@ -348,17 +349,17 @@ internal sealed class RelayDialogue(
         _ => null,
     };
 
-    private async ValueTask<MessageReceiver> StartMessageAsync()
+    private async ValueTask<RelayMessage> StartMessageAsync()
     {
-        _receiver = new MessageReceiver(_transaction!, session, services, _policy, _milters);
-        await _receiver.BeginAsync();
-        return _receiver;
+        _message = new RelayMessage(_transaction!, session, services, _policy, _milters);
+        await _message.BeginAsync();
+        return _message;
     }
 
     private async ValueTask ResetAsync()
     {
-        _receiver?.Dispose();
-        _receiver = null;
+        _message?.Dispose();
+        _message = null;
         _isChunked = false;
         _endsTransaction = false;
         if (_milters is { } milters)

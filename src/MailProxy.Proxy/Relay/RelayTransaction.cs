@@ -7,12 +7,9 @@ namespace MailProxy.Proxy.Relay;
 internal sealed class RelayTransaction(
     RelayEnvelope envelope, SessionContext session, SessionServices services, RelayPolicy policy, SessionDeadline deadline, string helo) : IAsyncDisposable
 {
-    private RecipientRouter _router = new(envelope, session, services, policy);
-    private TransactionStores _stores = new(envelope, session, services, deadline);
-    private readonly List<PlaceUse> _uses = [];
-    private bool _isUnderWay;
-
-    private static RelayReply SendSeparately { get; } = new(452, "4.5.3 Please send to this recipient in a transaction of its own.");
+    private readonly Dictionary<(string Store, string Mailbox), Delivery> _deliveries = [];
+    private readonly UsersInDelivery _inDelivery = new(services);
+    private OpenTransactions _stores = new(envelope, session, services, deadline);
 
     public RelayEnvelope Envelope => envelope;
 
@@ -24,29 +21,39 @@ internal sealed class RelayTransaction(
     /// <summary>The transactions with stores and smarthosts. Transactions without a recipient are left out.</summary>
     public IReadOnlyList<StoreTransaction> Stores => _stores.WithRecipients;
 
-    private IEnumerable<(DirectoryUser User, RouteDecision Route)> Users => Recipients.SelectMany(static recipient => recipient.Users);
+    /// <summary>Answers one or more RCPT commands. Returns the replies, in the order of the recipients.</summary>
+    public ValueTask<IReadOnlyList<RelayReply>> AddAsync(IReadOnlyList<Recipient> recipients) => AddAsync(recipients, isFromClient: true);
 
-    /// <summary>
-    /// Finds the stores of several recipients, and asks the stores about them at the same time. Returns the replies, in the order of the recipients.
-    /// </summary>
-    public ValueTask<IReadOnlyList<RelayReply>> AddAsync(IReadOnlyList<Recipient> recipients) =>
-        AddAsync(recipients, services.Settings.Limits.Recipients - Recipients.Count, isFromClient: true);
-
-    private async ValueTask<IReadOnlyList<RelayReply>> AddAsync(IReadOnlyList<Recipient> recipients, int room, bool isFromClient)
+    /// <param name="isFromClient">False if a milter has supplied the recipients. The limits for clients then do not apply.</param>
+    private async ValueTask<IReadOnlyList<RelayReply>> AddAsync(IReadOnlyList<Recipient> recipients, bool isFromClient)
     {
-        await _router.LookUpAsync(recipients, deadline.Token);
+        // 1. Ask the directory which users each address leads to.
+        foreach (var recipient in recipients)
+        {
+            if (!envelope.IsInternational && !Ascii.IsValid(recipient.Address))
+            {
+                recipient.Refuse(new(553, "5.6.7 This address needs SMTPUTF8."));
+            }
+        }
+
+        await RecipientLookup.LookUpAsync(recipients, services, deadline.Token);
         await session.Connection.ReturnHomeAsync();
-        Route(recipients, room, isFromClient);
-        await _stores.AskAsync(recipients, (recipient, report) => RelayLog.Fail(services, session, recipient.Address, report));
+
+        // 2. Find each user's store. Each mailbox gets one Delivery.
+        RouteAll(recipients, isFromClient);
+
+        // 3. Send RCPT to the stores.
+        await AskStoresAsync(recipients);
         foreach (var recipient in recipients)
         {
             await FollowReferralsAsync(recipient);
         }
 
+        // 4. Accept a recipient only if all its stores have accepted it. Otherwise undo the RCPT at those that have.
         var replies = new RelayReply[recipients.Count];
         for (var i = 0; i < replies.Length; i++)
         {
-            replies[i] = Settle(recipients[i]);
+            replies[i] = AcceptOrRefuse(recipients[i]);
         }
 
         await _stores.TakeBackAsync(ForgetUnused(recipients));
@@ -58,82 +65,40 @@ internal sealed class RelayTransaction(
     /// recipient has moved since RCPT, or is being moved, the message is refused for all recipients. The sender will repeat it.
     /// </summary>
     /// <returns>The reply if the message is refused, otherwise null.</returns>
-    public RelayReply? BeginMessage()
-    {
-        _isUnderWay = true;
-        foreach (var (user, route) in Users)
-        {
-            services.Activity.Begin(user.Name);
-            _uses.Add(route.BeginUse());
-        }
+    public RelayReply? BeginMessage() =>
+        _inDelivery.Begin(Recipients) is { } moved
+            ? Fail(moved.User.Name, ProxyFailure.UserHeld, $"held, or moved from {moved.Route.Store?.Key}, since RCPT") : null;
 
-        foreach (var (user, route) in Users)
-        {
-            if (services.Routing.HasMoved(user.Name, services.Routing.HomeOf(user, MailProtocol.Lmtp), route))
-            {
-                return Fail(user.Name, ProxyFailure.UserHeld, $"held, or moved from {route.Store?.Key}, since RCPT");
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>
-    /// Starts the transactions with the stores again. This is needed if a milter has changed the sender or recipients. It is also needed if the milters took so
-    /// long that a store may time out. The old transactions are dropped before any store has got a part of the message.
-    /// </summary>
-    /// <param name="isNeeded">Called when a store permanently refuses a recipient. Returns true if the message must then be refused for all recipients.</param>
+    /// <summary>Drops all transactions with stores, and begins new ones with a changed envelope. This is needed only with milters.</summary>
     /// <param name="clock">The deadline for the whole message. It also applies while the node is shutting down.</param>
-    /// <returns>The reply if the message is refused, otherwise null.</returns>
-    public async ValueTask<RelayReply?> BeginAgainAsync(
-        RelayEnvelope changed, IReadOnlyList<string> addresses, Func<string, RelayReply, bool> isNeeded, SessionDeadline clock)
+    /// <returns>The replies, in the order of the recipients.</returns>
+    public async ValueTask<IReadOnlyList<RelayReply>> BeginAgainAsync(RelayEnvelope changed, IReadOnlyList<Recipient> recipients, SessionDeadline clock)
     {
-        var before = new Dictionary<string, Recipient>(StringComparer.OrdinalIgnoreCase);
-        Recipients.ForEach(recipient => before[recipient.Address] = recipient);
         await DisposeAsync();
         Recipients.Clear();
+        _deliveries.Clear();
         (envelope, deadline) = (changed, clock);
-        _router = new RecipientRouter(envelope, session, services, policy);
-        _stores = new TransactionStores(envelope, session, services, deadline);
+        _stores = new OpenTransactions(envelope, session, services, deadline);
+        return await AddAsync(recipients, isFromClient: false);
+    }
 
-        var recipients = new List<Recipient>(addresses.Count);
-        foreach (var address in addresses)
+    /// <summary>Returns the delivery to a mailbox. If two recipients lead to the same mailbox, they share the delivery, and the user gets one copy.</summary>
+    public Delivery DeliveryTo(StoreNode node, string mailbox, Recipient recipient, bool isSmarthost)
+    {
+        if (!_deliveries.TryGetValue((node.Id, mailbox), out var delivery))
         {
-            var old = before.GetValueOrDefault(address);
-            recipients.Add(new Recipient(address) { Notify = old?.Notify, OriginalRecipient = old?.OriginalRecipient });
-        }
-
-        IReadOnlyList<RelayReply> replies;
-        try
-        {
-            // Recipients that a milter adds do not count against the client's limits. Refusing an added recipient would not help, because the milter would add
-            // it again when the sender retries.
-            replies = await AddAsync(recipients, room: int.MaxValue, isFromClient: false);
-        }
-        catch (OperationCanceledException) when (clock.Token.IsCancellationRequested)
-        {
-            return Fail(
-                addresses[0], ProxyFailure.StoreTimeout, "the time of Limits:RelayVerdict ended before the stores had accepted its recipients again");
-        }
-
-        for (var i = 0; i < replies.Count; i++)
-        {
-            if (!replies[i].IsPositive && (replies[i].IsTemporary || isNeeded(addresses[i], replies[i])))
+            _deliveries[(node.Id, mailbox)] = delivery = new Delivery(node, mailbox, recipient, isSmarthost)
             {
-                // The client always gets a temporary refusal. The store accepted this recipient a moment ago, so the problem may be gone when the sender
-                // retries.
-                return replies[i].IsTemporary ? replies[i] : RelayReply.Of(ProxyFailure.StoreTemporaryFailure);
-            }
+                Group = services.PartialDeliveries.GroupOf(envelope.Sender, mailbox),
+            };
         }
 
-        return BeginMessage();
+        return delivery;
     }
 
     /// <summary>Drops the unfinished transactions with stores, so that the stores keep nothing.</summary>
     public async ValueTask DisposeAsync()
     {
-        // A server that has not answered may still be delivering the message. The deliveries therefore stay counted for a while, so that their users are not
-        // moved to another server yet.
         var isAnswered = !Recipients.Exists(static recipient => recipient.Deliveries.Exists(static delivery => delivery.Outcome == DeliveryOutcome.Unknown));
         try
         {
@@ -141,33 +106,14 @@ internal sealed class RelayTransaction(
         }
         finally
         {
-            if (_isUnderWay)
-            {
-                _isUnderWay = false;
-                foreach (var use in _uses)
-                {
-                    if (isAnswered)
-                    {
-                        use.End();
-                    }
-                    else
-                    {
-                        use.EndLater(services.Time);
-                    }
-                }
-
-                _uses.Clear();
-                foreach (var (user, _) in Users)
-                {
-                    services.Activity.End(user.Name);
-                }
-            }
+            _inDelivery.End(isAnswered);
         }
     }
 
-    private void Route(IReadOnlyList<Recipient> recipients, int room, bool isFromClient)
+    private void RouteAll(IReadOnlyList<Recipient> recipients, bool isFromClient)
     {
-        var (most, accepted) = (isFromClient && policy.IsOneRecipient ? 1 : int.MaxValue, Recipients.Count);
+        var room = isFromClient ? services.Settings.Limits.Recipients - Recipients.Count : int.MaxValue;
+        var first = Recipients.Count > 0 ? Recipients[0] : null;
         foreach (var recipient in recipients)
         {
             if (recipient.State == RecipientState.Refused)
@@ -175,53 +121,115 @@ internal sealed class RelayTransaction(
                 continue;
             }
 
-            var refusal = room > 0 ? _router.Route(recipient) : new(452, "4.5.3 Too many recipients.");
-            refusal ??= isFromClient && policy.IsOneStore ? RefuseOtherStores(recipient, recipients) : null;
-            refusal ??= accepted < most ? null : SendSeparately;
+            var refusal = room > 0 ? Route(recipient) : new(452, "4.5.3 Too many recipients.");
+            refusal ??= isFromClient ? SeparateTransactions.Refusal(policy, recipient, first ?? recipient) : null;
             if (refusal is not null)
             {
                 recipient.Refuse(refusal);
                 continue;
             }
 
-            (room, accepted) = (room - 1, accepted + 1);
+            first ??= recipient;
+            room--;
         }
 
         if (isFromClient && policy.MaySeparate && !services.PartialDeliveries.IsEmpty)
         {
-            AskForSeparateTransactions(recipients);
+            SeparateTransactions.AfterPartialDelivery(services.PartialDeliveries, envelope.Sender, Recipients, recipients);
         }
     }
 
-    // The first recipient decides which stores the transaction uses. A later recipient who needs any other store is refused. The first recipient is never
-    // refused here, even if it is an alias that leads to several stores. Such an alias can therefore still get mail.
-    private RelayReply? RefuseOtherStores(Recipient recipient, IReadOnlyList<Recipient> recipients)
+    // Adds a delivery for each mailbox that the address leads to. Returns the reply if the recipient is refused, otherwise null.
+    private RelayReply? Route(Recipient recipient) => recipient.Found! switch
     {
-        var first = Recipients.Count > 0 ? Recipients[0] : recipients.First(static other => other.State != RecipientState.Refused);
-        return recipient.Deliveries.TrueForAll(delivery => first.Deliveries.Exists(other => other.Node.Id == delivery.Node.Id))
-            ? null
-            : new(452, "4.5.3 This recipient is on another server: please send to it in a transaction of its own.");
+        { Outcome: LookupOutcome.Found, Users.Count: 0, Elsewhere.Count: 0 } => Fail(recipient.Address, ProxyFailure.NoSuchUser, "an alias without members"),
+        { Outcome: LookupOutcome.Found } found => RouteUsers(recipient, found.Users) ?? SmarthostRoute.AddMembers(this, recipient, session, services),
+        { Outcome: LookupOutcome.NoSuchUser } found => Fail(recipient.Address, ProxyFailure.NoSuchUser, found.Detail),
+        { Outcome: LookupOutcome.NotOurDomain } when policy.MayLeave && services.Smarthost is not null =>
+            SmarthostRoute.Add(this, recipient, recipient.Address, session, services),
+        { Outcome: LookupOutcome.NotOurDomain } found => Fail(recipient.Address, ProxyFailure.RelayDenied, found.Detail),
+        var found => Fail(recipient.Address, ProxyFailure.DirectoryUnavailable, found.Detail),
+    };
+
+    private RelayReply? RouteUsers(Recipient recipient, IReadOnlyList<DirectoryUser> users)
+    {
+        foreach (var user in users)
+        {
+            var route = services.Routing.Route(user, MailProtocol.Lmtp);
+            if (!route.IsDone)
+            {
+                return RelayLog.Fail(services, session, recipient.Address, route.Report!);
+            }
+
+            var node = route.Value.Store!;
+            recipient.Users.Add((user, route.Value));
+            recipient.Deliveries.Add(DeliveryTo(node, MailboxText.Of(user.Name), recipient, isSmarthost: false));
+        }
+
+        return null;
     }
 
-    // Some recipients may have refused an earlier message that the others accepted. This method asks the sender to use a separate transaction for each
-    // recipient who refused. The sender then learns each recipient's answer. With one answer for all recipients, the sender would repeat the message for days.
-    // In the end it would tell its user that nobody got the message.
-    private void AskForSeparateTransactions(IReadOnlyList<Recipient> recipients)
+    // An alias may need several stores. If one of them cannot be reached, the alias is refused before the others get RCPT.
+    private async ValueTask AskStoresAsync(IReadOnlyList<Recipient> recipients)
     {
-        var open = recipients.Where(static recipient => recipient.State == RecipientState.Named).ToList();
-        var separate = open.FindAll(NeedsSeparateTransaction);
-        var first = Recipients.Count == 0 && separate.Count == open.Count ? separate.FirstOrDefault() : null;
-        foreach (var recipient in Recipients.Count > 0 && NeedsSeparateTransaction(Recipients[0]) ? open : separate)
+        // A second round is needed if an idle connection turned out to be closed.
+        for (var isFirst = true; ; isFirst = false)
         {
-            if (recipient != first)
+            var failed = await _stores.OpenAsync(Unanswered(recipients), mayReuse: isFirst);
+            foreach (var recipient in failed is null ? [] : recipients)
             {
-                recipient.Refuse(SendSeparately);
+                if (recipient.State == RecipientState.Named
+                    && recipient.Deliveries.Find(delivery => failed!.ContainsKey(delivery.TransactionKey)) is { } lost)
+                {
+                    recipient.Refuse(RelayLog.Fail(services, session, recipient.Address, failed![lost.TransactionKey]));
+                }
+            }
+
+            var deliveries = Unanswered(recipients);
+            if (deliveries.Count == 0)
+            {
+                return;
+            }
+
+            await SendRecipientsAsync(deliveries);
+            if (!isFirst || !await _stores.ForgetStaleAsync(deliveries))
+            {
+                return;
             }
         }
     }
 
-    private bool NeedsSeparateTransaction(Recipient recipient) =>
-        recipient.Deliveries.Exists(delivery => services.PartialDeliveries.IsSeparate(envelope.Sender, delivery.Mailbox));
+    private static List<Delivery> Unanswered(IReadOnlyList<Recipient> recipients)
+    {
+        var deliveries = new List<Delivery>(recipients.Count);
+        foreach (var recipient in recipients)
+        {
+            foreach (var delivery in recipient.Deliveries)
+            {
+                if (recipient.State == RecipientState.Named && delivery.Reply is null && !deliveries.Contains(delivery))
+                {
+                    deliveries.Add(delivery);
+                }
+            }
+        }
+
+        return deliveries;
+    }
+
+    // All stores are asked at the same time. Each StoreTransaction puts the store's answer into Delivery.Reply.
+    private async ValueTask SendRecipientsAsync(List<Delivery> deliveries)
+    {
+        using var limit = deadline.Within(services.Settings.Limits.StoreLogin);
+        if (deliveries is [var only])
+        {
+            await _stores.For(only).AskAsync(deliveries, deadline.Token);
+            return;
+        }
+
+        var groups = deliveries.GroupBy(_stores.For).ToList();
+        await Task.WhenAll(groups.Select(group => group.Key.AskAsync([.. group], deadline.Token).AsTask()));
+        await session.Connection.ReturnHomeAsync();
+    }
 
     // A store may refuse a recipient who has moved, and name the new store (a referral). This method then asks the new store. If the new store cannot be asked,
     // the client gets a temporary refusal, so that the mail does not bounce.
@@ -239,11 +247,11 @@ internal sealed class RelayTransaction(
             var next = services.Routing.Follow(referral, from, delivery.Mailbox, MailProtocol.Lmtp);
             if (next.IsDone)
             {
-                var moved = _router.DeliveryTo(next.Value.Store!, delivery.Mailbox, recipient, isSmarthost: false);
-                if (moved.Reply is not null || await _stores.AskAsync(moved))
+                var moved = DeliveryTo(next.Value.Store!, delivery.Mailbox, recipient, isSmarthost: false);
+                if (moved.Reply is not null || await TryAskAsync(moved))
                 {
                     recipient.Deliveries[i] = moved;
-                    _router.Forget(delivery);
+                    Forget(delivery);
                     continue;
                 }
             }
@@ -254,7 +262,22 @@ internal sealed class RelayTransaction(
         }
     }
 
-    private RelayReply Settle(Recipient recipient)
+    // Returns false if the delivery's store cannot be reached.
+    private async ValueTask<bool> TryAskAsync(Delivery delivery)
+    {
+        for (var isFirst = true; await _stores.OpenAsync([delivery], mayReuse: isFirst) is null; isFirst = false)
+        {
+            await SendRecipientsAsync([delivery]);
+            if (!isFirst || !await _stores.ForgetStaleAsync([delivery]))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private RelayReply AcceptOrRefuse(Recipient recipient)
     {
         var reply = recipient.Reply;
         if (reply.IsPositive)
@@ -291,7 +314,7 @@ internal sealed class RelayTransaction(
         {
             foreach (var delivery in recipient.State == RecipientState.Refused ? recipient.Deliveries : [])
             {
-                if (!delivery.IsAccepted && _router.Forget(delivery) && delivery.Reply is { IsPositive: true })
+                if (!delivery.IsAccepted && Forget(delivery) && delivery.Reply is { IsPositive: true })
                 {
                     unused.Add(delivery);
                 }
@@ -300,6 +323,8 @@ internal sealed class RelayTransaction(
 
         return unused;
     }
+
+    private bool Forget(Delivery delivery) => _deliveries.Remove((delivery.Node.Id, delivery.Mailbox));
 
     private RelayReply Fail(string address, ProxyFailure failure, string detail) =>
         RelayLog.Fail(services, session, address, new FailureReport(failure, detail, null));

@@ -54,25 +54,29 @@ internal sealed class Repeats : IDisposable
         }
     }
 
-    /// <summary>Leaves out a store if all its recipients already have the message from an earlier attempt. Call this when the message is complete.</summary>
-    public void LeaveOut(MessageFanOut fanOut, bool isChanged)
+    /// <summary>Returns the stores at which every recipient has the message from an earlier attempt. Call this when the message is complete.</summary>
+    /// <param name="isChanged">True if the proxy or a milter has changed the message.</param>
+    public IReadOnlyList<StoreTransaction> StoresThatHaveIt(bool isChanged)
     {
         (_digest, _isChanged) = (_copy?.End(), isChanged);
         if (_digest is null || !MayBeRepeat)
         {
-            return;
+            return [];
         }
 
+        List<StoreTransaction> served = [];
         foreach (var store in _transaction.Stores)
         {
             if (store.Recipients.TrueForAll(delivery => delivery.Group.Length > 0 && Memory.Has(Sender, _digest, delivery.Mailbox)))
             {
-                fanOut.LeaveOut(store);
+                served.Add(store);
                 RelayLog.Spared(
                     _services.Logger, _session.Listener.Name, _transaction.Envelope.Attempt,
                     string.Join(", ", store.Recipients.Select(static delivery => delivery.Mailbox)), store.Name);
             }
         }
+
+        return served;
     }
 
     /// <summary>

@@ -81,7 +81,7 @@ internal static class UserMoveCommand
         try
         {
             await using var context = MoveContextFactory.Create(file, overrides);
-            return await RunAsync(new UserMove(context, report), request, report, stop.Token);
+            return await RunAsync(new UserMove(context, report.CopierOutput), request, report, stop.Token);
         }
         catch (Exception exception) when (exception is InvalidConfigurationException or CertificateFileException or ConsulException or MoveException)
         {
@@ -102,7 +102,7 @@ internal static class UserMoveCommand
         string problem;
         try
         {
-            return await move.RunAsync(request, stop);
+            return await move.RunAsync(request, report, stop);
         }
         catch (MoveException exception)
         {

@@ -20,7 +20,7 @@ internal sealed class MemoryMoveHandle(MoveWorld world) : IMoveHandle
             world.Record = next;
             if (!next.Undo)
             {
-                world.Pin = next.Pin;
+                world.Pin = MoveMachine.PinOf(next);
             }
         });
         Move = next;

@@ -211,7 +211,7 @@ public sealed class MoveDriverTests
             "m1", "alice@example.org", "store-1", "store-2", MoveStep.Copying, default, "test")
             { Pinned = true }
         };
-        world.Pin = world.Record.Pin;
+        world.Pin = MoveMachine.PinOf(world.Record);
         return world;
     }
 

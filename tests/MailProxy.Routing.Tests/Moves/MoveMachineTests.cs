@@ -14,13 +14,13 @@ public sealed class MoveMachineTests
         Assert.True(order.IndexOf(MoveAction.AwaitProxies) < order.IndexOf(MoveAction.HoldSource));
         Assert.True(order.IndexOf(MoveAction.CopyRest) < order.IndexOf(MoveAction.FenceSource));
         Assert.True(order.IndexOf(MoveAction.FenceSource) < order.IndexOf(MoveAction.Activate));
-        Assert.All(Enum.GetValues<MoveStep>().Where(step => step < MoveStep.Finishing), step => Assert.Equal("store-1", Record(step).Pin.Store));
-        Assert.Equal(new Pin("store-2"), Record(MoveStep.Finishing).Pin);
+        Assert.All(Enum.GetValues<MoveStep>().Where(step => step < MoveStep.Finishing), step => Assert.Equal("store-1", MoveMachine.PinOf(Record(step)).Store));
+        Assert.Equal(new Pin("store-2"), MoveMachine.PinOf(Record(MoveStep.Finishing)));
     }
 
     [Fact]
     public void The_pin_is_held_at_exactly_the_steps_where_the_user_waits() =>
-        Assert.All(Enum.GetValues<MoveStep>(), step => Assert.Equal(MoveMachine.IsHeld(step), Record(step).Pin.State == PinState.Held));
+        Assert.All(Enum.GetValues<MoveStep>(), step => Assert.Equal(MoveMachine.IsHeld(step), MoveMachine.PinOf(Record(step)).State == PinState.Held));
 
     // While the mail is copied, the user's route (pin) must still name the old server. Otherwise new logins would go to the user's default server, while
     // sessions continue on the old one.
@@ -28,8 +28,8 @@ public sealed class MoveMachineTests
     public void A_user_who_is_pinned_to_a_server_stays_there_until_the_hold()
     {
         var move = Record(MoveStep.Copying) with { From = "shared", To = "shared", FromServer = "mail-3", Server = "mail-2" };
-        Assert.Equal("mail-3", move.Pin.Server);
-        Assert.Equal("mail-2", (move with { Step = MoveStep.Finishing }).Pin.Server);
+        Assert.Equal("mail-3", MoveMachine.PinOf(move).Server);
+        Assert.Equal("mail-2", MoveMachine.PinOf(move with { Step = MoveStep.Finishing }).Server);
     }
 
     [Fact]

@@ -27,8 +27,9 @@ internal sealed class ChaosOperator(string operatorFile, ChaosJournal journal)
         try
         {
             await using var context = MoveContextFactory.Create(operatorFile, []);
-            var move = new UserMove(context, new MoveReport(output, isJson: true));
-            await move.RunAsync(new MoveRequest(user.Name, to, kind, new MoveSettings(null, Purge: false, Hold, server)), stop.Token);
+            var report = new MoveReport(output, isJson: true);
+            var request = new MoveRequest(user.Name, to, kind, new MoveSettings(null, Purge: false, Hold, server));
+            await new UserMove(context, report.CopierOutput).RunAsync(request, report, stop.Token);
             return Judge(user, name, output.ToString());
         }
         catch (Exception refused) when (refused is MoveException or ConsulException)

@@ -1,0 +1,20 @@
+namespace MailProxy.Moves;
+
+/// <summary>The options of <c>mailproxy user move</c>.</summary>
+/// <param name="User">The user's name or address, as the operator typed it.</param>
+/// <param name="To">The new store, or null if the command does not begin a move.</param>
+internal sealed record MoveRequest(string User, string? To, MoveRequestKind Kind, MoveSettings Settings);
+
+internal enum MoveRequestKind
+{
+    Begin,
+    Resume,
+    Abort,
+    Status,
+}
+
+/// <param name="Via">The command that copies the mail, or null if the stores copy it themselves.</param>
+/// <param name="Purge">True if the old store deletes its copy of the mail at the end of the move.</param>
+/// <param name="Hold">The longest time that the move is allowed to make the user's logins wait. If the move needs longer, it is undone.</param>
+/// <param name="Server">The user's new server, if the user moves between two servers of one store. Null if the user moves to another store.</param>
+internal sealed record MoveSettings(string? Via, bool Purge, TimeSpan Hold, string? Server = null);

@@ -1,0 +1,52 @@
+namespace MailProxy.Proxy.Relay;
+
+/// <summary>Asks the directory which users a recipient's address leads to.</summary>
+internal static class RecipientLookup
+{
+    /// <summary>Looks up all recipients at the same time, and sets <see cref="Recipient.Found"/>. Recipients that are already refused are skipped.</summary>
+    public static async ValueTask LookUpAsync(IReadOnlyList<Recipient> recipients, SessionServices services, CancellationToken cancellationToken)
+    {
+        if (recipients is [var only])
+        {
+            only.Found = only.State == RecipientState.Named ? await LookUpAsync(only.Address, services, cancellationToken) : null;
+        }
+        else
+        {
+            await Task.WhenAll(
+                recipients.Where(static recipient => recipient.State == RecipientState.Named)
+                    .Select(async recipient => recipient.Found = await LookUpAsync(recipient.Address, services, cancellationToken)));
+        }
+    }
+
+    // Looks up a mail address in the directory. Quotes that only SMTP needs are removed first. Some LMTP clients send addresses without a domain. The directory
+    // then assumes its default domain, as it does at login.
+    private static async ValueTask<LookupResult> LookUpAsync(string address, SessionServices services, CancellationToken cancellationToken)
+    {
+        if (address.Contains('@', StringComparison.Ordinal))
+        {
+            return await services.Directory.LookUpAsync(MailboxText.Plain(address), cancellationToken);
+        }
+
+        if (!address.Equals("postmaster", StringComparison.OrdinalIgnoreCase))
+        {
+            return Local(await services.Directory.LookUpAsync(MailboxText.Plain(address), cancellationToken));
+        }
+
+        // Mail to "Postmaster" without a domain must reach a person (RFC 5321 4.5.1). The setting Relay:Postmaster names that person.
+        LookupResult? found = null;
+        foreach (var postmaster in services.Settings.Relay.PostmasterAddresses(services.Settings.HostName))
+        {
+            found = Local(await services.Directory.LookUpAsync(postmaster, cancellationToken));
+            if (found.Outcome != LookupOutcome.NoSuchUser)
+            {
+                break;
+            }
+        }
+
+        return found!;
+    }
+
+    // Turns "not our domain" into "no such user". This is for mail addresses without a domain, which cannot belong to a foreign domain.
+    private static LookupResult Local(LookupResult found) =>
+        found.Outcome == LookupOutcome.NotOurDomain ? found with { Outcome = LookupOutcome.NoSuchUser } : found;
+}

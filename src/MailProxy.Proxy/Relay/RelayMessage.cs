@@ -1,0 +1,360 @@
+namespace MailProxy.Proxy.Relay;
+
+/// <summary>
+/// One message on its way from the client to the stores. Each piece of the message goes to every store before the next piece is read, so nothing is written to
+/// disk. <see cref="RelayDialogue"/> calls three methods in this order: <see cref="BeginAsync"/>, one of the two Receive methods, and
+/// <see cref="AnswerAsync"/>.
+/// </summary>
+internal sealed class RelayMessage : IDisposable
+{
+    /// <summary>The reply after a timeout, for a client that probably believes it has ended its message (<see cref="HasMissedEnd"/>).</summary>
+    public const string MissedEnd = "421 4.4.2 The message has not ended: that takes a dot on a line of its own, with CR LF before and behind it.\r\n";
+
+    private readonly RelayTransaction _transaction;
+    private readonly SessionContext _session;
+    private readonly SessionServices _services;
+    private readonly RelayPolicy _policy;
+    private readonly MessagePiece _piece = new();
+    private readonly MessageChecks _checks;
+    private readonly PieceSender _sender;
+
+    // Prevents duplicate deliveries when the sender retries the message.
+    private readonly Repeats _repeats;
+
+    // Keeps the message for the milters. Null if there are no milters.
+    private readonly MilteredMessage? _miltered;
+
+    // Corrects the line ends and the header of a message from a user who has logged in. Null for mail from other servers, which is not corrected.
+    private readonly SubmittedMessage? _submitted;
+
+    // The time limit for the whole message. A client that sends a byte every few minutes would otherwise keep the stores busy.
+    private readonly SessionDeadline _clock;
+
+    // The stores that get the message. If there are milters, this list stays empty until they have accepted the message.
+    private StoreTransaction[] _stores = [];
+    private bool _hasGoAhead;
+    private bool _isEndSent;
+
+    /// <param name="transaction">The transaction of the message, which has at least one recipient.</param>
+    /// <param name="milters">The milters that check the message before any store gets it, or null if there are none.</param>
+    public RelayMessage(RelayTransaction transaction, SessionContext session, SessionServices services, RelayPolicy policy, MilterChain? milters)
+    {
+        (_transaction, _session, _services, _policy) = (transaction, session, services, policy);
+        _repeats = new Repeats(transaction, session, services, policy, mayChange: policy.IsAuthenticated || milters is not null);
+        _clock = new SessionDeadline(services.Deadlines, Limits.RelayMessage, CancellationToken.None, CancellationToken.None);
+        _checks = new MessageChecks(transaction.Envelope, Limits, policy.IsLmtp);
+        _sender = new PieceSender(Limits, _clock, session.Connection, services.Time);
+        _miltered = milters is null ? null : new MilteredMessage(milters, transaction, session, services, _clock);
+        _submitted = policy.IsAuthenticated ? new SubmittedMessage(transaction.Envelope, Id, services.Settings.HostName, services.Time.GetUtcNow()) : null;
+    }
+
+    /// <summary>True if the client probably believes that it has ended the message, although no CRLF.CRLF has arrived.</summary>
+    public bool HasMissedEnd { get; private set; }
+
+    /// <summary>False if the message is refused, or can no longer be delivered. Its remaining bytes are then counted, but not sent.</summary>
+    public bool IsWanted => _checks.Refusal is null && !IsLost;
+
+    // True if the message can no longer be delivered. In SMTP, one broken connection to a store is enough. In LMTP, the connections to all stores must be
+    // broken.
+    private bool IsLost => _policy.IsLmtp
+        ? _stores.Length > 0 && Array.TrueForAll(_stores, static store => store.Fault is not null)
+        : Array.Exists(_stores, static store => store.Fault is not null);
+
+    private string Id => _transaction.Envelope.Attempt;
+
+    private LimitOptions Limits => _services.Settings.Limits;
+
+    // Correcting the line ends can double the length, so a read then takes only half as many bytes.
+    private int ReadLength => _submitted is null ? MessagePiece.ReadLength : MessagePiece.ReadLength / 2;
+
+    /// <summary>Prepares the stores for the message. If there are milters, this happens later, after they have accepted the message.</summary>
+    public async ValueTask BeginAsync()
+    {
+        if (_miltered is null)
+        {
+            UseStores();
+            await BeginAtStoresAsync(Trace());
+        }
+    }
+
+    /// <summary>
+    /// Reads the message up to the line with the final dot. Returns false if the client left before the end. No store then keeps the message.
+    /// </summary>
+    public async ValueTask<bool> ReceiveDottedAsync(ProtocolConnection wire)
+    {
+        var dots = new DotReader();
+        while (true)
+        {
+            var (buffer, isCompleted) = await ContentReader.ReadAsync(wire, _clock, Limits);
+            if (buffer.IsEmpty && isCompleted)
+            {
+                return false;
+            }
+
+            var isWanted = IsWanted;
+            var (before, pieceBefore) = (_submitted?.Length ?? dots.Length, _piece.Length);
+            var part = ContentReader.Slice(buffer, ReadLength);
+            var output = isWanted ? _piece : null;
+            var status = _submitted is null ? dots.TryRead(part, output, out var consumed) : _submitted.TryReadDotted(part, output, out consumed);
+            _repeats.Read(part.Slice(0, consumed));
+            wire.Input.AdvanceTo(consumed);
+            HasMissedEnd = _submitted?.HasMissedEnd ?? dots.HasBareLineEnd;
+            if (dots.HasBareLineEnd)
+            {
+                _checks.RefuseLines();
+            }
+
+            if (!isWanted)
+            {
+                _checks.Count((_submitted?.Length ?? dots.Length) - before);
+            }
+            else if (_piece.Length - pieceBefore is > 0 and var added)
+            {
+                await AddedAsync(added, isScanned: true, isLast: status == ReadStatus.Done);
+            }
+
+            if (status == ReadStatus.Done)
+            {
+                return true;
+            }
+
+            if (isCompleted && buffer.Length <= ReadLength)
+            {
+                return false;
+            }
+        }
+    }
+
+    /// <summary>Reads one BDAT chunk of the given size. Returns false if the client left.</summary>
+    public async ValueTask<bool> ReceiveChunkAsync(ProtocolConnection wire, long size)
+    {
+        while (size > 0)
+        {
+            var (buffer, isCompleted) = await ContentReader.ReadAsync(wire, _clock, Limits);
+            var part = ContentReader.Slice(buffer, Math.Min(size, ReadLength));
+            var length = (int)part.Length;
+            size -= length;
+            _repeats.Read(part);
+            if (IsWanted && _submitted is not null)
+            {
+                var before = _piece.Length;
+                _submitted.ReadChunk(part, _piece);
+                wire.Input.AdvanceTo(part.End);
+                await AddedAsync(_piece.Length - before, isScanned: true, isLast: false);
+            }
+            else if (IsWanted)
+            {
+                part.CopyTo(_piece.GetSpan(length));
+                _piece.Advance(length);
+                wire.Input.AdvanceTo(part.End);
+                await AddedAsync(length, isScanned: false, isLast: false);
+            }
+            else
+            {
+                wire.Input.AdvanceTo(part.End);
+                _checks.Count(length);
+            }
+
+            if (size > 0 && isCompleted && buffer.Length == length)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Completes the message at the stores, and returns the answer for the client.</summary>
+    public async ValueTask<string> AnswerAsync()
+    {
+        // From here on, milters and stores share one time limit, because the sender waits for all of them.
+        _clock.EndWithin(Limits.RelayVerdict);
+        if (_submitted is not null && IsWanted)
+        {
+            var before = _piece.Length;
+            _submitted.End(_piece);
+            await AddedAsync(_piece.Length - before, isScanned: true, isLast: true);
+        }
+
+        _checks.Complete();
+        var recipients = _transaction.Recipients;
+        if ((_checks.Refusal ?? (_miltered is null ? null : await _miltered.FilterAsync(this))) is { } refusal)
+        {
+            return Answer(MessageVerdict.ForAll(recipients, refusal));
+        }
+
+        // If the sender is repeating this message, some stores may have it already. They do not get its end, so they keep no second copy.
+        var served = _repeats.StoresThatHaveIt(isChanged: _miltered is { IsEdited: true } || _submitted is { HasAdded: true });
+        _stores = served.Count == 0 ? _stores : [.. _stores.Except(served)];
+        if (!await SendEndAsync())
+        {
+            return Answer(MessageVerdict.ForAll(recipients, MessageVerdict.TryAgain));
+        }
+
+        await AtAllStoresAsync(static (store, token) => store.ReadVerdictsAsync(token));
+        foreach (var delivery in served.SelectMany(static store => store.Recipients))
+        {
+            delivery.Settle(RelayReply.Taken, DeliveryOutcome.Stored);
+        }
+
+        var verdict = MessageVerdict.OfStores(recipients, Id);
+        _session.Messages += verdict.Replies.Exists(static reply => reply.IsPositive) ? 1 : 0;
+        await _repeats.PrepareAsync(verdict);
+        return Answer(verdict);
+    }
+
+    /// <summary>Call this if the client left before it read the answer to its message.</summary>
+    /// <param name="isOpen">True if the connections to the stores are still open.</param>
+    public ValueTask UnreadAsync(bool isOpen) => _repeats.UnreadAsync(isOpen);
+
+    /// <summary>Lets the recipients' stores get all further bytes. Returns the reply if the message is refused, otherwise null.</summary>
+    public RelayReply? UseStores()
+    {
+        _stores = [.. _transaction.Stores];
+        _piece.Clear();
+        _checks.Use(_stores);
+        return _checks.Refusal;
+    }
+
+    /// <summary>Sends the command DATA to the stores that do not offer BDAT. Also puts the trace header (Received:) in front of the message.</summary>
+    public async ValueTask BeginAtStoresAsync(ReadOnlyMemory<byte> trace)
+    {
+        trace.Span.CopyTo(_piece.GetSpan(trace.Length));
+        _piece.Advance(trace.Length);
+        using var limit = _clock.Within(Limits.StoreLogin);
+        foreach (var store in _stores)
+        {
+            await store.Writer.BeginAsync(_clock.Token);
+        }
+    }
+
+    /// <summary>Sends bytes of a message that the milters have accepted.</summary>
+    public async ValueTask PassOnAsync(ReadOnlyMemory<byte> octets)
+    {
+        while (!octets.IsEmpty && IsWanted)
+        {
+            var length = Math.Min(octets.Length, MessagePiece.ReadLength);
+            octets.Span[..length].CopyTo(_piece.GetSpan(length));
+            _piece.Advance(length);
+            octets = octets[length..];
+            if (_piece.IsFull)
+            {
+                await SendAsync(isEnd: false);
+            }
+        }
+    }
+
+    /// <summary>Returns the Received field that this proxy adds to the message.</summary>
+    public byte[] Trace() => TraceHeader.Format(
+        _transaction.Helo,
+        _session.Client?.Address,
+        _services.Settings.HostName,
+        _policy.With(_session.IsPrivate),
+        Id,
+        _services.Time.GetUtcNow(),
+        _transaction.Recipients is [var only] ? only.Address : null,
+        _policy.IsAuthenticated && _services.Settings.Submission.TraceUser ? _session.User : null);
+
+    public void Dispose()
+    {
+        _piece.Dispose();
+        _sender.Dispose();
+        _repeats.Dispose();
+        _clock.Dispose();
+    }
+
+    // Checks the bytes that were just added to the piece, and sends the piece if it is full. The last bytes wait for the end of the message.
+    private async ValueTask AddedAsync(int count, bool isScanned, bool isLast)
+    {
+        if (_miltered is not null && _checks.Refusal is null)
+        {
+            await _miltered.AppendAsync(_piece.AsOctets()[^count..]);
+        }
+
+        _checks.Read(_piece.Content[^count..], isScanned);
+        if (_piece.IsFull && !isLast && IsWanted && _stores.Length > 0)
+        {
+            await SendAsync(isEnd: false);
+        }
+
+        if (!IsWanted || _stores.Length == 0)
+        {
+            _piece.Clear();
+        }
+    }
+
+    // Sends the last piece and the end of the message. SMTP has one answer for all stores, so either all stores get the end or none does. Returns false if
+    // none got it.
+    private async ValueTask<bool> SendEndAsync()
+    {
+        var isAllOrNone = !_policy.IsLmtp && _stores.Length > 1;
+        if (isAllOrNone && !IsLost)
+        {
+            await SendAsync(isEnd: false);
+            using var limit = _clock.Within(Limits.StoreLogin);
+            await AtAllStoresAsync(static (store, token) => store.Writer.CheckAsync(token));
+        }
+
+        if (!IsLost)
+        {
+            await SendAsync(isEnd: true);
+        }
+
+        return _isEndSent || !isAllOrNone;
+    }
+
+    private async ValueTask SendAsync(bool isEnd)
+    {
+        if (!_hasGoAhead)
+        {
+            // Stores that got the command DATA must answer 354 before they get the first piece.
+            _hasGoAhead = true;
+            using var limit = _clock.Within(Limits.StoreLogin);
+            await AtAllStoresAsync(static (store, token) => store.Writer.ReadGoAheadAsync(token));
+        }
+
+        if (IsLost || (_piece.Length == 0 && !isEnd))
+        {
+            return;
+        }
+
+        if (isEnd && _clock.Token.IsCancellationRequested)
+        {
+            // There is no time left to wait for the stores' answers, so the end of the message is not sent. Stores discard an incomplete message, and the
+            // sender will retry.
+            Array.ForEach(_stores, static store => store.Connection.Break(ProxyFailure.StoreTimeout, "no time is left for its verdict"));
+            return;
+        }
+
+        _isEndSent = isEnd;
+        await _sender.SendAsync(_stores, _piece, isEnd);
+        _piece.Clear();
+    }
+
+    // Waits for all stores at the same time. Afterwards the session runs on its own thread again.
+    private async ValueTask AtAllStoresAsync(Func<StoreTransaction, CancellationToken, ValueTask> step)
+    {
+        if (_stores is [var only])
+        {
+            await step(only, _clock.Token);
+            return;
+        }
+
+        await Task.WhenAll(_stores.Select(store => step(store, _clock.Token).AsTask()));
+        await _session.Connection.ReturnHomeAsync();
+    }
+
+    private string Answer(MessageVerdict verdict)
+    {
+        var answer = verdict.Answer;
+        _services.Metrics.Relayed(_session.Listener.Name, answer.Code);
+        if (_services.Logger.IsEnabled(LogLevel.Information))
+        {
+            SessionLog.Relayed(
+                _services.Logger, _session.Listener.Name, Id, _session.Id, _transaction.Envelope.Sender, verdict.ToReport(_transaction.Stores), _checks.Size,
+                $"{answer.Code} {answer.Text}");
+        }
+
+        return verdict.ToLines(_policy.IsLmtp);
+    }
+}

@@ -1,0 +1,51 @@
+namespace MailProxy.Proxy.Relay;
+
+/// <summary>Decides whether mail to an address in a foreign domain can be passed to the smarthost.</summary>
+internal static class SmarthostRoute
+{
+    private static RelayReply NoRelay { get; } = new(550, "5.4.4 This address leads to other domains as well, and this server has no way there.");
+
+    /// <summary>Adds a delivery to the smarthost. Returns the reply if the recipient must be refused, otherwise null.</summary>
+    public static RelayReply? Add(RelayTransaction transaction, Recipient recipient, string mailbox, SessionContext session, SessionServices services)
+    {
+        var smarthost = services.Smarthost!;
+        if (smarthost.Node is not { State: not StoreState.Offline } relays)
+        {
+            var detail = smarthost.Node?.StateDetail ?? smarthost.Notice ?? "no relay is known";
+            return RelayLog.Fail(services, session, recipient.Address, new FailureReport(ProxyFailure.StoreUnreachable, detail, null));
+        }
+
+        recipient.Deliveries.Add(transaction.DeliveryTo(relays, mailbox, recipient, isSmarthost: true));
+        return null;
+    }
+
+    /// <summary>
+    /// Adds a delivery for each member of an alias who is in a foreign domain. Any sender may reach these members through the alias. This does not make the
+    /// node an open relay, because their addresses come from our own directory.
+    /// </summary>
+    /// <returns>The reply if the recipient must be refused, otherwise null.</returns>
+    public static RelayReply? AddMembers(RelayTransaction transaction, Recipient recipient, SessionContext session, SessionServices services)
+    {
+        foreach (var address in recipient.Found!.Elsewhere)
+        {
+            var mailbox = MailboxText.OfOutside(address, transaction.Envelope.IsInternational);
+            if (services.Smarthost is null || mailbox is null)
+            {
+                var problem = mailbox is null ? "this message cannot be sent to that address: correct it in the directory"
+                    : "there is no relay for other domains: set Relay:Smarthost or Relay:PoolService, or remove that member";
+                services.Metrics.Failed(session.Listener.Name, ProxyFailure.RelayDenied);
+                RelayLog.Failed(
+                    services, session, recipient.Address, LogLevel.Warning, ProxyFailure.RelayDenied,
+                    $"it includes <{MailboxText.ForLog(address)}>, and {problem}");
+                return NoRelay;
+            }
+
+            if (Add(transaction, recipient, mailbox, session, services) is { } refusal)
+            {
+                return refusal;
+            }
+        }
+
+        return null;
+    }
+}

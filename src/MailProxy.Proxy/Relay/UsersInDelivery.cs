@@ -1,0 +1,50 @@
+namespace MailProxy.Proxy.Relay;
+
+/// <summary>The users to whom a message is being delivered right now. A move of such a user waits until the delivery has ended.</summary>
+internal sealed class UsersInDelivery(SessionServices services)
+{
+    private readonly List<(string User, PlaceUse Use)> _users = [];
+
+    /// <summary>Adds the recipients' users. Returns the first user who has moved or was put on hold since RCPT, or null if there is none.</summary>
+    public (DirectoryUser User, RouteDecision Route)? Begin(List<Recipient> recipients)
+    {
+        // All users are added before any route is checked. A move that begins in between is then either seen here, or waits.
+        var users = recipients.SelectMany(static recipient => recipient.Users);
+        foreach (var (user, route) in users)
+        {
+            services.Activity.Begin(user.Name);
+            _users.Add((user.Name, route.BeginUse()));
+        }
+
+        foreach (var (user, route) in users)
+        {
+            if (services.Routing.HasMoved(user.Name, services.Routing.HomeOf(user, MailProtocol.Lmtp), route))
+            {
+                return (user, route);
+            }
+        }
+
+        return null;
+    }
+
+    /// <param name="isAnswered">
+    /// False if a server has not answered. That server may still be delivering the message, so its users stay on it for a while.
+    /// </param>
+    public void End(bool isAnswered)
+    {
+        foreach (var (_, use) in _users)
+        {
+            if (isAnswered)
+            {
+                use.End();
+            }
+            else
+            {
+                use.EndLater(services.Time);
+            }
+        }
+
+        _users.ForEach(entry => services.Activity.End(entry.User));
+        _users.Clear();
+    }
+}
