@@ -17,8 +17,8 @@ public sealed class SealedSecret
 
     private SealedSecret(byte[] octets) => _sealed = octets;
 
-    /// <summary>Encrypts a copy of the secret. The caller must wipe the original from memory.</summary>
-    /// <param name="by">The client's password, which is needed to decrypt the secret.</param>
+    /// <summary>Encrypts a copy of <paramref name="secret"/>. The caller must wipe the original from memory.</summary>
+    /// <param name="by">The client's password. The encryption key is made from it.</param>
     public static SealedSecret Seal(ReadOnlySpan<byte> secret, Secret by)
     {
         var octets = new byte[NonceOctets + TagOctets + secret.Length];

@@ -108,7 +108,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
     }
 
     // From the step Fencing on, the old store may already refuse the user permanently. Undoing the move is then no safer than continuing it, so failed requests
-    // are retried instead.
+    // are retried instead. After the time of --timeout, the command gives up, and the operator must resume the move.
     private async Task RunWithRetriesAsync(IReadOnlyList<MoveAction> actions, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
@@ -147,14 +147,16 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
         {
             try
             {
-                if (action == MoveAction.DropCopy && !await stores.DropCopyAsync(handle.Move, cancellationToken))
+                if (action != MoveAction.DropCopy)
+                {
+                    await DoAsync(action, cancellationToken);
+                }
+                else if (!await stores.DropCopyAsync(handle.Move, cancellationToken))
                 {
                     Report($"{handle.Move.To} serves {handle.Move.User} already, so the move is finished instead of undone. To undo it, move the user back afterwards.");
                     await WriteAsync(handle.Move with { Undo = false, Step = MoveStep.Activating }, cancellationToken);
                     return false;
                 }
-
-                await DoAsync(action, cancellationToken);
             }
             catch (MoveException e) when (MoveMachine.MayFailInUndo(action, step))
             {

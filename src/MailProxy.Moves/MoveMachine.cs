@@ -15,18 +15,20 @@ internal static class MoveMachine
         MoveStep.Freezing => [MoveAction.HoldSource, MoveAction.CopyRest],
         MoveStep.Fencing => [MoveAction.FenceSource],
         MoveStep.Activating => [MoveAction.Activate],
-        _ => [MoveAction.Purge, MoveAction.Forget],
+        MoveStep.Finishing => [MoveAction.Purge, MoveAction.Forget],
+        _ => throw new ArgumentOutOfRangeException(nameof(step)),
     };
 
     /// <summary>
     /// The user's pin during the move's current step. The pin is the Consul key that routes this one user, and every proxy watches it. While the pin is
-    /// held, the proxies end the user's sessions and make new logins wait. When the pin names the new store, the waiting logins continue there.
+    /// held, the proxies end the user's sessions and make new logins wait. When the pin names the new store, the waiting logins continue there. The logins wait
+    /// in the proxy's class UserRouting, at most as long as the setting Limits:Hold allows.
     /// </summary>
     public static Pin PinOf(MoveRecord move) => move.Step switch
     {
         MoveStep.Copying => new Pin(move.From, PinState.Active, move.To, move.Id) { Server = move.FromServer },
-        MoveStep.Finishing => new Pin(move.To) { Server = move.Server },
-        _ => new Pin(move.From, PinState.Held, move.To, move.Id),
+        < MoveStep.Finishing => new Pin(move.From, PinState.Held, move.To, move.Id),
+        _ => new Pin(move.To) { Server = move.Server },
     };
 
     /// <summary>

@@ -66,6 +66,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
             throw new MoveException($"A command copies the mail of this move. Give it again with --via. {MoveReport.HowToContinue(unfinished)}");
         }
 
+        // Undoing a move copies nothing, so the command may then be empty.
         var stores = MoverFor(unfinished.Via is null ? null : settings.Via ?? "", unfinished.Server);
         await using var handle = await context.Moves.TakeOverAsync(unfinished.Id, Terminal.Operator, stop);
         if (isAbort && !handle.Move.Undo)
@@ -137,11 +138,14 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
             throw new MoveException($"The user lives at {route.StoreId ?? "no store"}, not at {store}. --server moves a user within one store only.");
         }
 
-        return route.Store?.Servers.FirstOrDefault(known => known.Server == server || known.Address == server) is not { } found
-            ? throw new MoveException(
-                $"{store} has no server '{server}'. It has: {string.Join(", ", route.Store?.Servers.Select(known => $"{known.Server} ({known.Address})") ?? [])}.")
-            : route.Store.Server == found.Server && route.IsPinnedToServer
-            ? throw new MoveException($"The user is on {found.Server} already.") : found.Server;
+        var found = route.Store?.Servers.FirstOrDefault(known => known.Server == server || known.Address == server) ?? throw new MoveException(
+            $"{store} has no server '{server}'. It has: {string.Join(", ", route.Store?.Servers.Select(known => $"{known.Server} ({known.Address})") ?? [])}.");
+        if (route.Store!.Server == found.Server && route.IsPinnedToServer)
+        {
+            throw new MoveException($"The user is on {found.Server} already.");
+        }
+
+        return found.Server;
     }
 
     private async Task<int> ResumeCommandAsync(MoveRequest request, MoveListing unfinished, MoveReport report, CancellationToken stop)
@@ -161,7 +165,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         var isAbort = request.Kind == MoveRequestKind.Abort;
         var result = await ResumeAsync(move, isAbort, request.Settings, report.Report, stop);
         report.End(move.User, move.From, move.To, result);
-        return (result.Outcome == MoveOutcome.Moved) != isAbort ? 0 : 1;
+        return result.Outcome == (isAbort ? MoveOutcome.Undone : MoveOutcome.Moved) ? 0 : 1;
     }
 
     private Task<MoveResult> DriveAsync(IMoveHandle handle, IStoreMover stores, MoveSettings settings, Action<MoveProgress> progress, CancellationToken stop) =>

@@ -11,9 +11,7 @@ internal sealed class MessageVerdict
     private MessageVerdict(IReadOnlyList<Recipient> recipients, List<RelayReply> replies, RelayReply answer) =>
         (_recipients, Replies, Answer) = (recipients, replies, answer);
 
-    /// <summary>
-    /// The reply in SMTP if some stores accepted the message and others did not. The sender then repeats the message, so that no recipient loses it.
-    /// </summary>
+    /// <summary>The reply in SMTP if the stores do not agree. The sender then repeats the message, so that no recipient loses it.</summary>
     public static RelayReply TryAgain { get; } = new(451, "4.4.0 Not every recipient's server took the message, please try again later.");
 
     /// <summary>The replies in LMTP, in the order of the recipients.</summary>

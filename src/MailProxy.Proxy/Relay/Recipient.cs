@@ -39,7 +39,7 @@ internal sealed class Recipient(string address)
 internal enum RecipientState
 {
     /// <summary>The client has sent RCPT, and has no answer yet.</summary>
-    Named,
+    Undecided,
 
     /// <summary>The client got the reply 250.</summary>
     Accepted,

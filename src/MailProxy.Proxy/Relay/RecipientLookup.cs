@@ -8,12 +8,12 @@ internal static class RecipientLookup
     {
         if (recipients is [var only])
         {
-            only.Found = only.State == RecipientState.Named ? await LookUpAsync(only.Address, services, cancellationToken) : null;
+            only.Found = only.State == RecipientState.Undecided ? await LookUpAsync(only.Address, services, cancellationToken) : null;
         }
         else
         {
             await Task.WhenAll(
-                recipients.Where(static recipient => recipient.State == RecipientState.Named)
+                recipients.Where(static recipient => recipient.State == RecipientState.Undecided)
                     .Select(async recipient => recipient.Found = await LookUpAsync(recipient.Address, services, cancellationToken)));
         }
     }

@@ -41,7 +41,7 @@ internal sealed class RelayDialogue(
                 WireStatus.Closed => null,
                 WireStatus.TooLong => End(ProxyFailure.LineTooLong),
                 WireStatus.Tls => End(ProxyFailure.ClientTlsFailed, ClientTls.TooEarly(session.Listener)),
-                WireStatus.Malformed => Count("500 5.5.2 Lines end in CRLF and hold no NUL.\r\n"),
+                WireStatus.Malformed => CountJunk("500 5.5.2 Lines end in CRLF and hold no NUL.\r\n"),
                 _ when HttpVerbs.StartsHttp(line.Value) => End(ProxyFailure.ClientProtocolError),
                 _ => await ServeAsync(line.Value!, stop),
             };
@@ -51,6 +51,7 @@ internal sealed class RelayDialogue(
                 return;
             }
 
+            // AnswerMessageAsync also notices if the client has left without the answer to its message. Such a client will repeat the message.
             if (reply is null || !await (_endsTransaction ? _client.AnswerMessageAsync(reply, _message!) : _client.AnswerAsync(reply, isAtOnce: false)))
             {
                 session.EndedBy = session.EndedBy.Length > 0 ? session.EndedBy : "client closed";
@@ -90,13 +91,13 @@ internal sealed class RelayDialogue(
     {
         if (SmtpCommand.TryParse(new ReadOnlySequence<byte>(line), out var command) != ReadStatus.Done)
         {
-            return Count("500 5.5.2 Unknown command.\r\n");
+            return CountJunk("500 5.5.2 Unknown command.\r\n");
         }
 
         // After the first BDAT chunk, the sender and recipients cannot change any more (RFC 3030 2).
         if (_isChunked && command.Verb is ("MAIL" or "RCPT" or "DATA"))
         {
-            return Count("503 5.5.1 A message is being sent by BDAT.\r\n");
+            return CountJunk("503 5.5.1 A message is being sent by BDAT.\r\n");
         }
 
         switch (command.Verb)
@@ -105,7 +106,7 @@ internal sealed class RelayDialogue(
             case "LHLO" when _policy.IsLmtp:
                 return await HelloAsync(command);
             case "EHLO" or "HELO" or "LHLO":
-                return Count(_policy.IsLmtp ? "500 5.5.1 This is LMTP, say LHLO.\r\n" : "500 5.5.1 This is SMTP, say EHLO.\r\n");
+                return CountJunk(_policy.IsLmtp ? "500 5.5.1 This is LMTP, say LHLO.\r\n" : "500 5.5.1 This is SMTP, say EHLO.\r\n");
             case "STARTTLS":
                 return await StartTlsAsync(stop);
             case "XCLIENT":
@@ -120,17 +121,17 @@ internal sealed class RelayDialogue(
                 return await ChunkAsync(command);
             case "RSET":
                 await ResetAsync();
-                return Count("250 2.0.0 OK\r\n");
+                return CountJunk("250 2.0.0 OK\r\n");
             case "NOOP":
-                return Count("250 2.0.0 OK\r\n");
+                return CountJunk("250 2.0.0 OK\r\n");
             case "VRFY":
-                return Count("252 2.1.5 Send mail and see.\r\n");
+                return CountJunk("252 2.1.5 Send mail and see.\r\n");
             case "QUIT":
                 _isOver = true;
                 session.EndedBy = "quit";
                 return "221 2.0.0 Bye.\r\n";
             default:
-                return Count(
+                return CountJunk(
                     command.Verb == "AUTH" && submitter is not null ? "503 5.5.1 You are logged in already.\r\n" : "502 5.5.1 Command not available here.\r\n");
         }
     }
@@ -139,13 +140,13 @@ internal sealed class RelayDialogue(
     {
         if (HelloName.Of(command.Argument) is not { Length: > 0 } name)
         {
-            return Count($"501 5.5.2 {command.Verb} takes your host name or address literal.\r\n");
+            return CountJunk($"501 5.5.2 {command.Verb} takes your host name or address literal.\r\n");
         }
 
         await ResetAsync();
         _policy = _policy with { IsPlain = command.Verb == "HELO" };
         _helo = session.Forwarded is { Helo: { Length: > 0 } told } ? HelloName.Of(told) : name;
-        return Count(
+        return CountJunk(
             command.Verb == "HELO"
                 ? $"250 {settings.HostName}\r\n"
                 : services.RelayOffers.Of(settings.OffersStartTls, session.IsTrusted && submitter is null, submitter is not null));
@@ -155,7 +156,7 @@ internal sealed class RelayDialogue(
     {
         if (!settings.OffersStartTls)
         {
-            return Count("502 5.5.1 TLS is not available.\r\n");
+            return CountJunk("502 5.5.1 TLS is not available.\r\n");
         }
 
         await ResetAsync();
@@ -173,7 +174,7 @@ internal sealed class RelayDialogue(
         var (refusal, failure) = _transaction is null && submitter is null ? SmtpXclient.Read(settings, command.Argument) : (SmtpXclient.NotNow, null);
         if (refusal is not null || failure is not null)
         {
-            return refusal is not null ? Count(refusal) : End(failure!.Value, session.FailureDetail);
+            return refusal is not null ? CountJunk(refusal) : End(failure!.Value, session.FailureDetail);
         }
 
         _helo = "";
@@ -184,31 +185,31 @@ internal sealed class RelayDialogue(
     {
         if (_helo.Length == 0)
         {
-            return Count(_policy.IsLmtp ? "503 5.5.1 LHLO comes first.\r\n" : "503 5.5.1 EHLO comes first.\r\n");
+            return CountJunk(_policy.IsLmtp ? "503 5.5.1 LHLO comes first.\r\n" : "503 5.5.1 EHLO comes first.\r\n");
         }
 
         if (_transaction is not null)
         {
-            return Count("503 5.5.1 A transaction is open already.\r\n");
+            return CountJunk("503 5.5.1 A transaction is open already.\r\n");
         }
 
         await ResetAsync();
         var (envelope, refusal) = _parser.ParseMail(command.Argument);
         if (envelope is null)
         {
-            return Count(refusal!.Line);
+            return CountJunk(refusal!.Line);
         }
 
         if (_rules is not null && await _rules.JudgeSenderAsync(envelope.Sender) is { } denied)
         {
-            return denied.IsTemporary ? denied.Line : Count(denied.Line);
+            return denied.IsTemporary ? denied.Line : CountJunk(denied.Line);
         }
 
         _milters = MilterChain.For(session, services, _policy, _helo);
         if (_milters is not null && await _milters.OpenAsync(envelope) is { } refused)
         {
             await ResetAsync();
-            return refused.IsTemporary ? refused.Line : Count(refused.Line);
+            return refused.IsTemporary ? refused.Line : CountJunk(refused.Line);
         }
 
         envelope = envelope with { Attempt = string.Create(CultureInfo.InvariantCulture, $"{session.Id}.{++_messages}") };
@@ -220,13 +221,13 @@ internal sealed class RelayDialogue(
     {
         if (_transaction is null)
         {
-            return Count("503 5.5.1 MAIL comes first.\r\n");
+            return CountJunk("503 5.5.1 MAIL comes first.\r\n");
         }
 
         var (first, refusal) = _parser.ParseRecipient(command.Argument);
         if (first is null)
         {
-            return Count(refusal!.Line);
+            return CountJunk(refusal!.Line);
         }
 
         // This also reads the RCPT commands that follow directly, and passes all recipients to RelayTransaction.AddAsync.
@@ -243,13 +244,13 @@ internal sealed class RelayDialogue(
     {
         if (!command.Argument.IsEmpty)
         {
-            return Count("501 5.5.4 DATA takes no argument.\r\n");
+            return CountJunk("501 5.5.4 DATA takes no argument.\r\n");
         }
 
         if (_transaction is { Envelope.IsBinary: true })
         {
             // DATA cannot carry binary content (RFC 3030 3), because such content may contain a line with only a dot, which would end the message.
-            return Count("503 5.5.1 BINARYMIME goes by BDAT.\r\n");
+            return CountJunk("503 5.5.1 BINARYMIME goes by BDAT.\r\n");
         }
 
         if (NotReady() is { } refusal)
@@ -263,7 +264,7 @@ internal sealed class RelayDialogue(
             return moved.Line;
         }
 
-        // From here on, the message is received completely even if the node is shutting down. The transaction ends after the client has got its answer.
+        // The transaction ends after the client has got its answer.
         _endsTransaction = true;
         var message = await StartMessageAsync();
         if (!await _client.AnswerAsync("354 Send the message, end it with a dot on a line of its own.\r\n", isAtOnce: true))
@@ -341,7 +342,7 @@ internal sealed class RelayDialogue(
 
     private string? NotReady() => _transaction switch
     {
-        null => Count("503 5.5.1 MAIL and RCPT come first.\r\n"),
+        null => CountJunk("503 5.5.1 MAIL and RCPT come first.\r\n"),
 
         // With PIPELINING, the client may send DATA or BDAT before it reads that all recipients were refused (RFC 2920 3.1). A DATA or BDAT without recipients
         // is therefore not a bad command.
@@ -376,7 +377,7 @@ internal sealed class RelayDialogue(
     }
 
     // Counts a command that sends no message, even if the command is valid. Ends the session if there are too many such commands.
-    private string Count(string reply) => ++_commands > settings.Limits.JunkCommands ? End(ProxyFailure.TooManyErrors) : reply;
+    private string CountJunk(string reply) => ++_commands > settings.Limits.JunkCommands ? End(ProxyFailure.TooManyErrors) : reply;
 
     // Ends the session. Returns the last reply.
     private string End(ProxyFailure failure, string detail = "")

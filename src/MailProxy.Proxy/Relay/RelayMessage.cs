@@ -27,7 +27,8 @@ internal sealed class RelayMessage : IDisposable
     // Corrects the line ends and the header of a message from a user who has logged in. Null for mail from other servers, which is not corrected.
     private readonly SubmittedMessage? _submitted;
 
-    // The time limit for the whole message. A client that sends a byte every few minutes would otherwise keep the stores busy.
+    // The time limit for the whole message. A client that sends a byte every few minutes would otherwise keep the stores busy. A shutdown of the node does not
+    // cancel it, so a message that has begun is received completely.
     private readonly SessionDeadline _clock;
 
     // The stores that get the message. If there are milters, this list stays empty until they have accepted the message.
@@ -199,6 +200,8 @@ internal sealed class RelayMessage : IDisposable
 
         var verdict = MessageVerdict.OfStores(recipients, Id);
         _session.Messages += verdict.Replies.Exists(static reply => reply.IsPositive) ? 1 : 0;
+
+        // If this answer makes the sender repeat the message, the stores that have it must not keep a second copy.
         await _repeats.PrepareAsync(verdict);
         return Answer(verdict);
     }
@@ -207,7 +210,10 @@ internal sealed class RelayMessage : IDisposable
     /// <param name="isOpen">True if the connections to the stores are still open.</param>
     public ValueTask UnreadAsync(bool isOpen) => _repeats.UnreadAsync(isOpen);
 
-    /// <summary>Lets the recipients' stores get all further bytes. Returns the reply if the message is refused, otherwise null.</summary>
+    /// <summary>
+    /// Lets the recipients' stores get all further bytes. Returns the reply if the message is refused, otherwise null. <see cref="MilteredMessage"/> calls this
+    /// method and the next three, after the milters have accepted the message.
+    /// </summary>
     public RelayReply? UseStores()
     {
         _stores = [.. _transaction.Stores];
@@ -283,8 +289,8 @@ internal sealed class RelayMessage : IDisposable
         }
     }
 
-    // Sends the last piece and the end of the message. SMTP has one answer for all stores, so either all stores get the end or none does. Returns false if
-    // none got it.
+    // Sends the last piece and the end of the message. An SMTP client gets one answer for all its stores. So if one of several stores has failed, the others
+    // do not get the end either, and the result is false.
     private async ValueTask<bool> SendEndAsync()
     {
         var isAllOrNone = !_policy.IsLmtp && _stores.Length > 1;
@@ -331,15 +337,11 @@ internal sealed class RelayMessage : IDisposable
         _piece.Clear();
     }
 
-    // Waits for all stores at the same time. Afterwards the session runs on its own thread again.
-    private async ValueTask AtAllStoresAsync(Func<StoreTransaction, CancellationToken, ValueTask> step)
-    {
-        if (_stores is [var only])
-        {
-            await step(only, _clock.Token);
-            return;
-        }
+    private ValueTask AtAllStoresAsync(Func<StoreTransaction, CancellationToken, ValueTask> step) =>
+        _stores is [var only] ? step(only, _clock.Token) : InParallelAsync(step);
 
+    private async ValueTask InParallelAsync(Func<StoreTransaction, CancellationToken, ValueTask> step)
+    {
         await Task.WhenAll(_stores.Select(store => step(store, _clock.Token).AsTask()));
         await _session.Connection.ReturnHomeAsync();
     }

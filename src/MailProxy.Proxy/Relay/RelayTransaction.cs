@@ -178,7 +178,7 @@ internal sealed class RelayTransaction(
             var failed = await _stores.OpenAsync(Unanswered(recipients), mayReuse: isFirst);
             foreach (var recipient in failed is null ? [] : recipients)
             {
-                if (recipient.State == RecipientState.Named
+                if (recipient.State == RecipientState.Undecided
                     && recipient.Deliveries.Find(delivery => failed!.ContainsKey(delivery.TransactionKey)) is { } lost)
                 {
                     recipient.Refuse(RelayLog.Fail(services, session, recipient.Address, failed![lost.TransactionKey]));
@@ -206,7 +206,7 @@ internal sealed class RelayTransaction(
         {
             foreach (var delivery in recipient.Deliveries)
             {
-                if (recipient.State == RecipientState.Named && delivery.Reply is null && !deliveries.Contains(delivery))
+                if (recipient.State == RecipientState.Undecided && delivery.Reply is null && !deliveries.Contains(delivery))
                 {
                     deliveries.Add(delivery);
                 }
@@ -235,7 +235,7 @@ internal sealed class RelayTransaction(
     // the client gets a temporary refusal, so that the mail does not bounce.
     private async ValueTask FollowReferralsAsync(Recipient recipient)
     {
-        for (var i = 0; i < recipient.Deliveries.Count && recipient.State == RecipientState.Named; i++)
+        for (var i = 0; i < recipient.Deliveries.Count && recipient.State == RecipientState.Undecided; i++)
         {
             var delivery = recipient.Deliveries[i];
             if (delivery.IsSmarthost || delivery.Transaction?.Referrals is not { } referrals || !referrals.TryGetValue(delivery, out var referral))
@@ -287,7 +287,7 @@ internal sealed class RelayTransaction(
             return reply;
         }
 
-        if (recipient.State == RecipientState.Named)
+        if (recipient.State == RecipientState.Undecided)
         {
             if (recipient.Deliveries.Find(static delivery => delivery.Transaction is { Fault: not null })?.Transaction is { } broken)
             {

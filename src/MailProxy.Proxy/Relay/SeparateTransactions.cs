@@ -12,8 +12,7 @@ internal static class SeparateTransactions
     /// <param name="first">The first recipient of the transaction. This is <paramref name="recipient"/> itself if there is no earlier one.</param>
     public static RelayReply? Refusal(RelayPolicy policy, Recipient recipient, Recipient first)
     {
-        // The first recipient decides which stores the transaction uses. So an alias that leads to several stores can get mail if it comes first.
-        if (policy.IsOneStore && !recipient.Deliveries.TrueForAll(delivery => first.Deliveries.Exists(other => other.Node.Id == delivery.Node.Id)))
+        if (policy.IsOneStore && NeedsOtherStore(recipient, first))
         {
             return new(452, "4.5.3 This recipient is on another server: please send to it in a transaction of its own.");
         }
@@ -28,7 +27,7 @@ internal static class SeparateTransactions
     /// <param name="accepted">The recipients that the transaction has already accepted.</param>
     public static void AfterPartialDelivery(PartialDeliveries memory, string sender, IReadOnlyList<Recipient> accepted, IReadOnlyList<Recipient> recipients)
     {
-        var open = recipients.Where(static recipient => recipient.State == RecipientState.Named).ToList();
+        var open = recipients.Where(static recipient => recipient.State == RecipientState.Undecided).ToList();
         var separate = open.FindAll(MustBeSeparate);
         var first = accepted.Count == 0 && separate.Count == open.Count ? separate.FirstOrDefault() : null;
         foreach (var recipient in accepted.Count > 0 && MustBeSeparate(accepted[0]) ? open : separate)
@@ -41,4 +40,8 @@ internal static class SeparateTransactions
 
         bool MustBeSeparate(Recipient recipient) => recipient.Deliveries.Exists(delivery => memory.IsSeparate(sender, delivery.Mailbox));
     }
+
+    // The first recipient decides which stores the transaction uses. So an alias that leads to several stores can get mail if it comes first.
+    private static bool NeedsOtherStore(Recipient recipient, Recipient first) =>
+        !recipient.Deliveries.TrueForAll(delivery => first.Deliveries.Exists(other => other.Node.Id == delivery.Node.Id));
 }

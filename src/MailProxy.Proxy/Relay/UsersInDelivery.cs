@@ -44,7 +44,11 @@ internal sealed class UsersInDelivery(SessionServices services)
             }
         }
 
-        _users.ForEach(entry => services.Activity.End(entry.User));
+        foreach (var (user, _) in _users)
+        {
+            services.Activity.End(user);
+        }
+
         _users.Clear();
     }
 }

@@ -6,7 +6,7 @@ namespace MailProxy.Store.Pairs;
 public sealed class PairOptions
 {
     /// <summary>
-    /// This node's role. none: the store has only this node. first: this node has the existing mail, and starts as the serving node. second: this node starts
+    /// This node's role. Use "none" if the store has only this node. Use "first" for the node that has the existing mail, and "second" for the node that starts
     /// as the standby. Both nodes have the same Node:Name. Do not change the roles after a takeover.
     /// </summary>
     public PairRole Role { get; set; }

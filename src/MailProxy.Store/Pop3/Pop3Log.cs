@@ -18,7 +18,7 @@ internal static partial class Pop3Log
     [LoggerMessage(4, LogLevel.Error, "POP3 of {User}: the store failed while {Doing}")]
     public static partial void StoreFailed(ILogger logger, Exception exception, string user, string doing);
 
-    [LoggerMessage(5, LogLevel.Debug, "POP3 connection from {Client} is for {Origin}")]
+    [LoggerMessage(5, LogLevel.Debug, "POP3 connection from {Client} is on behalf of {Origin}")]
     public static partial void Identified(ILogger logger, string client, string origin);
 
     [LoggerMessage(6, LogLevel.Information, "POP3 of {User}: refused for now while {Doing}: {Reason}")]

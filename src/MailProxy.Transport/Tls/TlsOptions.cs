@@ -131,7 +131,7 @@ public sealed class TlsOptions
         SettingsOf([.. LoadNamed(), .. new CertificateFolder().Load(Folder, DateTimeOffset.UtcNow)], applicationProtocols);
 
     /// <summary>
-    /// Reads the certificates that the settings <see cref="Certificate"/> and <see cref="Additional"/> name, but not those in <see cref="Folder"/>.
+    /// Reads the certificates of the settings <see cref="Certificate"/> and <see cref="Additional"/>. Does not read <see cref="Folder"/>.
     /// </summary>
     internal IReadOnlyList<ServerCertificate> LoadNamed() => [.. Named.Select(ServerCertificate.Load)];
 

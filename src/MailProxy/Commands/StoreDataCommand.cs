@@ -104,7 +104,7 @@ internal static class StoreDataCommand
     }
 
     /// <summary>
-    /// Throws if the command runs as root and the data folder belongs to another user. The store could not open the files that root would create there.
+    /// Throws if the command runs as root and the data folder belongs to another user. If root creates files there, the store cannot open them.
     /// </summary>
     /// <exception cref="StoreUnusableException">The command must run as another user.</exception>
     public static void RequireOwner(StoreOptions store)

@@ -18,7 +18,7 @@ internal sealed class UsersImport(UsersFile file, Func<ReadOnlySpan<byte>, Impor
     /// <summary>True to change users who exist already; false to leave them as they are.</summary>
     public bool Replaces { get; init; }
 
-    /// <summary>The domain that is added to names without one; null for the default domain of the users' file.</summary>
+    /// <summary>The domain to add to names that have none. If null, the default domain of the file that receives the users is added.</summary>
     public string? Domain { get; init; }
 
     /// <summary>The hash scheme of passwords that have no scheme in the imported file, such as <c>SHA512-CRYPT</c>.</summary>

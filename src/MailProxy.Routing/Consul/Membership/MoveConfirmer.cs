@@ -6,6 +6,7 @@ namespace MailProxy.Routing.Consul.Membership;
 /// Confirms that this proxy has no session of a user who is being moved. The command that moves the user waits for this confirmation. The proxy confirms only
 /// after its own routes show that the user is on hold. From then on, the user's new logins are kept waiting, so no new session can begin.
 /// </summary>
+/// <remarks>The proxy's SessionRegistry ends the user's sessions. <see cref="IUserPresence"/> tells when the last session or delivery has ended.</remarks>
 internal sealed class MoveConfirmer : IAsyncDisposable
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);

@@ -4,7 +4,7 @@ namespace MailProxy.Routing.Consul.Registration;
 /// Keeps a service registered with the Consul agent until this object is disposed, and reports to the service's TTL check. Checks each minute that the agent
 /// has not lost the registration.
 /// </summary>
-/// <param name="duplicates">Finds other processes with the same service id, or null if the id need not be checked.</param>
+/// <param name="duplicates">Finds other processes with the same service id. Pass null if the id need not be checked.</param>
 internal sealed class ServiceRegistration(
     IConsulClient consul, ServiceDefinition service, RegistrationTiming timing, DuplicateStoreFinder? duplicates, TimeProvider time, Random random,
     ILogger logger) : IAsyncDisposable

@@ -1,9 +1,9 @@
 namespace MailProxy.Store.Engine.Archive;
 
 /// <summary>
-/// An archived message of one user. The entry has up to three rows in the table <c>archive</c>:
+/// An archived message of one user. The entry has up to three rows in the table <c>archive</c>. Each row is shown as key = value:
 /// <code>
-/// "U" user NUL time link = size, and the name of its object if it is in the bucket
+/// "U" user NUL time link = the message's size. If the message is in the S3 bucket, also its name there
 /// "T" time link user     = (no value), to find the oldest messages
 /// "W" time link user     = (no value), while it waits for its upload
 /// </code>
