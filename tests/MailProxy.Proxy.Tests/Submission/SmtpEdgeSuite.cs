@@ -152,11 +152,9 @@ public abstract class SmtpEdgeSuite(RigTransport on)
         await using var rig = new ProxyRig(on);
         rig.Limits.JunkCommands = 4;
         var client = await OpenAsync(rig, protocol);
-        for (var i = 0; i < 5; i++)
-        {
-            await client.SendLineAsync(command);
-        }
 
+        // One write sends all commands. A later write could fail, because the proxy may have closed the connection by then.
+        await client.SendAsync(string.Concat(Enumerable.Repeat(command + "\r\n", 5)));
         await client.ExpectUntilAsync("421 4.7.0 Too many errors, goodbye.");
         await client.ExpectGoneAsync();
     }
