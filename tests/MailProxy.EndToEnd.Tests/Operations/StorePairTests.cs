@@ -111,7 +111,10 @@ public sealed class StorePairTests : IChaosProxies, IAsyncLifetime
 
         await Task.WhenAll(users.Select(new LastVisits(this, _journal).CheckAsync));
         TestContext.Current.TestOutputHelper?.WriteLine(_journal.Summary());
-        Assert.True(_journal.Violations.Count == 0, _journal.Explain([]));
+        var logs = nodes.Append(proxy).Select(node => string.Join('\n', node.Runs[^1].Output.Split('\n').Where(IsProblem).TakeLast(10)));
+        Assert.True(_journal.Violations.Count == 0, $"{string.Join("\n\n", logs)}\n\n{_journal.Explain([])}");
+
+        static bool IsProblem(string line) => !line.Contains(" INF ", StringComparison.Ordinal);
     }
 
     // Causes a fault. Mail must be acknowledged both before and after it.
