@@ -13,8 +13,13 @@ namespace MailProxy.WebConsole.Tests;
 /// <summary>Debian's Chromium, which all tests share, and servers with the console.</summary>
 public sealed class ConsoleBrowser : IAsyncLifetime
 {
-    private static readonly string? Chromium = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
-        .SelectMany(folder => new[] { "chromium", "chromium-browser", "google-chrome" }.Select(name => Path.Combine(folder, name))).FirstOrDefault(File.Exists);
+    // The headless shell is Chromium without its user interface, and needs less CPU time. The variable CONSOLE_BROWSER can name another program.
+    private static readonly string[] Browsers = Environment.GetEnvironmentVariable("CONSOLE_BROWSER") is { Length: > 0 } name
+        ? [name] : ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
+
+    private static readonly string? Chromium = Browsers
+        .SelectMany(name => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Select(folder => Path.Combine(folder, name)))
+        .FirstOrDefault(File.Exists);
 
     // This timeout is reached only if a page hangs, or on a very busy machine.
     private const int PatienceMilliseconds = 120_000;

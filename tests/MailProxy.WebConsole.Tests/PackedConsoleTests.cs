@@ -55,5 +55,5 @@ public sealed class PackedConsoleTests(ConsoleBrowser browser) : IClassFixture<C
         await Assertions.Expect(page.GetByText("The users of store-2 cannot log in")).ToBeVisibleAsync();
     }
 
-    private sealed class Cluster(ProcessStartInfo start) : WatchedProcess(start);
+    private sealed class Cluster(ProcessStartInfo start) : WatchedProcess(start.AsShortLived());
 }

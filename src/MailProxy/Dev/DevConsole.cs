@@ -9,6 +9,13 @@ internal static class DevConsole
     /// <summary>Loads the web console's first page once. The first load takes a second, because .NET must compile the page's code.</summary>
     public static async Task WarmUpAsync(DevSettings settings, ILogger logger, CancellationToken cancellationToken)
     {
+        // The setting Rehearsal=0 switches a node's warm-up off. Tests give it in the environment, because they start many clusters.
+        var rehearsal = Environment.GetEnvironmentVariable($"{ConfigurationLoader.EnvironmentPrefix}Rehearsal");
+        if (rehearsal is not null && TimeText.TryRead(rehearsal, out var limit, out _) && limit == TimeSpan.Zero)
+        {
+            return;
+        }
+
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = Patience };
         try
         {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Scale;
@@ -14,7 +15,7 @@ internal static class ScaleSet
     private const int Questions = 10_000;
 
     public static void SkipUnlessAsked() =>
-        Assert.SkipWhen(Environment.GetEnvironmentVariable("MAILPROXY_SCALE") is null, "takes minutes: set MAILPROXY_SCALE=1");
+        Assert.SkipUnless(TestScale.IsFull, "takes minutes: set MAILPROXY_SCALE=1");
 
     public static string User(int i) => $"user{i}@{Domain(i)}";
 

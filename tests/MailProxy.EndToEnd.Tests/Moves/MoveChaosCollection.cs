@@ -2,6 +2,6 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Moves;
 
-/// <summary>The chaos tests use both processors, so no timing-sensitive test may run in parallel with them.</summary>
-[CollectionDefinition(nameof(MoveChaosCollection), DisableParallelization = true)]
+/// <summary>The chaos tests start many processes, so only one of these tests runs at a time.</summary>
+[CollectionDefinition(nameof(MoveChaosCollection))]
 public sealed class MoveChaosCollection;

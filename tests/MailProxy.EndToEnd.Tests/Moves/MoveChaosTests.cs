@@ -1,5 +1,6 @@
 using System.Globalization;
 using MailProxy.EndToEnd.Tests.Moves.Chaos;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Moves;
@@ -18,7 +19,7 @@ public sealed class MoveChaosTests
     [Fact]
     public Task The_same_with_200_users_and_500_moves()
     {
-        Assert.SkipWhen(Environment.GetEnvironmentVariable("MAILPROXY_SCALE") is null, "takes minutes: set MAILPROXY_SCALE=1");
+        Assert.SkipUnless(TestScale.IsFull, "takes minutes: set MAILPROXY_SCALE=1");
         return RunAsync(ChaosSize.Full);
     }
 

@@ -15,15 +15,18 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 /// </summary>
 public sealed partial class KillTests
 {
-    private const int Deliveries = 2_000;
     private const int Users = 10;
 
+    private static readonly int Deliveries = TestScale.Pick(usual: 400, full: 2_000);
+
+    // Both arguments are percentages of all deliveries.
     [Theory]
-    [InlineData(100, 300)]
-    [InlineData(100, 1_200)]
-    [InlineData(2_000, 700)]
-    public async Task Acknowledged_messages_are_there_once_after_a_restart(int connections, int killAfter)
+    [InlineData(5, 15)]
+    [InlineData(5, 60)]
+    [InlineData(100, 35)]
+    public async Task Acknowledged_messages_are_there_once_after_a_restart(int atOnce, int beforeKill)
     {
+        var (connections, killAfter) = (Deliveries * atOnce / 100, Deliveries * beforeKill / 100);
         using var folder = new TempDirectory();
         await WriteUsersAsync(folder.File("d"));
         var portBase = PortBase.Find();

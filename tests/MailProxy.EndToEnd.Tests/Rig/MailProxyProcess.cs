@@ -1,5 +1,7 @@
 using System.Diagnostics;
+using MailProxy.EndToEnd.Tests.Operations;
 using MailProxy.Testing;
+using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
 
@@ -30,15 +32,20 @@ internal sealed class MailProxyProcess : WatchedProcess
         // Settings of the test runner must not reach the product.
         start.Environment.Remove("CONSUL_HTTP_ADDR");
 
-        // Skip the warm-up, which takes seconds of CPU time. WarmupRunnerTests switches it on with --set.
-        if (arguments is ["proxy" or "store", ..])
+        // Skip the warm-up, which takes seconds of CPU time. Tests of the warm-up switch it on with --set.
+        if (arguments is ["proxy" or "store" or "dev", ..])
         {
             start.Environment["MAILPROXY__Rehearsal"] = "00:00:00";
         }
 
+        // The tests use only their own CAs. Reading the system's list of CAs would take a tenth of a second.
+        start.Environment["SSL_CERT_FILE"] = "/dev/null";
+        start.Environment["SSL_CERT_DIR"] = "/nonexistent";
+
         // Normally .NET recompiles often-used methods with optimization. AsShortLived turns this off, but only the packaged program is then fast enough. Tests
-        // of the warm-up always leave recompiling on, because the warm-up exists to trigger it.
-        var warmsUp = arguments.Any(argument => argument.StartsWith("Rehearsal=", StringComparison.Ordinal));
-        return new MailProxyProcess(Packed is null || warmsUp ? start : start.AsShortLived());
+        // of the warm-up leave recompiling as it is in production, because the warm-up exists to trigger it.
+        start.Environment.Remove("DOTNET_TC_CallCountThreshold");
+        var testsWarmup = TestContext.Current.TestClassInstance is WarmupRunnerTests;
+        return new MailProxyProcess(Packed is null || testsWarmup ? start : start.AsShortLived());
     }
 }

@@ -13,8 +13,8 @@ public sealed class SlowestFirst : ITestCollectionOrderer
     // Parts of the names of collections and test classes.
     private static readonly string[] Slow =
     [
-        nameof(DevClusterCollection), nameof(ClientsCollection), nameof(MovesCollection), ".RollingUpgradeTests", ".Tests.Dovecot.", ".Tests.Many.",
-        ".Tests.Package.", ".EverySettingTests", ".Tests.Operations.",
+        "MoveChaosCollection", nameof(DevClusterCollection), nameof(ClientsCollection), nameof(MovesCollection), ".RollingUpgradeTests", ".Tests.Dovecot.",
+        ".Tests.Many.", ".Tests.Package.", ".EverySettingTests", ".Tests.Operations.",
     ];
 
     public IReadOnlyCollection<TTestCollection> OrderTestCollections<TTestCollection>(IReadOnlyCollection<TTestCollection> testCollections)

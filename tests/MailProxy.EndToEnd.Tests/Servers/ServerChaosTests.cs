@@ -2,6 +2,7 @@ using System.Globalization;
 using MailProxy.EndToEnd.Tests.Moves;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.EndToEnd.Tests.Servers.Chaos;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Servers;
@@ -20,7 +21,7 @@ public sealed class ServerChaosTests
     [Fact]
     public Task The_same_for_ten_minutes()
     {
-        Assert.SkipWhen(Environment.GetEnvironmentVariable("MAILPROXY_SCALE") is null, "takes ten minutes: set MAILPROXY_SCALE=1");
+        Assert.SkipUnless(TestScale.IsFull, "takes ten minutes: set MAILPROXY_SCALE=1");
         return RunAsync(ServerChaosSize.Full);
     }
 

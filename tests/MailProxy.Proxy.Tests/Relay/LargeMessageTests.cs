@@ -15,7 +15,7 @@ public sealed class LargeMessageTests(ITestOutputHelper output)
 {
     private const int Recipients = 50;
 
-    private static readonly bool IsFull = Environment.GetEnvironmentVariable("MAILPROXY_SCALE") is not null;
+    private static readonly bool IsFull = TestScale.IsFull;
     private static readonly int Size = IsFull ? 100_000_000 : 8_000_000;
     private static readonly int Pace = IsFull ? 100_000 : 2_000_000;
 

@@ -27,7 +27,7 @@ internal sealed class ProxyRig : IAsyncDisposable
 {
     private readonly List<IAsyncDisposable> _parts = [];
     private readonly TempDirectory _folder = new();
-    private readonly TestAuthority _authority = new();
+    private readonly TestAuthority _authority = TestAuthority.Shared;
     private readonly ConcurrentDictionary<(string Id, int Port), int> _ports = new();
     private readonly HeldPort? _closed;
     private FileUserDirectory? _directory;

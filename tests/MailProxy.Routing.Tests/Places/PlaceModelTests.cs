@@ -1,3 +1,4 @@
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Routing.Tests.Places;
@@ -16,7 +17,7 @@ public sealed class PlaceModelTests(ITestOutputHelper output)
         get
         {
             var worlds = new TheoryData<int, int, bool, bool, bool>();
-            foreach (var (proxies, lag) in Environment.GetEnvironmentVariable("MAILPROXY_SCALE") is null ? new[] { (2, 2) } : [(2, 2), (2, 3), (3, 2)])
+            foreach (var (proxies, lag) in TestScale.IsFull ? new[] { (2, 2), (2, 3), (3, 2) } : [(2, 2)])
             {
                 worlds.Add(proxies, lag, true, false, false);
                 worlds.Add(proxies, lag, true, true, false);

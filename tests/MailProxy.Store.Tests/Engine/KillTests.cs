@@ -11,15 +11,16 @@ namespace MailProxy.Store.Tests.Engine;
 
 public sealed class KillTests(ITestOutputHelper output) : IDisposable
 {
-    private const int Messages = 2_000;
     private const int MinFreeOctets = 1 << 20;
+
+    private static readonly int Messages = TestScale.Pick(usual: 600, full: 2_000);
 
     // The task that fills the disk holds this lock while the disk is full. The test takes the lock whenever it needs free space.
     private readonly SemaphoreSlim _room = new(1);
 
     public void Dispose() => _room.Dispose();
 
-    /// <summary>Kills a process during 2,000 deliveries, several times on the same folder, and finally lets it finish.</summary>
+    /// <summary>Kills a process during many parallel deliveries, several times on the same folder, and finally lets it finish.</summary>
     [Fact]
     public async Task After_kill_9_acknowledged_mail_is_there_once_and_complete()
     {
@@ -57,7 +58,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
         });
         try
         {
-            await KillAgainAndAgainAsync(store, [100, 700, 1_300, int.MaxValue]);
+            await KillAgainAndAgainAsync(store, [100, Messages / 3, Messages * 2 / 3, int.MaxValue]);
         }
         finally
         {

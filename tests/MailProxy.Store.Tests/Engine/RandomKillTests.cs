@@ -12,12 +12,16 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
-/// <summary>Kills the store many times on one data folder. MAILPROXY_KILL_SERIES sets the seed, and tests/store-kills runs many seeds.</summary>
+/// <summary>
+/// Kills the store 10 times on one data folder. The script tests/store-kills runs many series of 20 kills, and sets the seed in MAILPROXY_KILL_SERIES.
+/// </summary>
 public abstract class RandomKillTests(EngineKind engine) : EngineTests(engine)
 {
-    private const int Kills = 20;
     private const int ArchivedKills = 5;
     private const int NumbersPerKill = 1_000_000;
+
+    private static readonly string? Series = Environment.GetEnvironmentVariable("MAILPROXY_KILL_SERIES");
+    private static readonly int Kills = Series is null ? 10 : 20;
 
     // For each message, the lowest and the highest possible number of steps that it has gone through.
     private readonly Dictionary<int, (int Least, int Most)> _steps = [];
@@ -28,10 +32,10 @@ public abstract class RandomKillTests(EngineKind engine) : EngineTests(engine)
         using var folder = new TempDirectory();
         var database = Kind == EngineKind.Database ? await SharedPostgres.NewAsync() : new();
         var options = MixedWork.OptionsOf(folder.Path, Kind, database.ConnectionString, database.Schema, isArchived: false);
-        var random = new Random(int.Parse(Environment.GetEnvironmentVariable("MAILPROXY_KILL_SERIES") ?? "0", CultureInfo.InvariantCulture));
+        var random = new Random(int.Parse(Series ?? "0", CultureInfo.InvariantCulture));
         for (var kill = 1; kill <= Kills; kill++)
         {
-            // Only the first quarter of the runs has an archive. The archive keeps deleted mail, so the heap can reclaim space only in the other runs.
+            // Only the first runs have an archive. The archive keeps deleted mail, so the heap can reclaim space only in the other runs.
             options.Archive.Target = kill <= ArchivedKills ? ArchiveTarget.Store : ArchiveTarget.None;
 
             // Every fifth kill happens while the store is recovering from the previous kill.

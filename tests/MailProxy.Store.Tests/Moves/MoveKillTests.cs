@@ -14,7 +14,7 @@ namespace MailProxy.Store.Tests.Moves;
 public sealed class MoveKillTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int Messages = 400;
-    private const int MostKills = 12;
+    private static readonly int MostKills = TestScale.Pick(usual: 6, full: 12);
     private static readonly FenceTarget ToTarget = new("store-2", "store-2.test", 143, 110, 24);
 
     private readonly NodeProcess _source = new("store-1");

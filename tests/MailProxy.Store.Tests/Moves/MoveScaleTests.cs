@@ -3,6 +3,7 @@ using System.Globalization;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Moves.Api;
 using MailProxy.Store.Tests.Engine;
+using MailProxy.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
@@ -20,7 +21,7 @@ public sealed class MoveScaleTests(ITestOutputHelper output)
     [Fact]
     public async Task The_last_pull_of_a_large_mailbox_takes_far_less_than_a_second()
     {
-        Assert.SkipWhen(Environment.GetEnvironmentVariable("MAILPROXY_SCALE") is null, "takes minutes: set MAILPROXY_SCALE=1");
+        Assert.SkipUnless(TestScale.IsFull, "takes minutes: set MAILPROXY_SCALE=1");
         await using var source = await MoveNode.OpenAsync("store-1");
         await using var target = await MoveNode.OpenAsync("store-2");
         await System.Threading.Tasks.Parallel.ForEachAsync(

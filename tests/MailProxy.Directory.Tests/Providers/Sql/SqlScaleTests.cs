@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using MailProxy.Directory.Providers.Sql;
 using MailProxy.Directory.Tests.Providers.File;
+using MailProxy.Testing;
 using Npgsql;
 using Xunit;
 
@@ -67,7 +68,7 @@ public sealed class SqlScaleTests
     }
 
     private static void SkipUnlessAsked() =>
-        Assert.SkipWhen(Environment.GetEnvironmentVariable("MAILPROXY_SCALE") is null, "takes a minute: set MAILPROXY_SCALE=1");
+        Assert.SkipUnless(TestScale.IsFull, "takes a minute: set MAILPROXY_SCALE=1");
 
     private static string Fill(string prefix, Func<int, string> series, string pad) => $$"""
         INSERT INTO {{prefix}}domains (name) SELECT 'domain' || i || '.example' FROM {{series(Domains)}};
