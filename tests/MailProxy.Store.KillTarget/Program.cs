@@ -74,6 +74,14 @@ async Task WhereThereIsRoomAsync(Func<Task> change)
         {
             await beat.WaitForNextTickAsync();
         }
+        catch (StoreFaultException fault)
+        {
+            // After some faults on a full disk, a real store exits so that it is restarted (docs/store-layout.md). Any other fault fails the test.
+            await Console.Error.WriteLineAsync(fault.InnerException?.Message ?? fault.Message);
+            await engine.MustRestart.WaitAsync(TimeSpan.FromSeconds(30));
+            Tell("restart");
+            Environment.Exit(0);
+        }
     }
 }
 

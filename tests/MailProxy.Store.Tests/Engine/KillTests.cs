@@ -58,7 +58,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
         });
         try
         {
-            await KillAgainAndAgainAsync(store, [100, Messages / 3, Messages * 2 / 3, int.MaxValue]);
+            await KillAgainAndAgainAsync(store, [100, Messages / 3, Messages * 2 / 3, int.MaxValue], spareRounds: 5);
         }
         finally
         {
@@ -67,14 +67,21 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
         }
     }
 
-    private async Task KillAgainAndAgainAsync(TestStore store, int[] killAfter)
+    /// <param name="spareRounds">How often the last round may begin again, because the store has asked for a restart.</param>
+    private async Task KillAgainAndAgainAsync(TestStore store, List<int> killAfter, int spareRounds = 0)
     {
         await store.CloseAsync();
         HashSet<int> acknowledged = [];
-        for (var round = 0; round < killAfter.Length; round++)
+        for (var round = 0; round < killAfter.Count; round++)
         {
             var before = acknowledged.Count;
-            await RunAndKillAsync(store.Data, round * Messages, killAfter[round], acknowledged);
+            var mustRestart = await RunAndKillAsync(store.Data, round * Messages, killAfter[round], acknowledged);
+            if (mustRestart && killAfter[round] == int.MaxValue)
+            {
+                Assert.True(spareRounds-- > 0, "The store asks for too many restarts.");
+                killAfter.Add(int.MaxValue);
+            }
+
             output.WriteLine($"round {round}: {acknowledged.Count - before} acknowledged before the end");
             await _room.WaitAsync(Stop);
             try
@@ -89,10 +96,11 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
             }
         }
 
-        Assert.Equal(Messages, acknowledged.Count(number => number >= (killAfter.Length - 1) * Messages));
+        Assert.Equal(Messages, acknowledged.Count(number => number >= (killAfter.Count - 1) * Messages));
     }
 
-    private static async Task RunAndKillAsync(string data, int first, int killAfter, HashSet<int> acknowledged)
+    // Returns true if the process has ended by itself, to be restarted.
+    private static async Task<bool> RunAndKillAsync(string data, int first, int killAfter, HashSet<int> acknowledged)
     {
         var program = Path.Combine(AppContext.BaseDirectory, "MailProxy.Store.KillTarget" + (OperatingSystem.IsWindows() ? ".exe" : ""));
         var start = new ProcessStartInfo(program) { RedirectStandardInput = true, RedirectStandardOutput = true }.AsShortLived();
@@ -108,7 +116,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
             process.StandardInput.Close();
         }
 
-        var finished = false;
+        var (finished, mustRestart) = (false, false);
         var count = 0;
 
         // Read to the end of the pipe: what was written before the kill counts as acknowledged.
@@ -117,6 +125,10 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
             if (line == "done")
             {
                 finished = true;
+            }
+            else if (line == "restart")
+            {
+                mustRestart = true;
             }
             else if (line != "ready")
             {
@@ -131,7 +143,8 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
         }
 
         await process.WaitForExitAsync(Stop);
-        Assert.Equal(killAfter == int.MaxValue, finished);
+        Assert.Equal(killAfter == int.MaxValue && !mustRestart, finished);
+        return mustRestart;
     }
 
     private static async Task CheckAsync(TestStore store, HashSet<int> acknowledged, int bound)
