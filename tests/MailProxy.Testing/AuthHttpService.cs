@@ -51,13 +51,13 @@ public sealed class AuthHttpService : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
+        await _accepting;
         _listener.Dispose();
         foreach (var socket in _connections.Keys)
         {
             socket.Dispose();
         }
 
-        await _accepting;
         await Task.WhenAll(_connections.Values);
         _stop.Dispose();
     }

@@ -65,8 +65,8 @@ internal sealed class ScriptedMilter : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        _listener.Stop();
         await _accepting;
+        _listener.Stop();
         _listener.Dispose();
         _stop.Dispose();
     }

@@ -166,8 +166,15 @@ internal sealed class ProxyRig : IAsyncDisposable
     {
         for (var i = _parts.Count - 1; i >= 0; i--)
         {
+            var disposing = _parts[i].DisposeAsync().AsTask();
+            if (!disposing.IsCompleted && await Task.WhenAny(disposing, Beat.WaitAsync(5_000)) != disposing)
+            {
+                // The connection may have closed just as the proxy sent an answer. The proxy then tries for 10 s to tell the stores about a repeat.
+                Time.Advance(TimeSpan.FromSeconds(11));
+            }
+
             // Use a real timeout. With the fake clock a waiting session would never end, and a failed test would hang.
-            await _parts[i].DisposeAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(30));
+            await disposing.WaitAsync(TimeSpan.FromSeconds(30));
         }
 
         _node?.Dispose();
