@@ -23,7 +23,7 @@ public abstract class TransportSuite : IAsyncLifetime
 
     protected IMailTransport Transport { get; }
 
-    protected TestAuthority Authority { get; } = TestAuthority.Shared;
+    protected TestAuthority Authority { get; } = new();
 
     /// <summary>Returns a new endpoint on each call.</summary>
     protected EndPoint NewEndPoint => Transport.Name == "memory" ? new Memory.MemoryEndPoint($"test-{_endPoints++}") : new IPEndPoint(IPAddress.Loopback, 0);

@@ -4,12 +4,13 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Soak;
 
-/// <summary>A thousand busy sessions whose user moves again and again. No client may get an incomplete answer.</summary>
+/// <summary>Hundreds of busy sessions whose user moves again and again. No client may get an incomplete answer.</summary>
 [Collection(nameof(SoakCollection))]
 public sealed class GoodbyeTests(ITestOutputHelper output)
 {
-    private const int Waves = 10;
     private const int SessionsPerWave = 100;
+
+    private static readonly int Waves = TestScale.Pick(usual: 4, full: 10);
 
     [Theory]
     [InlineData(RigTransport.Memory)]
