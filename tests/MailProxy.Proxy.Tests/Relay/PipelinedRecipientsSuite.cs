@@ -46,6 +46,9 @@ public abstract class PipelinedRecipientsSuite(RigTransport on)
     public async Task A_store_that_hangs_does_not_affect_recipients_at_other_stores()
     {
         await using var rig = new ProxyRig(on);
+
+        // An idle connection is closed after 30 s, so the clock must advance by less.
+        rig.Limits.StoreLogin = TimeSpan.FromSeconds(10);
         await using var first = await rig.StoreAsync("store-1", 24);
         await using var second = await rig.StoreAsync("store-2", 24);
         var client = await OpenAsync(rig);

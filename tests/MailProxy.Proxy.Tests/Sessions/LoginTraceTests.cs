@@ -47,6 +47,10 @@ public sealed class LoginTraceTests : IDisposable
         await using var store = await rig.StoreAsync("store-1", 143);
         var client = await rig.ConnectAsync(MailProtocol.Imap);
         await client.ExpectAsync("* OK *");
+
+        // The answer to NOOP proves that the phase Greeting has ended. That phase would get a span if the clock moved during it.
+        await client.SendLineAsync("n NOOP");
+        await client.ExpectAsync("n OK *");
         rig.Time.Advance(TimeSpan.FromSeconds(2));
         await client.SendLineAsync("a LOGIN alice@example.org secret");
         await store.AcceptImapLoginAsync();
