@@ -87,7 +87,7 @@ public abstract class ProxyHeaderSuite(RigTransport on)
         await client.SendAsync(sent);
         await client.ExpectGoneAsync();
         await rig.Log.SeeAsync("proxy_header_missing");
-        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains("configure it to send one", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Text.Contains("configure it to send one", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -130,7 +130,7 @@ public abstract class ProxyHeaderSuite(RigTransport on)
         await client.ExpectAsync("* OK *");
         await client.ExpectAsync("* BYE *");
         await rig.Log.SeeAsync("logout");
-        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains("client 127.0.0.1:", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Text.Contains("client 127.0.0.1:", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -288,6 +288,6 @@ public abstract class ImapLoginSuite(RigTransport on)
             rig.Log.Entries, entry => entry.Level == LogLevel.Warning && entry.Text.Contains("while Connecting: store_unreachable", StringComparison.Ordinal));
         Assert.Contains(
             rig.Log.Entries, entry => entry.Level == LogLevel.Warning && entry.Text.Contains("while Routing: store_unreachable", StringComparison.Ordinal));
-        Assert.Contains(rig.Log.Entries, entry => entry.Level == LogLevel.Warning && entry.Text.Contains("while Routing: no_route", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Level == LogLevel.Warning && entry.Text.Contains("while Routing: no_route", StringComparison.Ordinal));
     }
 }

@@ -23,7 +23,7 @@ public abstract class ImapStoreLegSuite(RigTransport on)
         await proxy.SendAsync(greeting);
         await client.ExpectAsync("a NO [UNAVAILABLE] *");
         await proxy.ExpectGoneAsync();
-        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains($"while StoreLogin: {failure}", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Text.Contains($"while StoreLogin: {failure}", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -40,7 +40,7 @@ public abstract class ImapStoreLegSuite(RigTransport on)
         await proxy.ExpectAsync("L AUTHENTICATE PLAIN *");
         await proxy.SendLineAsync(verdict);
         await client.ExpectAsync(answer);
-        Assert.Contains(rig.Log.Entries, entry => entry.Level == level && entry.Text.Contains("failed while StoreLogin", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Level == level && entry.Text.Contains("failed while StoreLogin", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public abstract class ImapStoreLegSuite(RigTransport on)
         await proxy.ExpectAsync("L AUTHENTICATE PLAIN *");
         rig.Time.Advance(rig.Limits.StoreLogin + TimeSpan.FromSeconds(1));
         await client.ExpectAsync("a NO [UNAVAILABLE] *");
-        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains("store_timeout", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Text.Contains("store_timeout", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -116,7 +116,7 @@ public abstract class ImapStoreLegSuite(RigTransport on)
         await proxy.SendLineAsync("T BAD what");
         await client.ExpectAsync("a NO [UNAVAILABLE] *");
         await proxy.ExpectGoneAsync();
-        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains("store_tls_failed", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Text.Contains("store_tls_failed", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -131,7 +131,7 @@ public abstract class ImapStoreLegSuite(RigTransport on)
         await proxy.ExpectAsync("T STARTTLS");
         await proxy.SendAsync("T OK begin\r\n* CAPABILITY IMAP4rev1 AUTH=PLAIN\r\n");
         await client.ExpectAsync("a NO [UNAVAILABLE] *");
-        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains("store_tls_failed", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Text.Contains("store_tls_failed", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -125,7 +125,7 @@ public abstract class RelayOutsideSuite(RigTransport on)
         var relay = await DialAsync(rig, offer);
         await relay.ExpectGoneAsync();
         await Eventually.TrueAsync(() => rig.Node.RelayNotice?.Contains(told, StringComparison.Ordinal) == true, "a notice");
-        Assert.Contains(rig.Log.Entries, entry => entry.Level == LogLevel.Error && entry.Text.Contains(told, StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Level == LogLevel.Error && entry.Text.Contains(told, StringComparison.Ordinal));
     }
 
     private static async Task<ScriptedStore> SmarthostAsync(ProxyRig rig)

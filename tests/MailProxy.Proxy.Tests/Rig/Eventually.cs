@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MailProxy.Testing;
+using Microsoft.Extensions.Logging;
 
 namespace MailProxy.Proxy.Tests.Rig;
 
@@ -16,6 +17,10 @@ internal static class Eventually
             $"a line with '{text}' in:\n{string.Join('\n', log.Entries.Select(entry => entry.Text))}");
         return log.Entries.First(entry => entry.Text.Contains(text, StringComparison.Ordinal)).Text;
     }
+
+    /// <summary>Waits until a matching line is logged. The proxy may write a line after the client has got its answer.</summary>
+    public static Task SeeAsync(this RecordingLogger log, Func<(LogLevel Level, string Text, Exception? Exception), bool> isWanted) =>
+        TrueAsync(() => log.Entries.Any(isWanted), $"the wanted line in:\n{string.Join('\n', log.Entries.Select(entry => entry.Text))}");
 
     /// <summary>Waits until a condition is true.</summary>
     public static async Task TrueAsync(Func<bool> holds, string what)

@@ -178,7 +178,7 @@ public abstract class UserSessionsSuite(RigTransport on)
         var second = await OpenAsync(rig, MailProtocol.Imap);
         await AskAsync(second, MailProtocol.Imap, "alice");
         await second.ExpectAsync("a NO [LIMIT] *");
-        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains("has 2 sessions on all nodes", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Text.Contains("has 2 sessions on all nodes", StringComparison.Ordinal));
         shared.Verdict = null;
         await AskAsync(second, MailProtocol.Imap, "alice");
         await store.AcceptImapLoginAsync();

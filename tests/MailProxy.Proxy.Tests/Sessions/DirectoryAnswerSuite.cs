@@ -24,7 +24,7 @@ public abstract class DirectoryAnswerSuite(RigTransport on)
         await store.AcceptImapLoginAsync();
         await client.ExpectAsync("a OK *");
         await EndAsync(rig, client);
-        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains("store store-2 (table says store-2)", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Text.Contains("store store-2 (table says store-2)", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -41,7 +41,7 @@ public sealed class LinuxScramTests() : ScramSuite(RigTransport.Linux)
         await client.SendLineAsync($"a AUTHENTICATE SCRAM-SHA-256-PLUS {scram.First}");
         await client.SendLineAsync(scram.Final((await client.ExpectAsync("+ *"))[2..]));
         await client.ExpectAsync("a NO [AUTHENTICATIONFAILED] *");
-        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains("the channel binding belongs to another connection", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Text.Contains("the channel binding belongs to another connection", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -56,7 +56,7 @@ public sealed class LinuxScramTests() : ScramSuite(RigTransport.Linux)
         await client.ExpectAsync("* OK *");
         await client.SendLineAsync($"a AUTHENTICATE {mechanism} {new ScramClient(HashAlgorithmName.SHA256, "alice@example.org", "secret", header).First}");
         await client.ExpectAsync("a NO [AUTHENTICATIONFAILED] *");
-        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains(why, StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Text.Contains(why, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -34,7 +34,7 @@ public abstract class MovingUserSuite(RigTransport on)
         await client.ExpectAsync("\\* BYE *");
         await client.ExpectGoneAsync();
         await rig.Server!.StopAsync(TimeSpan.FromSeconds(5));
-        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains("being moved (table says store-1)", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Text.Contains("being moved (table says store-1)", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -159,7 +159,7 @@ public abstract class ScramSuite(RigTransport on) : IAsyncDisposable
         await client.ExpectAsync("+ *");
         await client.SendLineAsync("");
         await client.ExpectAsync("a NO [UNAVAILABLE] *");
-        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains("take the mechanism out of Authentication:Mechanisms", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Text.Contains("take the mechanism out of Authentication:Mechanisms", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -95,7 +95,7 @@ public abstract class ReferralSuite(RigTransport on)
         await ReferAsync(one, "store-2");
         await ReferAsync(two, "store-1");
         await client.ExpectAsync("a NO [UNAVAILABLE] *");
-        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains("in a circle, to store-1", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Text.Contains("in a circle, to store-1", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -187,7 +187,7 @@ public abstract class ReferralSuite(RigTransport on)
         await old.ExpectAsync($"RCPT TO:<{Alice}>");
         await old.SendLineAsync($"550 5.2.900 <{Alice}@evil.example.net:24>");
         await client.ExpectAsync("450 4.2.1 *");
-        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains("not a store of the catalog", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Text.Contains("not a store of the catalog", StringComparison.Ordinal));
     }
 
     private static async Task HelloAsync(DialogueClient client)

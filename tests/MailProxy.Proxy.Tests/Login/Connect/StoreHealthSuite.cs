@@ -89,7 +89,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         await BreakAsync(rig, store);
         var client = await AgainAsync(rig);
         await client.ExpectAsync("a NO [UNAVAILABLE] *");
-        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains("store-1: none of its addresses can be used: ", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Text.Contains("store-1: none of its addresses can be used: ", StringComparison.Ordinal));
 
         // These connections are health probes, not logins. The first finds the store still broken, and the second finds it working.
         await (await ProbeAsync(rig, store)).DisposeAsync();
@@ -181,7 +181,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         }
 
         Assert.Equal("imap", Assert.Single(rig.Node.Health.Down).Service);
-        Assert.Contains(rig.Log.Entries, entry => entry.Text.Contains("has not answered the logins of 2 users", StringComparison.Ordinal));
+        await rig.Log.SeeAsync(entry => entry.Text.Contains("has not answered the logins of 2 users", StringComparison.Ordinal));
 
         // One more user's login is still tried at the store. Further logins fail at once.
         rig.Router.Pin("carl@example.org", "store-1");

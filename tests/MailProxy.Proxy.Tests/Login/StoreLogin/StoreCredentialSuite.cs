@@ -51,7 +51,7 @@ public abstract class StoreCredentialSuite(RigTransport on)
         await using var store = await rig.StoreAsync("store-1", 143);
         var client = await LogInAsync(rig);
         await client.ExpectAsync("a NO [UNAVAILABLE] *");
-        Assert.Contains(rig.Log.Entries, entry => entry.Level == LogLevel.Error && entry.Text.Contains("store_refused_login", StringComparison.Ordinal)
+        await rig.Log.SeeAsync(entry => entry.Level == LogLevel.Error && entry.Text.Contains("store_refused_login", StringComparison.Ordinal)
             && entry.Text.Contains(what, StringComparison.Ordinal));
     }
 
