@@ -39,8 +39,10 @@ public sealed class StoreHttpServer : IAsyncDisposable
     {
         _endPoint = endPoint;
         var logger = loggers.CreateLogger<StoreHttpServer>();
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Services.AddSingleton(loggers);
+
+        // The other builders read appsettings.json, and watch every folder below the working folder for changes.
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.Services.AddSingleton(loggers).AddRoutingCore();
         builder.WebHost.UseSockets(sockets => sockets.CreateBoundListenSocket = Bind).UseKestrelCore().UseKestrelHttpsConfiguration()
             .ConfigureKestrel(options =>
         {
