@@ -32,7 +32,7 @@ internal sealed class AwaitedRepeats
         {
             _unread = _unread is null || _isUnreadable ? _unread : ReadPage(_unread);
         }
-        catch (RocksDbException)
+        catch (DatabaseException)
         {
             // A damaged entry of another user must not stop this delivery. From now on, each delivery looks up its own entry in the database.
             _isUnreadable = true;
