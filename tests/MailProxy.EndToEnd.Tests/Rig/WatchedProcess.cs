@@ -95,7 +95,7 @@ internal class WatchedProcess : IAsyncDisposable
     /// <summary>Kills the process and its children with SIGKILL, without any chance to clean up.</summary>
     public async Task KillAsync()
     {
-        _process.Kill(entireProcessTree: true);
+        _process.KillTree();
         await _process.WaitForExitAsync().WaitAsync(Patience);
     }
 
