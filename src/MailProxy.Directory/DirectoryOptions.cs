@@ -19,7 +19,7 @@ public sealed class DirectoryOptions : ProviderOptions
     /// <summary>Protection against password guessing: delays after wrong passwords.</summary>
     public ThrottleOptions Guard { get; set; } = new();
 
-    /// <summary>The made-up salt and rounds that a SCRAM client gets if the user does not exist or has no SCRAM keys.</summary>
+    /// <summary>Settings for SCRAM logins of users who do not exist or have no SCRAM keys. Such a client gets a made-up salt and iteration count.</summary>
     public ChallengeOptions Challenge { get; set; } = new();
 
     public bool IsChain => Provider.Equals("chain", StringComparison.OrdinalIgnoreCase);

@@ -174,8 +174,7 @@ public sealed class ServerTlsFiles : IDisposable
         return _folder.Problems.Count == 0 ? null : string.Join(" ", _folder.Problems.Take(NamesTold));
     }
 
-    // Throws if clients would refuse one of the new certificates. Such a certificate is allowed only if it makes nothing worse: for each of its host names,
-    // clients already refuse a current certificate.
+    // Throws if the new certificates would break a host name. A faulty new certificate is accepted if all its host names have a faulty certificate already.
     private void RequireNoWorse(IReadOnlyList<ServerCertificate> next)
     {
         var now = _time.GetUtcNow();

@@ -22,7 +22,7 @@ internal static class WhyText
             refused.Count == 0
                 ? [] : [string.Create(
                     CultureInfo.InvariantCulture,
-                    $"the latest {Math.Min(MostRefused, refused.Count)} of {refused.Count}, similar ones counted together:")]);
+                    $"similar refusals share a line; {Math.Min(MostRefused, refused.Count)} of {refused.Count} lines shown, the latest first:")]);
         if (refused.Count > 0)
         {
             var table = new TextTable("LAST", "TIMES", "NODE", "PROTOCOL", "CLIENT", "PROGRAM", "REASON", "DETAIL");

@@ -124,8 +124,8 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
             Detail = $"{result.Detail}; {knowing.Name}: {known.Detail}",
             GoodUntil = result.GoodUntil,
 
-            // The token can contain access rules, which must apply in addition to those from the provider that looked up the user. The rules of an Actor are
-            // checked too, so the user from the token becomes the Actor.
+            // The token can have access rules of its own. A login must satisfy the rules of both User and Actor. Setting Actor here therefore enforces the
+            // token's rules too.
             Actor = user.Attributes.Count > 0 ? user : null,
         };
     }

@@ -33,10 +33,10 @@ internal sealed class DisappearanceGuard(string name, IConsulKv kv, TimeProvider
     public void Reset() => _doubt = null;
 
     /// <summary>Decides whether the missing entries were deleted.</summary>
-    /// <param name="probeKey">A missing key, or any other key in the same folder.</param>
+    /// <param name="probeKey">The key to ask Consul for, as a test. Any key in the folder of the missing entries will do.</param>
     /// <param name="lost">The number of missing entries.</param>
     /// <param name="nothingLeft">True if Consul's answer has no entry at all.</param>
-    /// <exception cref="ConsulException">The missing key could not be read.</exception>
+    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     public async ValueTask<bool> BelievesAsync(string probeKey, int lost, bool nothingLeft, CancellationToken cancellationToken)
     {
         var probe = await kv.GetAsync(probeKey, default, cancellationToken);

@@ -29,7 +29,7 @@ internal sealed unsafe class RingOutbox : IDisposable
         return Keep(octets);
     }
 
-    /// <summary>Returns the part of a socket's data that was not sent, or nothing if there is no copy of the data.</summary>
+    /// <summary>Returns the part of a socket's data that was not sent. The result is empty if this outbox does not hold the data.</summary>
     public ReadOnlySpan<byte> RestOf(ulong number, int sent)
     {
         var (_, start, length) = _pieces.Find(piece => piece.Number == number);

@@ -370,8 +370,8 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
             received = Result(Libc.Receive(Descriptor, start, target.Length, 0));
         }
 
-        // A read that does not fill the buffer has emptied the socket (epoll(7)), and later data causes a new event. If the end of the data was already
-        // reported, no new event will come, so the socket stays readable.
+        // A read that does not fill the buffer has emptied the socket (epoll(7)), and later data causes a new event. But after epoll has reported that
+        // the peer closed the connection, no event follows. IsReadable must then stay true, or the next read would wait forever.
         if (received == WouldBlock || (received > 0 && received < target.Length && !IsEndReported))
         {
             IsReadable = false;
