@@ -14,9 +14,10 @@ internal static unsafe partial class LibRocksDb
     // later writes fail with "previous error", because the log was cut short.
     private static readonly string[] FullDisk = ["No space left on device", "Disk quota exceeded", "Writer has previous error"];
 
-    // The RocksDB package has a separate library for systems with musl, such as Alpine.
+    // On systems with musl, such as Alpine, the usual library does not load. The RocksDB package has a separate library for them.
     static LibRocksDb() => NativeLibrary.SetDllImportResolver(typeof(LibRocksDb).Assembly, (name, assembly, path) =>
-        name == Name && RuntimeInformation.RuntimeIdentifier.Contains("musl", StringComparison.Ordinal) ? NativeLibrary.Load(Name + "-musl", assembly, path) : 0);
+        name == Name && (NativeLibrary.TryLoad(Name, assembly, path, out var library) || NativeLibrary.TryLoad(Name + "-musl", assembly, path, out library))
+            ? library : 0);
 
     /// <exception cref="DatabaseException">There is an error text.</exception>
     public static void ThrowIfFailed(nint error)
