@@ -5,7 +5,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
-/// <summary>By default, ASP.NET reads appsettings.json from the working folder, and watches all folders below it. Under systemd, that is the whole disk.</summary>
+/// <summary>By default, ASP.NET reads appsettings.json from the working folder, and watches all folders below it.</summary>
 public sealed class WorkingFolderTests
 {
     [Fact]
