@@ -118,6 +118,13 @@ public abstract class GoodbyeSuite(RigTransport on)
         await proxy.SendAsync("+OK\r\nhello\r\n.");
         await client.ExpectAsync("+OK");
         await client.ExpectAsync("hello");
+
+        // Data can flow a moment before the session can stop its splice. A move in that moment could take effect only after DELE.
+        while (rig.Node.Sessions.Page(null, null, 1).Sessions is not [{ BytesIn: > 0 }])
+        {
+            await Beat.WaitAsync(10, TestContext.Current.CancellationToken);
+        }
+
         Move(rig);
         await proxy.SendAsync("\r\n+OK\r\n..\r\n.\r\n");
         foreach (var line in new[] { ".", "+OK", "..", "." })
