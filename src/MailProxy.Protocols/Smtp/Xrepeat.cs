@@ -12,7 +12,7 @@ namespace MailProxy.Protocols.Smtp;
 /// <param name="Mailboxes">The addresses of one or more recipients, as in RCPT.</param>
 public sealed record Xrepeat(string Attempt, IReadOnlyList<string> Mailboxes)
 {
-    /// <summary>The name of the extension. The command and the parameter of MAIL have the same name.</summary>
+    /// <summary>The name of the SMTP extension. It is also the name of the command, and the name of the MAIL parameter.</summary>
     public const string Name = "XREPEAT";
 
     private const int AttemptLimit = 64;

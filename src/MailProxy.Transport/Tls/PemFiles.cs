@@ -90,8 +90,7 @@ public static class PemFiles
     {
         var text = Read(path, File.ReadAllText);
 
-        // A binary file (DER) begins with a SEQUENCE, whose tag is the character "0". The second octet is usually 0x82, which begins a long length.
-        // That octet is not valid UTF-8 here, so .NET reads it as U+FFFD.
+        // A binary certificate or key (DER) usually begins with the octets 0x30 0x82. Read as UTF-8, they become "0" and the replacement character U+FFFD.
         return text is ['0', '\uFFFD', ..]
             ? throw new CertificateFileException(
                 $"'{path}' is binary (DER or PKCS #12) and not PEM; convert it: openssl x509 -in FILE -out FILE.pem,"

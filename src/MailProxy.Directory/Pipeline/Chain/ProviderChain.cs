@@ -124,8 +124,7 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
             Detail = $"{result.Detail}; {knowing.Name}: {known.Detail}",
             GoodUntil = result.GoodUntil,
 
-            // The token can have access rules of its own. A login must satisfy the rules of both User and Actor. Setting Actor here therefore enforces the
-            // token's rules too.
+            // A login is checked against the access rules of both User and Actor. If the token has rules of its own, they are passed on as Actor.
             Actor = user.Attributes.Count > 0 ? user : null,
         };
     }

@@ -14,7 +14,7 @@ internal static unsafe partial class LibRocksDb
     // later writes fail with "previous error", because the log was cut short.
     private static readonly string[] FullDisk = ["No space left on device", "Disk quota exceeded", "Writer has previous error"];
 
-    // On systems with musl, such as Alpine, the usual library does not load. The RocksDB package has a separate library for them.
+    // librocksdb.so needs glibc. On systems without glibc, such as Alpine, librocksdb-musl.so is loaded instead.
     static LibRocksDb() => NativeLibrary.SetDllImportResolver(typeof(LibRocksDb).Assembly, (name, assembly, path) =>
         name == Name && (NativeLibrary.TryLoad(Name, assembly, path, out var library) || NativeLibrary.TryLoad(Name + "-musl", assembly, path, out library))
             ? library : 0);

@@ -5,7 +5,7 @@ namespace MailProxy.Store.Engine.Database;
 /// <summary>An open RocksDB database, with the store's options. Each table of the store is a column family.</summary>
 internal sealed unsafe class RocksConnection
 {
-    // Write buffers are small, because a process may have several stores, and each column family of a store may fill two buffers or more.
+    // Write buffers are small, because there are many: each table can fill two or more, and a process can run several stores.
     private const uint WriteBufferOctets = 8 << 20;
     private const uint AllWriteBuffersOctets = 64 << 20;
     private const uint BlockCacheOctets = 32 << 20;
@@ -38,7 +38,7 @@ internal sealed unsafe class RocksConnection
             ? LibRocksDb.OpenReadOnly(options, folder, names.Length, names, familyOptions, _families, 0, ref error)
             : LibRocksDb.Open(options, folder, names.Length, names, familyOptions, _families, ref error);
 
-        // The database has made its own copy of the options, and has its own reference to the cache.
+        // These handles can be freed now. RocksDB has copied the options, and keeps the cache alive until the database closes.
         Array.ForEach([options, .. familyOptions], LibRocksDb.DestroyOptions);
         LibRocksDb.DestroyCache(cache);
         LibRocksDb.ThrowIfFailed(error);
