@@ -33,6 +33,9 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
 
     public bool IsIdle => _pending.Count == 0;
 
+    /// <summary>The deliveries whose senders wait for the current group of changes.</summary>
+    public List<UserDelivery> Attempts { get; } = [];
+
     /// <summary>True if the user has this message, and its sender is expected to repeat it.</summary>
     public bool IsAwaited(string user, byte[] digest) =>
         _awaited.MayContain(RecentDeliveryKeys.OfDelivery(user, digest)) && Find(user, digest) is { IsAwaited: true };
@@ -54,7 +57,14 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
     }
 
     /// <summary>Records a delivery in the current group of changes, even if the user already has the message.</summary>
-    public void Add(string user, DeliveryId id) => Add(user, new RecentDelivery(id.Digest, Now, IsAwaited: false, id.Attempt));
+    public void Add(string user, DeliveryId id)
+    {
+        Add(user, new RecentDelivery(id.Digest, Now, IsAwaited: false, id.Attempt));
+        if (IsOn)
+        {
+            Attempts.Add(new(user, id));
+        }
+    }
 
     /// <summary>
     /// Records that a sender will repeat a message, so that the repeat is not stored. Does nothing if the user got an equal message after the given delivery,
@@ -154,7 +164,11 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
     }
 
     /// <summary>Drops the entries of the current group of changes. Call this after each group, even if the group could not be written.</summary>
-    public void Forget() => _pending.Clear();
+    public void Forget()
+    {
+        _pending.Clear();
+        Attempts.Clear();
+    }
 
     // True if the entry's time is near enough to the current time. The entry may be from the future, because the clock may have been set back.
     private bool IsFresh(long seconds) => Math.Abs(Now - seconds) < window.TotalSeconds;
@@ -191,6 +205,8 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
         }
     }
 }
+
+internal readonly record struct UserDelivery(string User, DeliveryId Id);
 
 /// <summary>An entry for a message that a user got recently.</summary>
 /// <param name="Digest">The digest of the message, 32 octets.</param>
