@@ -1,3 +1,5 @@
+using MailProxy.Store.Engine.Postgres;
+
 namespace MailProxy.Store.Engine.Commit;
 
 /// <summary>
@@ -9,6 +11,8 @@ internal sealed class Committer : IDisposable
     // The maximum number of changes in a group. The limit keeps a batch to a few megabytes.
     private const int MaxGroup = 512;
 
+    private const string StandbyIsBehind = "PostgreSQL's synchronous standby has not confirmed the last change: nothing can be changed until it has.";
+
     private static readonly TimeSpan MaxGatherTime = TimeSpan.FromMilliseconds(1);
 
     private readonly WorkQueue<IStoreChange> _queue = new();
@@ -16,6 +20,7 @@ internal sealed class Committer : IDisposable
     private readonly StoreCounters _counters;
     private readonly Sweeper _sweeper;
     private readonly FullDiskRecovery _fullDisk;
+    private readonly SynchronousStandby? _standby;
     private readonly ILogger _logger;
     private readonly Thread _thread;
     private readonly TaskCompletionSource _mustRestart = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -26,22 +31,35 @@ internal sealed class Committer : IDisposable
     private volatile StoreFaultException? _broken;
     private volatile bool _isWithoutRoom;
 
+    // A group that is written, but that the synchronous standby may lack. Readers do not see it yet, because a promoted standby would use its UIDs again.
+    private volatile CommitGroup? _unconfirmed;
+    private bool _isWaitingForStandby;
+
     // An estimate of how many callers are active. It counts the changes in the last group, and the changes that were waiting when that group ended.
     private int _callers;
 
-    public Committer(Func<CommitGroup> newGroup, StoreCounters counters, Sweeper sweeper, FullDiskRecovery fullDisk, ILogger logger)
+    /// <param name="standby">The standby of the engine <c>database</c>, or null.</param>
+    public Committer(
+        Func<CommitGroup> newGroup, StoreCounters counters, Sweeper sweeper, FullDiskRecovery fullDisk, ILogger logger, SynchronousStandby? standby = null)
     {
         _newGroup = newGroup;
         _counters = counters;
         _sweeper = sweeper;
         _fullDisk = fullDisk;
+        _standby = standby;
         _logger = logger;
         _thread = new Thread(Run) { IsBackground = true, Name = "store committer" };
         _thread.Start();
+        if (standby is not null)
+        {
+            standby.CaughtUp += CheckRoom;
+            CheckRoom();
+        }
     }
 
     /// <summary>A sentence that tells operators why changes are refused, or null if changes are accepted.</summary>
-    public string? Trouble => _broken?.Message ?? (_isWithoutRoom ? "The disk is full: nothing can be changed until there is room." : null);
+    public string? Trouble => _broken?.Message
+        ?? (_isWithoutRoom ? "The disk is full: nothing can be changed until there is room." : _standby is { IsBehind: true } ? StandbyIsBehind : null);
 
     public UserWatchers UserWatchers { get; } = new();
 
@@ -49,7 +67,7 @@ internal sealed class Committer : IDisposable
     public Task MustRestart => _mustRestart.Task;
 
     /// <summary>Submits a change. The task completes when the change is durable.</summary>
-    /// <exception cref="StoreFaultException">The change failed and left nothing behind.</exception>
+    /// <exception cref="StoreFaultException">The change failed. It left nothing behind, unless PostgreSQL's standby is behind.</exception>
     public Task<T> SubmitAsync<T>(Func<CommitGroup, T> apply, CancellationToken cancellationToken)
     {
         var change = new StoreChange<T>(apply, cancellationToken);
@@ -58,7 +76,7 @@ internal sealed class Committer : IDisposable
     }
 
     /// <summary>Submits a change and waits until it is durable. Only the engine's own threads may wait like this.</summary>
-    /// <exception cref="StoreFaultException">The change failed and left nothing behind.</exception>
+    /// <exception cref="StoreFaultException">The change failed. It left nothing behind, unless PostgreSQL's standby is behind.</exception>
     public void Commit(Action<CommitGroup> apply)
     {
         using var done = new ManualResetEventSlim(false, spinCount: 0);
@@ -68,6 +86,16 @@ internal sealed class Committer : IDisposable
         if (change.Error is { } error)
         {
             throw StoreFaultException.From(error, "changing mail");
+        }
+    }
+
+    /// <summary>Call this before you tell anybody that an earlier change has, or has not, been made.</summary>
+    /// <exception cref="StoreFaultException">The synchronous standby may lack a change.</exception>
+    public void MustBeConfirmed()
+    {
+        if (_standby is { IsBehind: true } || _unconfirmed is not null)
+        {
+            throw new StoreFaultException(StandbyIsBehind);
         }
     }
 
@@ -121,7 +149,7 @@ internal sealed class Committer : IDisposable
     private void Commit(List<IStoreChange> changes)
     {
         _callers = 0;
-        if ((_broken ?? FindRefusal()) is { } refusal)
+        if ((_broken ?? FindRefusal() ?? FindStandbyRefusal()) is { } refusal)
         {
             changes.ForEach(change => change.Fail(refusal));
             return;
@@ -129,6 +157,11 @@ internal sealed class Committer : IDisposable
 
         var group = _newGroup();
         group.AddGarbage(_leftOver);
+        foreach (var (user, id) in _standby?.Unanswered ?? [])
+        {
+            group.Deliveries.Add(user, new RecentDelivery(id.Digest, group.Deliveries.Now, IsAwaited: true, id.Attempt));
+        }
+
         var applied = Apply(group, changes);
         if (!group.IsEmpty)
         {
@@ -139,19 +172,36 @@ internal sealed class Committer : IDisposable
             }
 
             _leftOver.Clear();
-            group.Publish();
             _counters.AddGroup(applied.Count);
-        }
+            if (_standby is { HasLastGroup: false })
+            {
+                _unconfirmed = group;
+                SetWaitingForStandby(true);
+                applied.ForEach(change => change.Fail(new StoreFaultException(StandbyIsBehind)));
+                return;
+            }
 
-        // The removals are queued for the sweeper before the callers are answered. A caller who then waits for the sweeper can be sure that its expunged
-        // messages are gone from the disk.
-        foreach (var one in group.Garbage)
-        {
-            _sweeper.Add(one);
+            Publish(group);
         }
 
         _callers = changes.Count + _queue.Count;
         applied.ForEach(change => change.Succeed());
+        Announce(group);
+    }
+
+    // The removals are queued for the sweeper before the callers are answered. A caller who then waits for the sweeper can be sure that its expunged
+    // messages are gone from the disk.
+    private void Publish(CommitGroup group)
+    {
+        group.Publish();
+        foreach (var one in group.Garbage)
+        {
+            _sweeper.Add(one);
+        }
+    }
+
+    private void Announce(CommitGroup group)
+    {
         UserWatchers.Raise(group.Users);
         foreach (var mailbox in group.Mailboxes.Where(mailbox => mailbox.HasListeners))
         {
@@ -164,6 +214,7 @@ internal sealed class Committer : IDisposable
     {
         using var batch = new StoreBatch();
         group.WriteRows(batch);
+        _standby?.Expect(group.Deliveries.Attempts);
         var watchers = _watchers;
         watchers.ForEach(watcher => watcher.Writing(group, batch.Octets));
         var fault = TryWrite(group, batch, changeCount);
@@ -232,6 +283,46 @@ internal sealed class Committer : IDisposable
         {
             // The free space is unknown, so the next write will show whether there is room.
             return null;
+        }
+    }
+
+    // Returns an error while the synchronous standby is behind. When it has caught up, publishes the group that it lacked.
+    private StoreFaultException? FindStandbyRefusal()
+    {
+        SetWaitingForStandby(_standby is { IsBehind: true });
+        if (_isWaitingForStandby)
+        {
+            return new(StandbyIsBehind);
+        }
+
+        if (_unconfirmed is { } group)
+        {
+            Publish(group);
+            _unconfirmed = null;
+            Announce(group);
+        }
+
+        return null;
+    }
+
+    private void SetWaitingForStandby(bool isWaiting)
+    {
+        if (isWaiting == _isWaitingForStandby)
+        {
+            return;
+        }
+
+        _isWaitingForStandby = isWaiting;
+        if (isWaiting)
+        {
+            _logger.LogError(
+                "PostgreSQL's synchronous standby has not confirmed a change: changes are refused until it has; mail can still be read. "
+                + "Start the standby, or take it out of synchronous_standby_names");
+        }
+        else
+        {
+            _logger.LogInformation("PostgreSQL no longer waits for its synchronous standby: changes are accepted");
+            _sweeper.Resume();
         }
     }
 

@@ -7,7 +7,8 @@ internal static class BatchStatement
 {
     /// <summary>Builds the statement. The statement points into the batch's memory, so do not change the batch until the statement is sent.</summary>
     /// <param name="names">The tables' names, in the order of <see cref="StoreTable"/>.</param>
-    public static NpgsqlBatchCommand Of(StoreBatch batch, string[] names, GreatestKeys greatest, DefaultRows defaults)
+    /// <param name="unanswered">If this row is given, the statement returns one row if the server is set up for synchronous replication, else none.</param>
+    public static NpgsqlBatchCommand Of(StoreBatch batch, string[] names, GreatestKeys greatest, DefaultRows defaults, UnansweredRow? unanswered)
     {
         var statement = new NpgsqlBatchCommand();
         List<string> changes = [];
@@ -35,7 +36,16 @@ internal static class BatchStatement
             }
         }
 
-        statement.CommandText = changes.Count == 0 ? "SELECT" : $"WITH {string.Join(", ", changes.Select((sql, index) => $"c{index} AS ({sql})"))} SELECT";
+        var select = "SELECT";
+        if (unanswered is not null)
+        {
+            var condition = $" WHERE {SynchronousStandby.IsConfigured}";
+            changes.Add($"INSERT INTO {names[(int)StoreTable.Default]} SELECT ${Add(SynchronousStandby.Key)}, ${Add(unanswered.Value)}"
+                + $"{(unanswered.ReplacesList ? "" : condition)} ON CONFLICT (k) DO UPDATE SET v = excluded.v");
+            select += condition;
+        }
+
+        statement.CommandText = changes.Count == 0 ? select : $"WITH {string.Join(", ", changes.Select((sql, index) => $"c{index} AS ({sql})"))} {select}";
         return statement;
 
         int Add<T>(T[] values)

@@ -42,7 +42,7 @@ internal sealed class PostgresBlobs(PostgresDatabase database) : IBlobStore, IDi
     public void Write(StoreBatch batch, bool durable)
     {
         _rows.Append(batch.Octets.Span);
-        database.Write(_rows, durable);
+        database.WriteGroup(_rows, durable);
     }
 
     // There is nothing to undo, because the connection is not used again after a failed write.

@@ -27,9 +27,12 @@ internal sealed class PostgresDatabase : StoreDatabase
     {
         (_source, _writer, _files) = (source, writer, files);
         _tables = [.. Enum.GetNames<StoreTable>().Select(name => $"\"{schema}\".\"{name.ToLowerInvariant()}\"")];
+        Standby = new(writer, _tables[(int)StoreTable.Default]);
     }
 
     public override Task<string> Lost => _writer.Lost;
+
+    public SynchronousStandby Standby { get; }
 
     /// <summary>Connects, and creates the tables that are missing.</summary>
     /// <exception cref="StoreBusyException">Another node uses the tables.</exception>
@@ -45,6 +48,7 @@ internal sealed class PostgresDatabase : StoreDatabase
             database = new(source, writer, options.Schema, files);
             database.CreateTables(options.Schema);
             database._greatest.Read(database.GreatestKeyOf);
+            database.Standby.Start(database.Get(StoreTable.Default, SynchronousStandby.Key));
             return database;
         }
         catch (Exception error)
@@ -65,17 +69,26 @@ internal sealed class PostgresDatabase : StoreDatabase
     /// </summary>
     public void BeginGroup() => _committer = Thread.CurrentThread;
 
-    /// <summary>Writes rows, but leaves the transaction open. The next call of <c>Write</c> commits them.</summary>
+    /// <summary>Writes rows, but leaves the transaction open. The next call of <c>WriteGroup</c> commits them.</summary>
     public void WriteAhead(StoreBatch batch)
     {
-        Send(batch, before: _isInTransaction ? null : "BEGIN", after: null);
+        _writer.Run(connection => Send(connection, batch, before: _isInTransaction ? null : "BEGIN", after: null));
         _isInTransaction = true;
     }
 
+    /// <summary>Commits the rows of a commit group. Afterwards, <see cref="SynchronousStandby.HasLastGroup"/> says whether the standby has them.</summary>
+    public void WriteGroup(StoreBatch batch, bool durable)
+    {
+        Standby.CommitGroup((connection, unanswered) =>
+            Send(connection, batch, before: durable ? null : CommitMode("off"), after: _isInTransaction ? "COMMIT" : null, unanswered));
+        _isInTransaction = false;
+        _files.CountIndex(batch.Length, durable);
+    }
+
+    /// <summary>Commits rows while the store starts. If the standby is behind, only the primary has them when this method returns.</summary>
     public override void Write(StoreBatch batch, bool durable)
     {
-        Send(batch, before: durable ? null : "SELECT set_config('synchronous_commit', 'off', true)", after: _isInTransaction ? "COMMIT" : null);
-        _isInTransaction = false;
+        Standby.Commit(connection => Send(connection, batch, before: !durable ? CommitMode("off") : Standby.IsBehind ? CommitMode("local") : null, after: null));
         _files.CountIndex(batch.Length, durable);
     }
 
@@ -147,11 +160,13 @@ internal sealed class PostgresDatabase : StoreDatabase
     private byte[] GreatestKeyOf(StoreTable table) =>
         Query($"SELECT k, ''::bytea FROM {_tables[(int)table]} ORDER BY k DESC LIMIT 1") is [var row] ? row.Key : [];
 
-    // Sends all statements at once. Without BEGIN, they are one transaction.
-    private void Send(StoreBatch batch, string? before, string? after) => _writer.Run(connection =>
+    private static string CommitMode(string mode) => $"SELECT set_config('synchronous_commit', '{mode}', true)";
+
+    // Sends all statements at once. Without BEGIN, they are one transaction. Returns true if the batch's statement has returned a row.
+    private bool Send(NpgsqlConnection connection, StoreBatch batch, string? before, string? after, UnansweredRow? unanswered = null)
     {
         using var statements = new NpgsqlBatch(connection);
-        var writes = BatchStatement.Of(batch, _tables, _greatest, _defaults);
+        var writes = BatchStatement.Of(batch, _tables, _greatest, _defaults, unanswered);
         foreach (var statement in new[] { before is null ? null : new(before), writes, after is null ? null : new(after) })
         {
             if (statement is not null)
@@ -160,8 +175,9 @@ internal sealed class PostgresDatabase : StoreDatabase
             }
         }
 
-        return statements.ExecuteNonQuery();
-    });
+        statements.ExecuteNonQuery();
+        return writes.Rows > 0;
+    }
 
     private List<(byte[] Key, byte[] Value)> Query(string sql, params object[] values)
     {
