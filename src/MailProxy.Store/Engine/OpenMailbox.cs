@@ -57,15 +57,22 @@ internal sealed class OpenMailbox : IMailbox
         List<MessageEntry> entries = [.. messages.Select(message => new MessageEntry(
             0, 0, message.Flags, Keywords.From(message.Keywords, _parts.Options.MaxKeywords), message.InternalDate, message.Draft.Size))];
         var source = ((OpenMailbox?)replaced?.Mailbox)?.State;
+        var repeat = RepeatedAppend.Of(_parts, _user.Name, _state, drafts, entries);
         var (uids, mustWarn) = await SubmitAsync(
             group =>
             {
+                if (replaced is null && repeat?.FindEarlier(group) is { } earlier)
+                {
+                    return (earlier, false);
+                }
+
                 source?.MustExist();
                 var old = source?.FindPending(replaced!.Value.Uid, group.Database)?.Entry;
                 var added = new Usage(entries.Count - (old is null ? 0 : 1), entries.Sum(entry => entry.Size) - (old?.Size ?? 0));
                 _parts.Quotas.MustHaveRoom(group, _user, added);
                 var uids = AddMessages.Append(group, drafts, _state, entries, () => _parts.Archive.Add(group, [.. drafts], [_user.Name]));
                 _ = old is { Uid: var uid } ? TransferMessages.Expunge(group, source!, [uid]) : null;
+                repeat?.Record(group, uids);
                 return (uids, _parts.Quotas.NeedsWarning(group, _user, added.Octets));
             },
             cancellationToken,

@@ -26,7 +26,8 @@ internal sealed class StoreParts : IDisposable
         DiskSync = new(store.Options.SyncThreads);
         Committer = new(
             () => new CommitGroup(store, Contents.BeginChanges(), Gate, Deliveries, Filters), store.Counters, Sweeper,
-            new FullDiskRecovery(store.Database, store.Sequences, store.Room, store.Logger, store.Time), store.Logger);
+            new FullDiskRecovery(store.Database, store.Sequences, store.Room, store.Logger, store.Time), store.Logger,
+            (store.Database as Postgres.PostgresDatabase)?.Standby);
     }
 
     public StoreBase Base => _store;

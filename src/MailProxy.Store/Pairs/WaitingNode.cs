@@ -172,14 +172,17 @@ public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork
             try
             {
                 engine = await StoreEngine.OpenAsync(options, _analyzer, logger, time, stop);
-                var term = new byte[sizeof(ulong)];
                 var number = (engine.Parts.Database.GetNumber(StoreKeys.Term) ?? 0) + 1;
-                BinaryPrimitives.WriteUInt64LittleEndian(term, number);
-                engine.Parts.Committer.Commit(group => group.SetLocalRow(StoreTable.Default, StoreKeys.Term, term));
+
+                // The committer would refuse this write while PostgreSQL's standby is behind, and nobody could read mail.
+                using var term = new StoreBatch();
+                term.PutNumber(StoreKeys.Term, number);
+                engine.Parts.Database.Write(term, durable: true);
                 Tell($"This node serves the store, in term {number}");
                 return new(engine, number, null, null);
             }
-            catch (Exception error) when (error is StoreBusyException or StoreFaultException or StoreUnusableException { InnerException: DatabaseException })
+            catch (Exception error) when (
+                error is StoreBusyException or StoreFaultException or DatabaseException or StoreUnusableException { InnerException: DatabaseException })
             {
                 engine?.Close();
                 Tell(error is StoreBusyException { InnerException: null }

@@ -10,6 +10,8 @@ internal sealed class UserMoves(StoreParts parts)
 {
     public UserMoveState Get(string user, string store)
     {
+        // A resumed move takes this state as the answer to its last step.
+        parts.Committer.MustBeConfirmed();
         var record = parts.Gate.Record(user);
         var hold = record.Fence is null ? parts.Gate.Hold(user) : null;
         return new(
