@@ -33,10 +33,12 @@ internal sealed class MoveNode : IAsyncDisposable
     /// <summary>Wraps the HTTP handler with which this store copies mail from other stores.</summary>
     public Func<HttpMessageHandler, HttpMessageHandler> Wrap { get; set; } = handler => handler;
 
-    public static async Task<MoveNode> OpenAsync(string id, TimeProvider? time = null, ILogger? logger = null, EngineKind? engine = null)
+    public static async Task<MoveNode> OpenAsync(string id, TimeProvider? time = null, ILogger? logger = null, EngineKind? engine = null) =>
+        await AroundAsync(id, await TestStore.OpenAsync(options => options.Engine = engine ?? options.Engine, time), time, logger);
+
+    public static async Task<MoveNode> AroundAsync(string id, TestStore store, TimeProvider? time = null, ILogger? logger = null)
     {
-        var node = new MoveNode(id, await TestStore.OpenAsync(options => options.Engine = engine ?? options.Engine, time), time ?? TimeProvider.System, logger
-            ?? NullLogger.Instance);
+        var node = new MoveNode(id, store, time ?? TimeProvider.System, logger ?? NullLogger.Instance);
         await node.ServeAsync();
         return node;
     }

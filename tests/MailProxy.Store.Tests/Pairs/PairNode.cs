@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.Store.Access;
 using MailProxy.Store.Engine;
+using MailProxy.Store.Engine.Postgres;
 using MailProxy.Store.Moves;
 using MailProxy.Store.Pairs;
 using MailProxy.Store.Tests.Engine;
@@ -23,7 +24,9 @@ internal sealed class PairNode(PairRole role, EngineKind engine, MemoryPairBook.
 
     public X509Certificate2 Certificate { get; set; } = Certificates.StoreClient;
 
-    public StoreOptions Options => new() { Data = _folder.Path, Engine = engine };
+    public PostgresOptions Database { get; init; } = new();
+
+    public StoreOptions Options => new() { Data = _folder.Path, Engine = engine, Database = Database };
 
     public WaitingNode Waiting => new(
         Options,
