@@ -34,7 +34,8 @@ public sealed class ReplicatedPostgres : IAsyncLifetime
         var role = $"store_{++_roles}";
         await Primary.ExecuteAsync($"CREATE ROLE {role} LOGIN PASSWORD 'secret'; GRANT CREATE ON DATABASE postgres TO {role}"
             + (setting is null ? "" : $"; ALTER ROLE {role} SET {setting}"));
-        return new() { ConnectionString = $"Host=127.0.0.1;Port={Primary.Port};Username={role};Password=secret;Database=postgres;SSL Mode=Disable", Schema = role };
+        var connection = $"Host=127.0.0.1;Port={Primary.Port};Username={role};Password=secret;Database=postgres;SSL Mode=Disable";
+        return new() { ConnectionString = connection, Schema = role };
     }
 
     public async Task TakeStandbyAwayAsync()

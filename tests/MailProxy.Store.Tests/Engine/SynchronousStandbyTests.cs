@@ -28,9 +28,16 @@ public sealed class SynchronousStandbyTests(ReplicatedPostgres servers) : IClass
     public async Task A_delivery_is_refused_until_the_standby_has_it_and_is_stored_once(string cause, string? setting)
     {
         var database = await servers.NewAsync(setting);
-        database.ConnectionString += cause == "the command timeout" ? ";Command Timeout=4;Cancellation Timeout=60000" : "";
         await using var store = await OpenAsync(database);
         await DeliverAsync(store, "first");
+        var usual = database.ConnectionString;
+        if (cause == "the command timeout")
+        {
+            database.ConnectionString += ";Command Timeout=4;Cancellation Timeout=60000";
+            await store.ReopenAsync();
+            database.ConnectionString = usual;
+        }
+
         await servers.TakeStandbyAwayAsync();
 
         var delivery = DeliverAsync(store, "second");
@@ -97,11 +104,11 @@ public sealed class SynchronousStandbyTests(ReplicatedPostgres servers) : IClass
         }
 
         // This is what a killed node leaves behind: a server process that has the lock, and waits without a client.
-        await using (var dead = new NpgsqlConnection(database.ConnectionString + ";Pooling=false;Command Timeout=2;Cancellation Timeout=-1"))
+        await using (var dead = new NpgsqlConnection(database.ConnectionString + ";Pooling=false;Cancellation Timeout=-1"))
         {
             await dead.OpenAsync(Stop);
             Assert.True(WriterLock.TryTake(dead, database.Schema));
-            using var update = new NpgsqlCommand($"UPDATE {database.Schema}.\"default\" SET v = v", dead);
+            using var update = new NpgsqlCommand($"UPDATE {database.Schema}.\"default\" SET v = v", dead) { CommandTimeout = 1 };
             await Assert.ThrowsAsync<NpgsqlException>(() => update.ExecuteNonQueryAsync(Stop));
         }
 

@@ -88,7 +88,8 @@ internal sealed class PostgresDatabase : StoreDatabase
     /// <summary>Commits rows while the store starts. If the standby is behind, only the primary has them when this method returns.</summary>
     public override void Write(StoreBatch batch, bool durable)
     {
-        Standby.Commit(connection => Send(connection, batch, before: !durable ? CommitMode("off") : Standby.IsBehind ? CommitMode("local") : null, after: null));
+        var mode = !durable ? CommitMode("off") : Standby.IsBehind ? CommitMode("local") : null;
+        Standby.Commit(connection => Send(connection, batch, before: mode, after: null));
         _files.CountIndex(batch.Length, durable);
     }
 

@@ -29,7 +29,7 @@ internal sealed class SynchronousStandby(PostgresWriter writer, string table)
     /// <summary>False if the wait of the last commit group was ended.</summary>
     public bool HasLastGroup { get; private set; } = true;
 
-    /// <summary>The deliveries that are stored, although their senders heard no success. The next commit group must record that they will be repeated.</summary>
+    /// <summary>The deliveries that are stored, although their senders heard no success. The next commit group records that they will be repeated.</summary>
     public IReadOnlyList<UserDelivery> Unanswered { get; private set; } = [];
 
     /// <summary>Takes over from the last run, which may have ended while a commit was waiting.</summary>
