@@ -2,7 +2,7 @@ using MailProxy.Store.Engine.Transfer;
 
 namespace MailProxy.Commands;
 
-/// <summary><c>mailproxy store archive USER</c>: lists or saves a user's archived messages. See docs/store-care.md.</summary>
+/// <summary><c>mailproxy store archive USER</c>: lists or saves a user's archived messages. See docs/store-archive.md.</summary>
 internal static class StoreArchiveCommand
 {
     public static Command Create()

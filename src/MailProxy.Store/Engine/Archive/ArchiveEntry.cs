@@ -7,6 +7,7 @@ namespace MailProxy.Store.Engine.Archive;
 /// "T" time link user     = (no value), to find the oldest messages
 /// "W" time link user     = (no value), while it waits for its upload
 /// </code>
+/// If the upload is refused, "R" takes the place of "W". If the deletion is refused, "K" takes the place of "T".
 /// The time is in milliseconds since 1970. Numbers in keys are big-endian.
 /// </summary>
 /// <param name="Object">
@@ -17,6 +18,11 @@ internal sealed record ArchiveEntry(string User, long Time, ulong Link, long Siz
 {
     public const byte ByAge = (byte)'T';
     public const byte Waiting = (byte)'W';
+    public const byte UploadRefused = (byte)'R';
+    public const byte DeletionRefused = (byte)'K';
+
+    /// <summary>The id that <c>mailproxy store archive</c> shows.</summary>
+    public string Id => string.Create(CultureInfo.InvariantCulture, $"{DateTimeOffset.FromUnixTimeMilliseconds(Time):yyyyMMdd-HHmmss}-{Link:x}");
 
     public byte[] UserKey => [.. KeyOf(User, Time), .. StoreKeys.Number(Link)];
 
@@ -37,7 +43,7 @@ internal sealed record ArchiveEntry(string User, long Time, ulong Link, long Siz
     public static ArchiveEntry Read(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
         new ArchiveEntry(Encoding.UTF8.GetString(key[1..^17]), (long)StoreKeys.NumberOf(key[^16..]), StoreKeys.NumberOf(key[^8..])).With(value);
 
-    /// <summary>Parses a key that begins with "T" or "W" (the rows that are sorted by time).</summary>
+    /// <summary>Parses a key that begins with "T", "W", "R" or "K" (the rows that are sorted by time).</summary>
     public static ArchiveEntry OfTimeKey(ReadOnlySpan<byte> key) =>
         new(Encoding.UTF8.GetString(key[17..]), (long)StoreKeys.NumberOf(key[1..]), StoreKeys.NumberOf(key[9..]));
 

@@ -6,7 +6,7 @@ namespace MailProxy.Store.Engine.Archive;
 /// </summary>
 internal sealed class ArchiveIndex(StoreBase store)
 {
-    private const int Page = 1_000;
+    private const int PageRows = 1_000;
 
     public bool HasEntries => store.Database.ReadAll(StoreTable.Archive, [], (_, _) => true, 1).Count > 0;
 
@@ -57,7 +57,7 @@ internal sealed class ArchiveIndex(StoreBase store)
             store.Database.Scan(StoreTable.Archive, start, ArchiveEntry.KeyOf(user, until.ToUnixTimeMilliseconds()), (key, value) =>
             {
                 page.Add(ArchiveEntry.Read(key, value));
-                return page.Count < Page;
+                return page.Count < PageRows;
             });
             foreach (var entry in page)
             {
@@ -65,15 +65,21 @@ internal sealed class ArchiveIndex(StoreBase store)
                 start = [.. entry.UserKey, 0];
             }
         }
-        while (page.Count == Page);
+        while (page.Count == PageRows);
     }
 
-    /// <summary>
-    /// Returns the oldest entries of a kind: <see cref="ArchiveEntry.ByAge"/> for all entries, or <see cref="ArchiveEntry.Waiting"/> for those that wait for
-    /// their upload.
-    /// </summary>
-    public List<ArchiveEntry> Oldest(byte kind, int most) =>
-        [.. store.Database.ReadAll(StoreTable.Archive, [kind], (key, _) => ArchiveEntry.OfTimeKey(key), most).Select(Refresh).OfType<ArchiveEntry>()];
+    /// <summary>Returns entries of a list such as <see cref="ArchiveEntry.Waiting"/>, oldest first. They lack their size and object.</summary>
+    /// <param name="after">The last entry of the previous page, or null for the first page.</param>
+    public List<ArchiveEntry> Page(byte kind, ArchiveEntry? after, int most)
+    {
+        List<ArchiveEntry> page = [];
+        store.Database.Scan(StoreTable.Archive, after is null ? [kind] : [.. after.TimeKey(kind), 0], StoreKeys.Behind([kind]), (key, _) =>
+        {
+            page.Add(ArchiveEntry.OfTimeKey(key));
+            return page.Count < most;
+        });
+        return page;
+    }
 
     /// <summary>Reads an entry again. Returns null if it has been deleted.</summary>
     public ArchiveEntry? Refresh(ArchiveEntry entry) => store.Database.Get(StoreTable.Archive, entry.UserKey) is { } value ? entry.With(value) : null;

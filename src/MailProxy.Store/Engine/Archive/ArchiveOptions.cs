@@ -3,7 +3,7 @@ using MailProxy.Configuration;
 
 namespace MailProxy.Store.Engine.Archive;
 
-/// <summary>Settings of the archive (docs/store-care.md).</summary>
+/// <summary>Settings of the archive (docs/store-archive.md).</summary>
 public sealed class ArchiveOptions
 {
     /// <summary>Where new messages are archived. none: nowhere. store: beside the mail, without a second copy on the disk. s3: in the Bucket.</summary>

@@ -5,13 +5,14 @@ namespace MailProxy.Store.Engine.Archive;
 /// </summary>
 internal sealed class Archivist : IDisposable
 {
-    // The maximum number of messages that are uploaded or deleted in parallel.
-    private const int Together = 32;
+    private const string Behind = "The archive is behind; the store's log says why.";
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private readonly StoreParts _parts;
     private readonly ArchiveBucket? _bucket;
+    private readonly ArchiveQueue _uploads;
+    private readonly ArchiveQueue _deletions;
     private readonly CancellationTokenSource _stop = new();
     private readonly SemaphoreSlim _oneRound = new(1);
     private readonly ITimer _timer;
@@ -21,10 +22,12 @@ internal sealed class Archivist : IDisposable
     {
         _parts = parts;
         _bucket = parts.Options.Archive.Url.Length > 0 ? new(parts.Options.Archive) : null;
+        _uploads = new(parts, ArchiveEntry.Waiting, ArchiveEntry.UploadRefused, "uploaded", longestPause: TimeSpan.FromHours(1));
+        _deletions = new(parts, ArchiveEntry.ByAge, ArchiveEntry.DeletionRefused, "deleted", longestPause: TimeSpan.FromDays(1));
         _timer = parts.Base.Time.CreateTimer(state => _ = _oneRound.CurrentCount > 0 ? RunAsync() : null, null, Interval, Interval);
     }
 
-    /// <summary>A problem description for operators if the last run failed, otherwise null.</summary>
+    /// <summary>A problem description for operators if the last run failed or work has been refused, otherwise null.</summary>
     public string? Trouble { get; private set; }
 
     private ArchiveBucket Bucket => _bucket ?? throw new IOException("Archived messages belong in a bucket, but Store:Archive:Url is not set.");
@@ -36,15 +39,10 @@ internal sealed class Archivist : IDisposable
         try
         {
             await Task.Run(RoundAsync, _stop.Token);
-            Trouble = null;
         }
         catch (Exception error)
         {
-            if (Trouble is null && !_stop.IsCancellationRequested)
-            {
-                Trouble = "The archive is behind; the store's log says why.";
-                _parts.Base.Logger.LogWarning("The archive is behind, and its messages wait on this store: {Problem}", error.Message);
-            }
+            FallBehind(error.Message);
         }
         finally
         {
@@ -79,46 +77,66 @@ internal sealed class Archivist : IDisposable
 
     private async Task RoundAsync()
     {
-        while (_parts.Archive.Oldest(ArchiveEntry.Waiting, Together) is { Count: > 0 } waiting)
+        // An upload that cannot be recorded would be repeated in each round, and a bucket with versions would keep every copy.
+        if (_parts.Committer.Trouble is not null)
         {
-            var uploaded = await Task.WhenAll(waiting.Select(UploadAsync));
-            await ChangeAsync(uploaded, (group, entry) =>
-            {
-                group.ReleaseLink(entry.Link);
-                group.SetRow(StoreTable.Archive, entry.UserKey, entry.Value);
-                group.SetRow(StoreTable.Archive, entry.TimeKey(ArchiveEntry.Waiting), null);
-            });
+            return;
         }
 
         var keep = _parts.Options.Archive.Keep;
-        var limit = keep == TimeSpan.Zero ? 0 : (_parts.Base.Time.GetUtcNow() - keep).ToUnixTimeMilliseconds();
-        while (limit > 0 && _parts.Archive.Oldest(ArchiveEntry.ByAge, Together).FindAll(entry => entry.Time <= limit) is { Count: > 0 } old)
+        var limit = keep == TimeSpan.Zero ? -1 : (_parts.Base.Time.GetUtcNow() - keep).ToUnixTimeMilliseconds();
+        var uploading = await _uploads.RunAsync(UploadAsync, long.MaxValue, _stop.Token);
+        var deleting = await _deletions.RunAsync(DeleteAsync, limit, _stop.Token);
+        if ((uploading ?? deleting) is { } problem)
         {
-            await Task.WhenAll(old.Where(entry => entry.Object.Length > 0).Select(entry => Bucket.DeleteAsync(entry.Object, _stop.Token)));
-            await ChangeAsync(old, (group, entry) =>
-            {
-                if (entry.Object.Length == 0)
-                {
-                    group.ReleaseLink(entry.Link);
-                }
+            FallBehind(problem);
+            return;
+        }
 
-                Array.ForEach([entry.UserKey, entry.TimeKey(ArchiveEntry.ByAge), entry.TimeKey(ArchiveEntry.Waiting)], key =>
-                    group.SetRow(StoreTable.Archive, key, null));
-            });
+        Trouble = _uploads.HasRefused ? "Some archived messages cannot be uploaded, and stay on the store; the store's log names them."
+            : _deletions.HasRefused ? "Some archived messages are older than Store:Archive:Keep, but cannot be deleted; the store's log names them." : null;
+    }
+
+    private void FallBehind(string problem)
+    {
+        if (Trouble != Behind && !_stop.IsCancellationRequested)
+        {
+            Trouble = Behind;
+            _parts.Base.Logger.LogWarning("The archive is behind, and its messages wait on this store: {Problem}", problem);
         }
     }
 
-    private async Task<ArchiveEntry> UploadAsync(ArchiveEntry entry)
+    private async Task<Action<CommitGroup>> UploadAsync(ArchiveEntry entry)
     {
-        await using var content = (await OpenAsync(entry, _stop.Token))!;
-        return entry with { Object = await Bucket.PutAsync(entry, content, _stop.Token) };
+        var bucket = Bucket;
+        try
+        {
+            await using var content = _parts.Readers.Open(entry.Link) ?? throw new IOException("Its content is missing.");
+            var uploaded = entry with { Object = await bucket.PutAsync(entry, content, _stop.Token) };
+            return group =>
+            {
+                group.ReleaseLink(uploaded.Link);
+                group.SetRow(StoreTable.Archive, uploaded.UserKey, uploaded.Value);
+            };
+        }
+        catch (Exception error) when (error is not (ArchiveRefusalException or BucketOutageException or OperationCanceledException))
+        {
+            throw new ArchiveRefusalException($"The store cannot read it: {error.Message}", error);
+        }
     }
 
-    private Task<bool> ChangeAsync(IEnumerable<ArchiveEntry> entries, Action<CommitGroup, ArchiveEntry> change) => _parts.Committer.SubmitAsync(
-        group =>
+    private async Task<Action<CommitGroup>> DeleteAsync(ArchiveEntry entry)
+    {
+        await (entry.Object.Length > 0 ? Bucket.DeleteAsync(entry.Object, _stop.Token) : Task.CompletedTask);
+        return group =>
         {
-            entries.ToList().ForEach(entry => change(group, entry));
-            return true;
-        },
-        _stop.Token);
+            if (entry.Object.Length == 0)
+            {
+                group.ReleaseLink(entry.Link);
+            }
+
+            Array.ForEach([entry.UserKey, entry.TimeKey(ArchiveEntry.Waiting), entry.TimeKey(ArchiveEntry.UploadRefused)], key =>
+                group.SetRow(StoreTable.Archive, key, null));
+        };
+    }
 }
