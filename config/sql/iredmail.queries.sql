@@ -1,20 +1,28 @@
 -- The queries for "Schema": "iredmail", on the tables of iRedMail. To change one, copy it into its setting.
 -- @protocol is NULL when the proxy looks for a recipient. In the list of protocols, "none" keeps the list from being empty, which would allow all.
+-- Older versions lack the columns that end in tls. The inner SELECT then finds those of "older".
 
 -- UserQuery
 SELECT m.username AS name, m.password, NOT (m.active AND d.active) AS disabled, m.quota, NULLIF(m.allow_nets, '') AS allow_nets,
-       CONCAT_WS(',', 'none', IF(m.enableimapsecured, 'imap,http', NULL), IF(m.enablepop3secured, 'pop3', NULL),
-                 IF(m.enablesmtpsecured, 'submission', NULL), IF(m.enablesievesecured AND m.enablemanagesievesecured, 'sieve', NULL)) AS protocols
-  FROM mailbox AS m JOIN domain AS d ON d.domain = m.domain
- WHERE m.username = @user AND NOT d.backupmx AND (m.active AND m.enabledeliver AND d.active OR @protocol IS NOT NULL);
+       (SELECT CONCAT_WS(',', 'none', IF(enableimapsecured AND enableimaptls, 'imap,http', NULL), IF(enablepop3secured AND enablepop3tls, 'pop3', NULL),
+                         IF(enablesmtpsecured, 'submission', NULL), IF(enablesievesecured AND enablemanagesievesecured AND enablesievetls, 'sieve', NULL))
+          FROM mailbox WHERE username = @user) AS protocols
+  FROM (SELECT username, password, domain, active, quota, allow_nets, enabledeliver FROM mailbox WHERE username = @user) AS m
+       JOIN domain AS d ON d.domain = m.domain, (SELECT 1 AS enableimaptls, 1 AS enablepop3tls, 1 AS enablesievetls) AS older
+ WHERE NOT d.backupmx AND (m.active AND m.enabledeliver AND d.active OR @protocol IS NOT NULL);
 
--- A catch-all address is stored as the domain alone. A mailbox has a row that leads to itself.
+-- A catch-all address is stored as the domain alone. A mailbox usually has a row that leads to itself.
 -- AddressQuery
 SELECT f.forwarding AS name FROM forwardings AS f JOIN domain AS d ON d.domain = f.domain
  WHERE f.address = IF(@local = '', @domain, @user) AND f.active AND d.active AND NOT d.backupmx
    AND (f.forwarding <> f.address OR EXISTS (SELECT 1 FROM mailbox WHERE username = f.address AND active AND enabledeliver))
 UNION ALL
-SELECT CONCAT('@', target_domain) FROM alias_domain WHERE alias_domain = @domain AND active AND @local = '';
+SELECT m.username FROM mailbox AS m JOIN domain AS d ON d.domain = m.domain
+ WHERE m.username = @user AND m.active AND m.enabledeliver AND d.active AND NOT d.backupmx
+   AND NOT EXISTS (SELECT 1 FROM forwardings AS f JOIN domain AS o ON o.domain = f.domain WHERE f.address = @user AND f.active AND o.active)
+UNION ALL
+SELECT CONCAT('@', a.target_domain) FROM alias_domain AS a JOIN domain AS d ON d.domain = a.target_domain
+ WHERE a.alias_domain = @domain AND a.active AND d.active AND NOT d.backupmx AND @local = '';
 
 -- DomainQuery
 SELECT 1 FROM domain WHERE active AND NOT backupmx

@@ -11,8 +11,10 @@ SELECT u.email AS name, u.password, u.quota,
  WHERE (u.email = @user OR u.login = @user) AND (u.postfix = 'y' AND u.disabledeliver = 'n' OR @protocol IS NOT NULL);
 
 -- A forward for a mailbox's address replaces the mailbox. With forward_in_lda, the store sends the copies itself.
+-- If an alias domain has a catch-all address, only that address gets the mail.
 -- AddressQuery
 SELECT destination AS name FROM mail_forwarding WHERE source = @user AND active = 'y'
+   AND (type <> 'aliasdomain' OR NOT EXISTS (SELECT 1 FROM mail_forwarding WHERE source = @user AND type = 'catchall' AND active = 'y'))
 UNION ALL
 SELECT CONCAT_WS(',', IF(u.postfix = 'y' AND u.disabledeliver = 'n', u.email, NULL),
                  IF((u.forward_in_lda = 'n' OR u.disabledeliver = 'y') AND u.disablesmtp = 'n', u.cc, NULL))

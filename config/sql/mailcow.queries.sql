@@ -22,9 +22,15 @@ SELECT m.username, p.password, p.name, m.active <> 1 OR d.active <> 1,
  WHERE p.mailbox = @user AND p.active = 1 AND m.kind NOT REGEXP 'location|thing|group' AND @protocol IS NOT NULL;
 
 -- Targets at localhost discard mail or train the spam filter. The proxy refuses an alias that has no other target.
+-- An alias can be in an alias domain, which is not in the table domain.
 -- AddressQuery
-SELECT REGEXP_REPLACE(a.goto, '[^,]*@localhost(,|$)', '') AS name FROM alias AS a JOIN domain AS d ON d.domain = a.domain
- WHERE a.address = @user AND a.active <> 0 AND d.active = 1 AND NOT EXISTS (SELECT 1 FROM mailbox WHERE username = @user AND active = 0)
+SELECT REGEXP_REPLACE(goto, '[^,]*@localhost(,|$)', '') AS name FROM alias
+ WHERE address = @user AND active <> 0 AND NOT (goto = address AND EXISTS (SELECT 1 FROM mailbox WHERE username = @user AND active = 0))
+   AND (EXISTS (SELECT 1 FROM domain WHERE domain = @domain AND active = 1) OR EXISTS (SELECT 1 FROM alias_domain WHERE alias_domain = @domain AND active = 1))
+UNION ALL
+SELECT m.username FROM mailbox AS m JOIN domain AS d ON d.domain = m.domain
+ WHERE m.username = @user AND m.active <> 0 AND m.kind NOT REGEXP 'location|thing|group' AND d.active = 1 AND d.backupmx = 0
+   AND NOT EXISTS (SELECT 1 FROM alias WHERE address = @user AND active <> 0)
 UNION ALL
 SELECT s.goto FROM (SELECT address, goto, validity FROM spamalias WHERE address = @user) AS s, (SELECT 0 AS permanent) AS older
  WHERE s.validity >= UNIX_TIMESTAMP() OR EXISTS (SELECT 1 FROM spamalias WHERE address = s.address AND permanent <> 0)

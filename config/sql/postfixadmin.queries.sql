@@ -8,13 +8,21 @@ SELECT m.username AS name, m.password, NOT m.active AS disabled, m.quota,
   FROM mailbox AS m, (SELECT 1 AS smtp_active) AS older
  WHERE m.username = @user AND (m.active OR @protocol IS NOT NULL);
 
--- A target with # is the address of the vacation service, which only Postfixadmin's own Postfix knows.
+-- The target user#domain@... is the address of the vacation service, which only Postfixadmin's own Postfix knows.
+-- If an alias domain has a catch-all address, that address gets only the mail that the target domain does not take.
 -- AddressQuery
-SELECT CONVERT(REGEXP_REPLACE(goto, '[^,]*#[^,]*', '') USING utf8mb4) AS name FROM alias WHERE address = @user AND active
+SELECT CONVERT(REGEXP_REPLACE(REPLACE(goto, CONCAT(REPLACE(address, '@', '#'), '@'), '#@'), '(^|,) *#@[^,]*', '') USING utf8mb4) AS name
+  FROM alias WHERE address = @user AND active
 UNION ALL
 SELECT CONVERT(username USING utf8mb4) FROM mailbox WHERE username = @user AND active AND NOT EXISTS (SELECT 1 FROM alias WHERE address = @user AND active)
 UNION ALL
-SELECT CONVERT(CONCAT('@', target_domain) USING utf8mb4) FROM alias_domain WHERE alias_domain = @domain AND active AND @local = '';
+SELECT CONCAT(@local, d.target)
+  FROM (SELECT CONVERT(CONCAT('@', target_domain) USING utf8mb4) AS target FROM alias_domain WHERE alias_domain = @domain AND active) AS d
+ WHERE CASE WHEN NOT EXISTS (SELECT 1 FROM alias WHERE address = CONCAT('@', @domain) AND active) THEN @local = ''
+            WHEN EXISTS (SELECT 1 FROM alias WHERE address = @user AND active) OR EXISTS (SELECT 1 FROM mailbox WHERE username = @user AND active) THEN 0
+            ELSE EXISTS (SELECT 1 FROM alias WHERE active AND address = d.target COLLATE utf8mb4_general_ci)
+              OR EXISTS (SELECT 1 FROM alias WHERE active AND address = CONCAT(@local, d.target) COLLATE utf8mb4_general_ci)
+              OR EXISTS (SELECT 1 FROM mailbox WHERE active AND username = CONCAT(@local, d.target) COLLATE utf8mb4_general_ci) END;
 
 -- DomainQuery
 SELECT 1 FROM domain WHERE domain = @domain AND active AND NOT backupmx;

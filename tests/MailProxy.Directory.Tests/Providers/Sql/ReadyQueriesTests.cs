@@ -37,13 +37,19 @@ public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<Mari
             CREATE TABLE alias (address {Text} PRIMARY KEY, goto TEXT NOT NULL, active {On}) COLLATE latin1_general_ci;
             INSERT INTO mailbox VALUES ('alice@example.org', '{Crypt}', 0, 1, 1), ('bob@example.org', '{Crypt}', 0, 1, 0), ('off@example.org', '{Crypt}', 0, 0, 1);
             INSERT INTO alias VALUES ('alice@example.org', 'alice@example.org,alice#example.org@autoreply.example.org', 1), ('off@example.org', 'off@example.org', 0),
-              ('team@example.org', 'alice@example.org,bob@example.org,off@example.org', 1), ('@example.net', 'alice@example.org', 1);
+              ('team@example.org', 'alice@example.org,bob@example.org,off@example.org', 1), ('@example.net', 'alice@example.org', 1),
+              ('guest@example.org', 'guest#EXT#@far.example', 1), ('@both.example', 'alice@example.org', 1), ('own@both.example', 'bob@example.org', 1),
+              ('@caught.example', 'bob@example.org', 1);
+            INSERT INTO alias_domain VALUES ('both.example', 'example.org', 1), ('caught.example', 'example.net', 1);
             {(isOld ? "ALTER TABLE mailbox DROP smtp_active" : "")}
             """);
         await HoldsAsync(directory, limitsSending: !isOld);
-        Assert.Equal("alice bob", await RecipientsAsync(directory, "team@other.example"));
+        await LeadAsync(
+            directory, ("team@other.example", "alice bob"), ("guest@example.org", "guest#EXT#@far.example"), ("bob+shop@both.example", "bob"),
+            ("team@both.example", "alice bob"), ("own@both.example", "bob"), ("nobody@both.example", "alice"), ("nobody@caught.example", "alice"));
 
         // These letters are not in Latin-1.
+        Assert.Equal("alice", await RecipientsAsync(directory, "алиса@both.example"));
         Assert.Equal(AuthenticationOutcome.NoSuchUser, await directory.OutcomeAsync("алиса@example.org", "secret"));
         Assert.Equal("NoSuchUser", await RecipientsAsync(directory, "алиса@example.org"));
     }
@@ -71,6 +77,10 @@ public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<Mari
             INSERT INTO alias (address, goto) SELECT username, username FROM mailbox;
             INSERT INTO alias (address, goto) VALUES
               ('team@example.org', 'alice@example.org,bob@example.org'), ('@example.net', 'alice@example.org'), ('spam@example.org', 'spam@localhost');
+            INSERT INTO alias_domain VALUES ('alias.example', 'example.org', 1), ('former.example', 'example.org', 0);
+            INSERT INTO alias (address, goto, domain) VALUES ('info@alias.example', 'bob@example.org', 'alias.example'),
+              ('@alias.example', 'alice@example.org', 'alias.example'), ('info@former.example', 'bob@example.org', 'former.example');
+            INSERT INTO mailbox (username, domain) VALUES ('rowless@example.org', 'example.org');
             INSERT INTO spamalias VALUES ('new@example.org', 'bob@example.org', 2147483647, 0), ('old@example.org', 'bob@example.org', 1, 0),
               ('kept@example.org', 'bob@example.org', 1, 1);
             {{(isOld ? "ALTER TABLE mailbox DROP authsource; ALTER TABLE spamalias DROP permanent" : "")}}
@@ -81,14 +91,19 @@ public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<Mari
         Assert.Equal(AuthenticationOutcome.WrongPassword, await directory.OutcomeAsync("alice@example.org", "lost"));
         Assert.Equal(AuthenticationOutcome.Disabled, await directory.OutcomeAsync("gets@example.org", "secret"));
         Assert.Equal(isOld, await directory.OutcomeAsync("ldap@example.org", "secret") == AuthenticationOutcome.Authenticated);
+        await LeadAsync(
+            directory, ("info@alias.example", "bob"), ("info+shop@alias.example", "bob"), ("bob@alias.example", "bob"), ("gets@alias.example", "gets"),
+            ("anybody@alias.example", "alice"), ("info@former.example", "NotOurDomain"), ("rowless@example.org", "rowless"));
         foreach (var (name, expected) in new[] { ("gets", "gets"), ("new", "bob"), ("old", "NoSuchUser"), ("spam", "NoSuchUser"), ("kept", isOld ? "NoSuchUser" : "bob") })
         {
             Assert.Equal(expected, await RecipientsAsync(directory, $"{name}@example.org"));
         }
     }
 
-    [Fact]
-    public async Task IRedMail()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task IRedMail(bool isOld)
     {
         await using var directory = await OpenAsync("iredmail", Domains + $"""
             CREATE TABLE mailbox (username {Text} PRIMARY KEY, password {Text}, domain {Text}, active {On}, enablesmtpsecured {On}, quota BIGINT NOT NULL DEFAULT 0,
@@ -99,8 +114,14 @@ public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<Mari
             INSERT INTO forwardings SELECT username, username, domain, 1 FROM mailbox;
             INSERT INTO forwardings VALUES ('team@example.org', 'alice@example.org', 'example.org', 1), ('team@example.org', 'bob@example.org', 'example.org', 1),
               ('example.net', 'alice@example.org', 'example.net', 1);
+            INSERT INTO alias_domain VALUES ('former.example', 'closed.example', 1);
+            INSERT INTO mailbox (username, password, domain) VALUES ('rowless@example.org', '{Crypt}', 'example.org');
+            {(isOld ? "" : $"ALTER TABLE mailbox ADD enableimaptls {On}, ADD enablepop3tls {On}, ADD enablesievetls {On};")}
+            {(isOld ? "" : "UPDATE mailbox SET enableimaptls = 0 WHERE username = 'rowless@example.org'")}
             """);
         await HoldsAsync(directory);
+        await LeadAsync(directory, ("rowless@example.org", "rowless"), ("rowless@other.example", "rowless"), ("a@former.example", "NotOurDomain"));
+        Assert.Equal(isOld, await directory.OutcomeAsync("rowless@example.org", "secret", "imap") == AuthenticationOutcome.Authenticated);
     }
 
     [Fact]
@@ -117,11 +138,13 @@ public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<Mari
               ('bob@example.org', 'bob@example.org', '{Crypt}', 'y', 'y', NULL), ('off@closed.example', 'off@example.org', '{Crypt}', 'n', 'n', ''),
               ('boss@example.org', 'boss@example.org', '{Crypt}', 'y', 'n', 'bob@example.org');
             INSERT INTO mail_forwarding VALUES ('team@example.org', 'alice@example.org, bob@example.org', 'forward', 'y'),
-              ('@example.net', 'alice@example.org', 'catchall', 'y'), ('@other.example', '@example.org', 'aliasdomain', 'y');
+              ('@example.net', 'alice@example.org', 'catchall', 'y'), ('@other.example', '@example.org', 'aliasdomain', 'y'),
+              ('@both.example', '@example.org', 'aliasdomain', 'y'), ('@both.example', 'alice@example.org', 'catchall', 'y'),
+              ('info@other.example', 'bob@example.org', 'alias', 'y');
             """);
         await HoldsAsync(directory);
         Assert.Equal("alice@example.org", (await directory.LogInAsync("al@example.org", "secret")).User?.Name);
-        Assert.Equal("bob boss", await RecipientsAsync(directory, "boss@example.org"));
+        await LeadAsync(directory, ("boss@example.org", "bob boss"), ("bob@both.example", "alice"), ("info@other.example", "bob"));
         Assert.Equal(AuthenticationOutcome.NoSuchUser, await directory.OutcomeAsync("a\U0001F600@example.org", "secret"));
     }
 
@@ -144,6 +167,11 @@ public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<Mari
             ("bob@other.example", "bob"), ("nobody@other.example", "NoSuchUser"), ("nobody@example.org", "NoSuchUser"), ("off@example.org", "NoSuchUser"),
             ("a@backup.example", "NotOurDomain"), ("a@closed.example", "NotOurDomain"),
         ];
+        await LeadAsync(directory, addresses);
+    }
+
+    private static async Task LeadAsync(SqlUserDirectory directory, params (string Address, string Recipients)[] addresses)
+    {
         foreach (var (address, expected) in addresses)
         {
             Assert.Equal((address, expected), (address, await RecipientsAsync(directory, address)));
