@@ -89,6 +89,7 @@ public sealed class UsersDocument
             user.Home,
             Aliases = user.Aliases.Count > 0 ? user.Aliases : null,
             Disabled = user.IsDisabled ? true : (bool?)null,
+            Expired = user.IsExpired ? true : (bool?)null,
             Attributes = user.Attributes.Count > 0 ? user.Attributes : null,
         },
         Json)));
@@ -103,7 +104,40 @@ public sealed class UsersDocument
         }
     }
 
+    /// <summary>Sets a user's password, but leaves a mark that it has expired.</summary>
+    public void ReplacePassword(string name, string stored) => Set(_users[name].Members, _users[name].Password, "password", stored);
+
     public void SetHome(string name, string home) => Set(_users[name].Members, _users[name].Home, "home", home);
+
+    /// <summary>True if the file marks a user as disabled, or the user's password as expired or locked.</summary>
+    public bool IsClosed(string name) => _users[name].IsDisabled || _users[name].IsExpired || IsLocked(name);
+
+    /// <summary>True if the user's password has a mark such as "!".</summary>
+    public bool IsLocked(string name) => _users[name].IsLocked;
+
+    public void Disable(string name) => SetJson(_users[name].Members, _users[name].Disabled, "disabled", "true");
+
+    public void Expire(string name) => SetJson(_users[name].Members, _users[name].Expired, "expired", "true");
+
+    /// <summary>Returns the value of a user's attribute <c>allow_nets</c> or <c>protocols</c>, in any spelling of its name. Null if there is none.</summary>
+    public string? LimitOf(string name, string rule) => _users[name].Attributes?.Values.Find(one => AccessRules.Is(one.Name, rule)).Text;
+
+    /// <summary>Sets a user's attributes <c>allow_nets</c> and <c>protocols</c>. Call this method only once for each user.</summary>
+    public void SetLimits(string name, IReadOnlyDictionary<string, string> limits)
+    {
+        if (_users[name].Attributes is { } attributes)
+        {
+            foreach (var (rule, value) in limits)
+            {
+                var present = attributes.Values.Find(one => AccessRules.Is(one.Name, rule));
+                Set(attributes.Members, present.Name is null ? null : present.Place, rule, value);
+            }
+        }
+        else if (limits.Count > 0)
+        {
+            SetJson(_users[name].Members, null, "attributes", Spaced(JsonSerializer.SerializeToElement(limits, Json)));
+        }
+    }
 
     /// <summary>Returns the changed file. Call this method only once.</summary>
     /// <param name="errors">The errors for which the directory would refuse the changed file. Empty if the file is valid.</param>
@@ -149,15 +183,17 @@ public sealed class UsersDocument
         values.Add(json);
     }
 
-    private void Set(JsonPlace members, Range? place, string name, string value)
+    private void Set(JsonPlace members, Range? place, string name, string value) => SetJson(members, place, name, Text(value));
+
+    private void SetJson(JsonPlace members, Range? place, string name, string json)
     {
         if (place is { } there)
         {
-            _changes.Replace(there, Text(value));
+            _changes.Replace(there, json);
         }
         else
         {
-            _changes.Append(members, $"{Text(name)}: {Text(value)}");
+            _changes.Append(members, $"{Text(name)}: {json}");
         }
     }
 }
@@ -169,9 +205,24 @@ public sealed record NewUser(string Name, string Password)
 
     public bool IsDisabled { get; init; }
 
+    public bool IsExpired { get; init; }
+
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
     public IReadOnlyDictionary<string, string> Attributes { get; init; } = new Dictionary<string, string>();
 }
 
-internal sealed record UserPlace(JsonPlace Members, Range? Password, Range? Expired, Range? Home, string? HomeText);
+internal sealed record UserPlace(JsonPlace Members, Range? Password, Range? Expired, Range? Home, string? HomeText)
+{
+    public Range? Disabled { get; init; }
+
+    public bool IsDisabled { get; init; }
+
+    public bool IsExpired { get; init; }
+
+    public bool IsLocked { get; init; }
+
+    public AttributesPlace? Attributes { get; init; }
+}
+
+internal sealed record AttributesPlace(JsonPlace Members, List<(string Name, Range Place, string Text)> Values);

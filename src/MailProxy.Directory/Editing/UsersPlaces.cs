@@ -80,7 +80,9 @@ internal sealed class UsersPlaces
     private void ReadUser(ref Utf8JsonReader reader)
     {
         var (name, home) = ("", (string?)null);
-        Range? passwordAt = null, homeAt = null, expiredAt = null;
+        Range? passwordAt = null, homeAt = null, expiredAt = null, disabledAt = null;
+        var (isDisabled, isExpired, isLocked) = (false, false, false);
+        AttributesPlace? attributes = null;
         var user = new PlaceBuilder(ref reader);
         while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
         {
@@ -89,6 +91,12 @@ internal sealed class UsersPlaces
             reader.Read();
             var start = (int)reader.TokenStartIndex;
             var text = reader.TokenType == JsonTokenType.String ? reader.GetString() : null;
+            var isTrue = reader.TokenType == JsonTokenType.True;
+            if (member == "attributes" && reader.TokenType == JsonTokenType.StartObject)
+            {
+                attributes = ReadAttributes(ref reader);
+            }
+
             reader.Skip();
             var place = start..(int)reader.BytesConsumed;
             switch (member)
@@ -97,10 +105,13 @@ internal sealed class UsersPlaces
                     name = text ?? "";
                     break;
                 case "password":
-                    passwordAt = place;
+                    (passwordAt, isLocked) = (place, text is not null && PasswordLock.IsLocked(text, mayBeClear: false, out _));
                     break;
                 case "expired":
-                    expiredAt = place;
+                    (expiredAt, isExpired) = (place, isTrue);
+                    break;
+                case "disabled":
+                    (disabledAt, isDisabled) = (place, isTrue);
                     break;
                 case "home":
                     (homeAt, home) = (place, text);
@@ -110,7 +121,32 @@ internal sealed class UsersPlaces
             user.End(ref reader);
         }
 
-        _users.Add((name, new UserPlace(user.Close(ref reader), passwordAt, expiredAt, homeAt, home)));
+        _users.Add((name, new UserPlace(user.Close(ref reader), passwordAt, expiredAt, homeAt, home)
+        {
+            Disabled = disabledAt,
+            IsDisabled = isDisabled,
+            IsExpired = isExpired,
+            IsLocked = isLocked,
+            Attributes = attributes,
+        }));
+    }
+
+    private static AttributesPlace ReadAttributes(ref Utf8JsonReader reader)
+    {
+        var attributes = new PlaceBuilder(ref reader);
+        List<(string, Range, string)> values = [];
+        while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
+        {
+            attributes.Begin(ref reader);
+            var name = reader.GetString()!;
+            reader.Read();
+            var (start, text) = ((int)reader.TokenStartIndex, reader.TokenType == JsonTokenType.String ? reader.GetString()! : "");
+            reader.Skip();
+            values.Add((name, start..(int)reader.BytesConsumed, text));
+            attributes.End(ref reader);
+        }
+
+        return new(attributes.Close(ref reader), values);
     }
 
     // Records where the values of an array or object begin and end, while a reader reads them.

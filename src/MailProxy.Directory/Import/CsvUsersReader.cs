@@ -9,10 +9,6 @@ public static class CsvUsersReader
     private static readonly string[] Passwords = ["password", "passwd", "hash"];
     private static readonly string[] Homes = ["home", "store"];
     private static readonly string[] Aliases = ["aliases", "alias"];
-    private static readonly string[] Disabled = ["disabled"];
-
-    // The mysql command prints NULL for an empty column.
-    private const string Null = "NULL";
 
     private static readonly char[] BetweenAliases = [',', ';', ' ', '\n'];
 
@@ -32,8 +28,7 @@ public static class CsvUsersReader
             return users.ToFile();
         }
 
-        var (name, password, home, aliases, disabled) = (Find(headings, Names), Find(headings, Passwords), Find(headings, Homes), Find(headings, Aliases),
-            Find(headings, Disabled));
+        var (name, password, home, aliases) = (Find(headings, Names), Find(headings, Passwords), Find(headings, Homes), Find(headings, Aliases));
         if (name < 0 || (password < 0 && !options.IsHomesOnly))
         {
             users.Error(
@@ -43,46 +38,41 @@ public static class CsvUsersReader
 
         // If the table is the result of a Dovecot password query, its columns are passdb fields. In other tables, a column such as "host" can mean anything.
         var isPassdb = headings.Any(heading => heading.Trim() is "proxy" or "proxy_maybe" or "director_tag");
-        bool IsField(int column) =>
-            isPassdb && column < headings.Length && headings[column].Trim() is var heading && (heading == "allow_nets" || ProxyFields.IsKnown(heading));
+        string Heading(int column) => column < headings.Length ? headings[column].Trim() : "";
+        bool IsField(int column) => isPassdb && ProxyFields.IsKnown(Heading(column));
         foreach (var (line, fields) in rows)
         {
-            string Field(int column) => column >= 0 && column < fields.Length ? fields[column] : "";
-            if (users.Begin(line, Field(name).Trim()) is not { } user)
+            string Written(int column) => column >= 0 && column < fields.Length ? fields[column] : "";
+            string Field(int column) => NoValue.Strip(Written(column));
+            if (users.Begin(line, Field(name)) is not { } user)
             {
                 continue;
             }
 
-            var extra = Enumerable.Range(0, headings.Length).Where(IsField).Select(column => KeyValuePair.Create(headings[column].Trim(), Field(column).Trim()))
-                .Where(field => field.Value is not ("" or Null)).ToArray();
+            var extra = Enumerable.Range(0, headings.Length).Where(IsField).Select(column => KeyValuePair.Create(Heading(column), Field(column)))
+                .Where(field => field.Value.Length > 0).ToArray();
             var proxy = ProxyFields.Read(extra, user.Name);
-            var written = isPassdb && Field(password) == Null ? "" : Field(password);
-            if (users.WithPassword(user, written, usual: null, proxy.HasNoPassword || proxy.Host is not null) is not { } known)
+            if (users.WithPassword(user, Written(password), usual: null, proxy.HasNoPassword || proxy.Host is not null) is not { } known)
             {
                 continue;
             }
 
-            if (Truth(Field(disabled)) is not { } isDisabled)
+            var limits = users.NewLimits(line);
+            for (var column = 0; column < Math.Max(fields.Length, headings.Length); column++)
             {
-                users.Error(line, $"'{Field(disabled)}' in the column disabled is neither yes nor no");
-                continue;
+                if (column != name && column != password && column != home && column != aliases && !IsField(column)
+                    && !limits.Take(Heading(column), Field(column)) && Field(column).Length > 0)
+                {
+                    users.Ignore(Heading(column).Length > 0 ? Heading(column) : "a column without a heading");
+                }
             }
 
             known = known with
             {
-                Home = Field(home).Trim() is { Length: > 0 } store ? store : null,
-                Aliases = Field(aliases).Split(BetweenAliases, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries),
-                IsDisabled = isDisabled,
+                Home = Field(home) is { Length: > 0 } store ? store : null,
+                Aliases = [.. Field(aliases).Split(BetweenAliases, StringSplitOptions.TrimEntries).Where(alias => !NoValue.Is(alias))],
             };
-            users.Add(users.WithFields(known, extra, proxy));
-            for (var column = 0; column < fields.Length; column++)
-            {
-                if (fields[column].Length > 0 && column != name && column != password && column != home && column != aliases && column != disabled
-                    && !IsField(column))
-                {
-                    users.Ignore(column < headings.Length && headings[column].Trim().Length > 0 ? headings[column].Trim() : "a column without a heading");
-                }
-            }
+            users.Add(limits.ApplyTo(users.WithProxy(known, proxy)));
         }
 
         return users.ToFile();
@@ -92,14 +82,7 @@ public static class CsvUsersReader
     // "-" and "_".
     private static int Find(string[] headings, string[] names)
     {
-        var known = Array.ConvertAll(headings, heading => string.Concat(heading.Where(char.IsAsciiLetterOrDigit)).ToLowerInvariant());
+        var known = Array.ConvertAll(headings, AccountLimits.Normal);
         return names.Select(name => Array.IndexOf(known, name)).FirstOrDefault(column => column >= 0, -1);
     }
-
-    private static bool? Truth(string text) => text.Trim().ToLowerInvariant() switch
-    {
-        "" or "no" or "false" or "0" or "n" => false,
-        "yes" or "true" or "1" or "y" or "x" => true,
-        _ => null,
-    };
 }

@@ -16,6 +16,12 @@ public sealed record ImportedUser(int Line, string Name)
 
     public bool IsDisabled { get; init; }
 
+    /// <summary>True if the password has expired.</summary>
+    public bool IsExpired { get; init; }
+
+    /// <summary>True if the user cannot log in with the imported password.</summary>
+    public bool IsClosed => IsDisabled || IsExpired || (Password is { } stored && PasswordLock.IsLocked(stored, mayBeClear: false, out _));
+
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
     public IReadOnlyDictionary<string, string> Attributes { get; init; } = new Dictionary<string, string>();

@@ -5,10 +5,9 @@ namespace MailProxy.Directory.Import;
 /// </summary>
 internal sealed class ImportedUsers(ImportOptions options, ImportText text)
 {
-    private const string Nets = "allow_nets";
+    public const string NoServer = "names no server, so the user's store is not changed";
 
-    // Dovecot's fields for mail folders and user ids. A proxy does not need them, so the import's report does not mention them.
-    private static readonly string[] OfStores = ["userdb_uid", "userdb_gid", "userdb_home", "userdb_mail"];
+    private const string Locked = "{CRYPT}!";
 
     private readonly Dictionary<string, int> _lines = new(StringComparer.Ordinal);
     private readonly List<ImportedUser> _users = [];
@@ -65,6 +64,7 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
     /// <summary>Returns a new user. If the name is not valid, or an earlier line has the same name, the method adds an error and returns null.</summary>
     public ImportedUser? Begin(int line, string name)
     {
+        name = NoValue.Strip(name);
         if (IsUnreadable(line, name, "name"))
         {
             return null;
@@ -87,11 +87,18 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
         return new ImportedUser(line, known) { HadDomain = name.Contains('@', StringComparison.Ordinal) };
     }
 
+    public AccountLimits NewLimits(int line) => new(this, line, options.Time.GetUtcNow());
+
     public void Add(ImportedUser user)
     {
+        if (options.IsHomesOnly && (user.IsClosed || user.Attributes.Count > 0))
+        {
+            Note(user.Line, "closes or limits the account, but only stores are imported. Do the same in the users' file");
+        }
+
         if (options.IsHomesOnly && user.Home is null)
         {
-            Note(user.Line, "names no server, so the user's store is not changed");
+            Note(user.Line, NoServer);
             return;
         }
 
@@ -112,12 +119,13 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
         }
 
         var scheme = options.Scheme ?? usual;
-        if (written.Length == 0)
+        if (NoValue.Is(written))
         {
             Error(
                 user.Line, isElsewhere
                     ? "has no password, because the user's server checks it. --homes imports only the stores, for users who are known already"
-                    : "has no password");
+                    : written.Trim().Length == 0 ? "has no password"
+                    : "has no password, only an export's mark for an empty field. Write ! for a user who cannot log in");
             return null;
         }
 
@@ -129,12 +137,19 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
 
         if (scheme is not null && PasswordParser.IsClear(scheme))
         {
+            // The text is not kept, because it may be a password in clear after all.
+            if (PasswordLock.IsLocked(written, mayBeClear: true, out _))
+            {
+                Note(user.Line, "the password looks like the mark of a locked account, so it is locked. If it is a password, write {PLAIN} before it");
+                return user with { Password = Locked };
+            }
+
             return IsUnreadable(user.Line, written, "password") ? null : user with { ClearPassword = written };
         }
 
-        var whole = written[0] == '{' ? written : $"{{{scheme}}}{written}";
-        if (PasswordParser.TryParse(whole, out _, out var problem)
-            || (written is "x" or ['!' or '*', ..] && PasswordLock.IsLocked(whole, mayBeClear: false, out _)))
+        var isMarked = written is "x" or ['!' or '*', ..];
+        var whole = written[0] == '{' ? written : $"{{{(written == "x" || (isMarked && scheme is null) ? "CRYPT" : scheme)}}}{written}";
+        if (PasswordParser.TryParse(whole, out _, out var problem) || (isMarked && PasswordLock.IsLocked(whole, mayBeClear: false, out _)))
         {
             return user with { Password = whole };
         }
@@ -145,11 +160,8 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
         return null;
     }
 
-    /// <summary>
-    /// Copies these Dovecot passdb fields to the user: the mail server, <c>allow_nets</c> and <c>nologin</c>. Other passdb fields are only counted for the
-    /// import's report.
-    /// </summary>
-    public ImportedUser WithFields(ImportedUser user, IReadOnlyList<KeyValuePair<string, string>> fields, ProxyFields proxy)
+    /// <summary>Copies these Dovecot passdb fields to the user: the mail server and <c>nologin</c>.</summary>
+    public ImportedUser WithProxy(ImportedUser user, ProxyFields proxy)
     {
         foreach (var lost in proxy.Lost)
         {
@@ -159,18 +171,6 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
         if (proxy.Host is { } host)
         {
             AddServer(user, host, proxy.Port, new Dictionary<string, string> { ["tls"] = proxy.Tls, ["login"] = proxy.Login });
-        }
-
-        foreach (var (key, value) in fields)
-        {
-            if (key == Nets)
-            {
-                user = user with { Attributes = new Dictionary<string, string> { [Nets] = value } };
-            }
-            else if (!ProxyFields.IsKnown(key) && !OfStores.Contains(key))
-            {
-                Ignore(key);
-            }
         }
 
         return user with { Home = proxy.Host ?? proxy.Tag ?? user.Home, IsDisabled = user.IsDisabled || proxy.IsDisabled };
@@ -201,4 +201,7 @@ internal sealed class ImportedUsers(ImportOptions options, ImportText text)
 public sealed record ImportOptions(string? DefaultDomain, string? Scheme)
 {
     public bool IsHomesOnly { get; init; }
+
+    /// <summary>The clock that decides whether an account or a password has expired.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
 }

@@ -12,6 +12,9 @@ public static class PasswdFileReader
     private const int ExtraFields = 7;
     private const string UsualScheme = "CRYPT";
 
+    // Dovecot's fields for mail folders and user ids. A proxy does not need them, so the import's report does not mention them.
+    private static readonly string[] OfStores = ["userdb_uid", "userdb_gid", "userdb_home", "userdb_mail"];
+
     public static ImportedFile Read(ReadOnlySpan<byte> octets, ImportOptions options)
     {
         var text = ImportText.Decode(octets);
@@ -25,16 +28,54 @@ public static class PasswdFileReader
             }
             else if (users.Begin(number, fields[0].Trim()) is { } user)
             {
-                var extra = fields.Length > ExtraFields ? Extra(fields[ExtraFields]) : [];
-                var proxy = ProxyFields.Read(extra, user.Name);
-                if (users.WithPassword(user, fields[1], UsualScheme, proxy.HasNoPassword || proxy.Host is not null) is { } known)
+                var limits = users.NewLimits(number);
+                var extra = !TakeSystemFields(line.TrimEnd().Split(':'), limits, options.Time) && fields.Length > ExtraFields ? Extra(fields[ExtraFields]) : [];
+
+                // Dovecot looks only at the presence of nologin, whatever its value is.
+                var proxy = ProxyFields.Read(extra.Where(field => field.Key == "nologin" || field.Value.Length == 0 || !NoValue.Is(field.Value)), user.Name);
+                if (users.WithPassword(user, fields[1], UsualScheme, proxy.HasNoPassword || proxy.Host is not null) is not { } known)
                 {
-                    users.Add(users.WithFields(known, extra, proxy));
+                    continue;
                 }
+
+                foreach (var (key, value) in extra.Where(field => !ProxyFields.IsKnown(field.Key) && !OfStores.Contains(field.Key)))
+                {
+                    // A field without a value is a switch. Dovecot lets nobody in if the list of networks has none.
+                    if (key is "allow_nets" or "allow_real_nets" && NoValue.Is(value))
+                    {
+                        limits.Disable();
+                    }
+                    else if (!limits.Take(key, value.Length == 0 ? "yes" : NoValue.Strip(value)))
+                    {
+                        users.Ignore(key);
+                    }
+                }
+
+                users.Add(limits.ApplyTo(users.WithProxy(known, proxy)));
             }
         }
 
         return users.ToFile();
+    }
+
+    // Reads when an account or its password ends. Returns false if the line is in neither of these formats:
+    //   shadow(5), in days:              user:password:changed:min:max:warn:inactive:expire:reserved
+    //   BSD's master.passwd, in seconds: user:password:uid:gid:class:change:expire:gecos:home:shell
+    private static bool TakeSystemFields(string[] fields, AccountLimits limits, TimeProvider time)
+    {
+        var numbers = Array.ConvertAll(fields, field => long.TryParse(field, CultureInfo.InvariantCulture, out var number) ? number : (long?)null);
+        if (fields.Length == 9 && Enumerable.Range(2, 7).All(index => numbers[index] is not null || NoValue.Is(fields[index])))
+        {
+            if (numbers[2] == 0 || (numbers[2] > 0 && numbers[4] >= 0 && numbers[2] + numbers[4] < time.GetUtcNow().ToUnixTimeSeconds() / 86_400))
+            {
+                limits.Expire();
+            }
+
+            return limits.Take("shadow expire", NoValue.Strip(fields[7]));
+        }
+
+        return fields.Length == 10 && numbers[5] is not null && numbers[6] is not null
+            && limits.Take("password expiry", fields[5]) && limits.Take("expire", fields[6]);
     }
 
     private static KeyValuePair<string, string>[] Extra(string text) =>

@@ -24,7 +24,11 @@ public static class PopmapReader
 
             var at = target.LastIndexOf('@');
             var (host, port) = target[(at + 1)..].Split(':', 2) is [var server, var said] ? (server, said) : (target[(at + 1)..], null);
-            if (Uri.CheckHostName(host) is UriHostNameType.Unknown)
+            if (key.Length > 0 && host.Length > 0 && NoValue.Is(host))
+            {
+                users.Note(number, ImportedUsers.NoServer);
+            }
+            else if (Uri.CheckHostName(host) is UriHostNameType.Unknown)
             {
                 users.Error(number, "is not a line of a popmap: user:host or user:name@host:port");
             }
@@ -36,7 +40,7 @@ public static class PopmapReader
                 }
 
                 host = host.ToLowerInvariant();
-                users.AddServer(user, host, port, Meta);
+                users.AddServer(user, host, port is null || NoValue.Is(port) ? null : port, Meta);
                 users.Add(user with { Home = host });
             }
         }

@@ -23,6 +23,10 @@ internal sealed class ImportSummary(
             Line("left as they are", report.Kept,
                 HasPasswords
                     ? "they exist already; --replace gives them the imported password" : "they have a home already; --replace changes it"),
+            Line("cannot log in", report.Closed, "disabled, locked or expired in the imported file"),
+            Line("limited", report.Limited, "to some protocols or networks"),
+            Line("still closed", report.StillClosed, "an import opens no account; remove \"disabled\" or \"expired\" in the users' file"),
+            Line("NOT closed or limited", report.StillOpen, "the imported file does that, but they exist already; --replace applies it"),
             Line("not in the users' file", report.Unknown, "add them first"),
             Line("new domains", report.Domains, "mail for them is accepted from now on"),
             homes.Count == 0

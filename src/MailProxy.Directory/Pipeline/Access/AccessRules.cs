@@ -34,6 +34,13 @@ internal static class AccessRules
     /// </summary>
     internal static bool Is(string attribute, string rule) => IsSame(attribute, rule) || (attribute is ['m' or 'M', ..] && IsSame(attribute, Prefix + rule));
 
+    /// <summary>Returns the protocols that a value of the attribute <c>protocols</c> allows.</summary>
+    internal static IEnumerable<string> ProtocolsIn(string value) =>
+        StoredPassword.KnownProtocols.Where(protocol => Words(value).Any(word => IsFor(word, protocol)));
+
+    /// <summary>Returns the value of the attribute <c>protocols</c> that allows these protocols.</summary>
+    internal static string ListOf(IEnumerable<string> protocols) => string.Join(',', protocols.DefaultIfEmpty("none"));
+
     // Compares two names, ignoring case, "_" and "-".
     private static bool IsSame(string attribute, string rule)
     {
