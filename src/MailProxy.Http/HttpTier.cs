@@ -5,6 +5,7 @@ using MailProxy.Http.Health;
 using MailProxy.Http.Hosting;
 using MailProxy.Http.Metrics;
 using MailProxy.Http.Users;
+using MailProxy.Routing.Catalog;
 using MailProxy.Routing.Health;
 using MailProxy.Transport;
 using MailProxy.Transport.Tls;
@@ -175,5 +176,5 @@ public sealed record StoreHttpClientSettings(Func<string, TlsClientSettings> Tls
     public Func<TimeSpan> Hold { get; init; } = () => TimeSpan.Zero;
 
     /// <summary>Called with the user's name when a request begins. A move of this user waits until the returned object is disposed.</summary>
-    public Func<string, IDisposable?> Busy { get; init; } = _ => null;
+    public Func<string, StoreNode, IDisposable?> Busy { get; init; } = (_, _) => null;
 }

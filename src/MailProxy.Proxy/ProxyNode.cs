@@ -68,10 +68,10 @@ public sealed class ProxyNode : IDisposable
     /// Call this when an HTTP request of a user begins, and dispose the result when the request ends. The user is not moved to another store while the request
     /// runs.
     /// </summary>
-    public IDisposable Busy(string user) => _services.Activity.Count(user);
+    public IDisposable Busy(string user, StoreNode store) => _services.Activity.Count(user, store);
 
     /// <summary>Tests a single server. It is used for stores that have several servers and assign each user to one of them.</summary>
-    public IServerProbe ServerProbe => new ServerProbe(Health);
+    public IServerProbe ServerProbe => Health.Servers;
 
     public LiveSessions Sessions { get; }
 
@@ -99,9 +99,10 @@ public sealed class ProxyNode : IDisposable
     public string? RelayNotice => _services.Smarthost?.Notice;
 
     /// <summary>
-    /// Returns the users whose sessions began while the store had only one server. These sessions are missing from the counters for each server.
+    /// Returns the logins, sessions and deliveries that began while the store had only one server. They are missing from the counters for each server.
     /// </summary>
-    public IEnumerable<string> UncountedUsersOf(string store) => _services.Registry.UncountedUsersOf(store);
+    // Logins are read first, so that none is missed while it becomes a session.
+    public IEnumerable<UncountedUse> UncountedUsersOf(string store) => _services.Activity.UncountedAt(store).Concat(_services.Registry.UncountedUsersOf(store));
 
     public RouteReport RouteOf(DirectoryUser user, MailProtocol protocol) => RouteInspection.Inspect(_router, _services.Settings.Stores, user, protocol);
 

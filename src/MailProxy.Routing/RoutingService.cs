@@ -1,6 +1,7 @@
 using MailProxy.Routing.Consul;
 using MailProxy.Routing.Consul.Membership;
 using MailProxy.Routing.Consul.Servers;
+using MailProxy.Routing.Places;
 
 namespace MailProxy.Routing;
 
@@ -84,7 +85,7 @@ public sealed class RoutingService : IRoutingSource
     /// <param name="keep">The settings for the saved routes on disk.</param>
     /// <param name="uncountedUsersOf">Returns the users whose sessions began when the store had only one server. These sessions are not counted.</param>
     public void KeepOnOneServer(
-        string node, ServerOptions options, RoutingSnapshotOptions keep, IServerProbe probe, Func<string, IEnumerable<string>> uncountedUsersOf) =>
+        string node, ServerOptions options, RoutingSnapshotOptions keep, IServerProbe probe, Func<string, IEnumerable<UncountedUse>> uncountedUsersOf) =>
         _places.TakePart(node, options, keep.File, probe, uncountedUsersOf);
 
     /// <summary>

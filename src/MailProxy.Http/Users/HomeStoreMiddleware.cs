@@ -70,7 +70,7 @@ internal sealed class HomeStoreMiddleware(
 
             // Mark the user as busy first, and then read the route again. This order avoids a race with a move of the user to another store. A move that begins
             // later waits for this request. A move that began earlier has already changed the route.
-            using var busy = stores.Busy(user.Name);
+            using var busy = stores.Busy(user.Name, decision.Store);
             var use = decision.BeginUse();
             try
             {

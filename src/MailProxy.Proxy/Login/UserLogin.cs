@@ -123,7 +123,7 @@ internal sealed class UserLogin(
 
         // Mark the user as active first, and then check the route. This order avoids a race with a move of the user to another store. A move that begins later
         // waits for this login. If a move began earlier, the check finds the new store.
-        services.Activity.Begin(User.Name);
+        services.Activity.Begin(User.Name, session.Route!.Store);
         _isActive = true;
         _serverUse = session.Route!.BeginUse();
         if (HasMoved())
@@ -165,7 +165,7 @@ internal sealed class UserLogin(
             _addresses = addresses.Value!;
             if (home.Server is not null)
             {
-                _addresses.ServerIsSlow = FailureReporter(home);
+                _addresses.Server = new ServerLogin(services, User.Name, session.DirectoryHome, session.Route, WaitedForServer);
             }
         }
 
@@ -210,12 +210,14 @@ internal sealed class UserLogin(
         catch (OperationCanceledException) when (limit.HasPassed)
         {
             var reason = addresses.IsGreeted
-                ? $"it did not answer the login within {services.Settings.Limits.StoreLogin.TotalSeconds:0.#} s"
+                ? $"it did not answer the login within {(addresses.Server?.Limit ?? services.Settings.Limits.StoreLogin).TotalSeconds:0.#} s"
                 : $"it did not greet within {greetingLimit.TotalSeconds:0.#} s";
             answer = Outcome<StoreWelcome>.Failed(store.Blame(addresses.Node, new FailureReport(ProxyFailure.StoreTimeout, reason, null)));
+            _serverFailedAt ??= addresses.Server is not null && addresses.IsGreeted ? session.EnteredAt : null;
         }
         finally
         {
+            addresses.Server?.Ended(addresses, answer);
             if (_live is null)
             {
                 // After a timeout, the store may still be working on the login. After a refusal, the store does nothing more for the user.
@@ -225,9 +227,9 @@ internal sealed class UserLogin(
             }
         }
 
-        if (answer.IsDone)
+        if (answer.IsDone || addresses.Server?.IsServedElsewhere == true)
         {
-            // The store accepted the login, but the user was moved to another store during the login.
+            // The user was moved to another store or server during the login.
             return RouteAgain();
         }
 
@@ -267,10 +269,6 @@ internal sealed class UserLogin(
         SessionLog.Capped(services.Logger, session.Listener.Name, session.Id, session.Client?.ToString() ?? "-", full.Detail);
         return new FailureReport(ProxyFailure.TooManySessions, full.Detail, null) { IsLogged = true };
     }
-
-    // This is a separate method, because a method with a capturing lambda allocates a closure on every call. Only stores with several servers need the lambda,
-    // and most stores have one server.
-    private Action FailureReporter(StoreNode home) => () => services.Routing.ServerFailed(home);
 
     private StoreLeg LegTo(StoreConnection store) => new(
         _addresses!.Node, NameAtStore, _credential!.Method, services.Settings.Master, _credential.Secret, store.UpgradeWith, session.Number, session.Client,

@@ -184,6 +184,11 @@ internal sealed class RelayMessage : IDisposable
             return Answer(MessageVerdict.ForAll(recipients, refusal));
         }
 
+        if (_transaction.EndMessage() is { } moved)
+        {
+            return Answer(MessageVerdict.ForAll(recipients, moved));
+        }
+
         // If the sender is repeating this message, some stores may have it already. They do not get its end, so they keep no second copy.
         var served = _repeats.StoresThatHaveIt(isChanged: _miltered is { IsEdited: true } || _submitted is { HasAdded: true });
         _stores = served.Count == 0 ? _stores : [.. _stores.Except(served)];

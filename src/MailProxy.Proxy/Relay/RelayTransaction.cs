@@ -69,6 +69,13 @@ internal sealed class RelayTransaction(
         _inDelivery.Begin(Recipients) is { } moved
             ? Fail(moved.User.Name, ProxyFailure.UserHeld, $"held, or moved from {moved.Route.Store?.Key}, since RCPT") : null;
 
+    /// <summary>
+    /// Call this before the stores get the end of the message. The proxies do not wait long for a faulty server, so it may have lost a recipient by now.
+    /// </summary>
+    /// <returns>The reply if the message is refused, otherwise null.</returns>
+    public RelayReply? EndMessage() =>
+        _inDelivery.FindServedElsewhere(Recipients) is { } user ? Fail(user.Name, ProxyFailure.UserHeld, "moved to another server during the message") : null;
+
     /// <summary>Drops all transactions with stores, and begins new ones with a changed envelope. This is needed only with milters.</summary>
     /// <param name="clock">The deadline for the whole message. It also applies while the node is shutting down.</param>
     /// <returns>The replies, in the order of the recipients.</returns>

@@ -53,9 +53,17 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
                 return connected.As<StoreTransaction>();
             }
 
-            var opened = await BeginAsync(new LmtpConnection(node, connected.Value), hop, begun.Value.GreetingLimit, begun.Value, deadline);
+            var connection = new LmtpConnection(node, connected.Value);
+            var opened = await BeginAsync(connection, hop, begun.Value.GreetingLimit, begun.Value, deadline);
             if (!hop.Connector.Judge(begun.Value, connected.Value.Endpoint, opened))
             {
+                if (!opened.IsDone && opened.Failure is not (ProxyFailure.StoreLacksUtf8 or ProxyFailure.StoreLacksBinary))
+                {
+                    // No recipient was named yet, so each session counts as another user.
+                    (begun.Value.IsGreeted ? DeliveryWatch.Of(connection, services) : null)?.Failed(session.Id, opened.Reason);
+                    services.Routing.ServerFailed(node);
+                }
+
                 return opened;
             }
         }
@@ -129,7 +137,10 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
             return Outcome<StoreTransaction>.Failed(ProxyFailure.StoreLacksBinary, "it does not offer BINARYMIME and CHUNKING");
         }
 
-        return new StoreTransaction(connection, hop.IsLmtp, MailFor(offers, hop.IsLmtp), services.IdleConnections, services.Time);
+        return new StoreTransaction(connection, hop.IsLmtp, MailFor(offers, hop.IsLmtp), services.IdleConnections, services.Time)
+        {
+            Watch = DeliveryWatch.Of(connection, services),
+        };
     }
 
     private static async ValueTask<FailureReport?> LogInAsync(

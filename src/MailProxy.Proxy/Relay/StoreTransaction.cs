@@ -15,6 +15,9 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     private readonly SmtpExtensions _offers = connection.Offers!;
     private bool _isMailSent;
 
+    /// <summary>Null unless the store has each user on one server.</summary>
+    public DeliveryWatch? Watch { get; init; }
+
     public string Name => connection.Node.Id;
 
     public LmtpConnection Connection => connection;
@@ -58,6 +61,8 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
             deliveries = RefuseUtf8(deliveries);
         }
 
+        var watch = deliveries.Count > 0 && Fault is null ? Watch : null;
+        using var overdue = watch?.Await(deliveries[0].Mailbox, "RCPT");
         var isPipelined = _offers.Has("PIPELINING");
         if (!_isMailSent && deliveries.Count > 0 && !isPipelined)
         {
@@ -86,6 +91,11 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
             delivery.Transaction = this;
             delivery.Reply ??= Fault;
         }
+
+        if (!WasStale)
+        {
+            watch?.Asked(deliveries);
+        }
     }
 
     /// <summary>
@@ -111,6 +121,8 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     /// </summary>
     public async ValueTask ReadVerdictsAsync(CancellationToken cancellationToken)
     {
+        var watch = Recipients.Count > 0 ? Watch : null;
+        using var overdue = watch?.Await(Recipients[0].Mailbox, "a message");
         await Writer.ReadRepliesAsync(cancellationToken);
         RelayReply? verdict = null;
         foreach (var delivery in Recipients)
@@ -136,6 +148,7 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
         }
 
         IsDone = Fault is null;
+        watch?.Settled(Recipients);
     }
 
     /// <summary>

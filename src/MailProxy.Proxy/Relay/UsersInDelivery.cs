@@ -12,7 +12,7 @@ internal sealed class UsersInDelivery(SessionServices services)
         var users = recipients.SelectMany(static recipient => recipient.Users);
         foreach (var (user, route) in users)
         {
-            services.Activity.Begin(user.Name);
+            services.Activity.Begin(user.Name, route.Store);
             _users.Add((user.Name, route.BeginUse()));
         }
 
@@ -21,6 +21,23 @@ internal sealed class UsersInDelivery(SessionServices services)
             if (services.Routing.HasMoved(user.Name, services.Routing.HomeOf(user, MailProtocol.Lmtp), route))
             {
                 return (user, route);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns a user whose server was given up during the message, and whom another server serves by now. Null if there is none.</summary>
+    public DirectoryUser? FindServedElsewhere(List<Recipient> recipients)
+    {
+        foreach (var recipient in recipients)
+        {
+            foreach (var (user, route) in recipient.Users)
+            {
+                if (route.Store!.Health.HasPlaces && services.Routing.IsServedElsewhere(user.Name, services.Routing.HomeOf(user, MailProtocol.Lmtp), route))
+                {
+                    return user;
+                }
             }
         }
 

@@ -50,8 +50,9 @@ public sealed class LiveSessions
     /// to one server.
     /// </summary>
     public IReadOnlyDictionary<string, int> ByServer() =>
-        _registry.Snapshot(null).Where(session => session.Context.Route?.Store?.Server is not null).CountBy(session => session.Context.Route!.Store!.Key)
-            .ToDictionary(StringComparer.Ordinal);
+        _registry.Snapshot(null).Select(session => session.Context.Route?.Store)
+            .Where(store => store is { Server: not null } or { Health.HasPlaces: true, OnlyServer: not null })
+            .CountBy(store => store!.Server is null ? $"{store.Key} {store.OnlyServer}" : store.Key).ToDictionary(StringComparer.Ordinal);
 
     private static int Kick(IEnumerable<SessionEntry> entries)
     {

@@ -26,6 +26,9 @@ internal sealed class LiveSession(
     private bool _isCut;
     private bool _isStoreGone;
 
+    // True if other servers must wait until the session's server has closed the connection. Decided at the end, because the store may have grown by then.
+    private bool _isAwaited;
+
     public SessionContext Context => context;
 
     /// <summary>True if this session is counted at the user's server. No other server of the store may serve the user until the session has ended.</summary>
@@ -113,7 +116,8 @@ internal sealed class LiveSession(
     public ValueTask AbandonAsync(StoreConnection store)
     {
         _store = store.Connection;
-        if (!use.IsCounted)
+        _isAwaited = use.IsCounted || context.Route!.Store!.Health.HasPlaces;
+        if (!_isAwaited)
         {
             services.Registry.Leave(this);
             return store.DisposeAsync();
@@ -146,7 +150,8 @@ internal sealed class LiveSession(
             services.Connector.Health?.Suspect(context.Route!.Store!, _endpoint!);
         }
 
-        if (!use.IsCounted)
+        _isAwaited = use.IsCounted || context.Route!.Store!.Health.HasPlaces;
+        if (!_isAwaited)
         {
             services.Registry.Leave(this);
         }
@@ -198,7 +203,7 @@ internal sealed class LiveSession(
         try
         {
             return _isStoreGone
-                || (use.IsCounted && _store!.Features.Get<IOrderlyCloseFeature>() is { } closing && await closing.CloseInOrderAsync(StoreCloses));
+                || (_isAwaited && _store!.Features.Get<IOrderlyCloseFeature>() is { } closing && await closing.CloseInOrderAsync(StoreCloses));
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException or InvalidOperationException)
         {
@@ -213,7 +218,7 @@ internal sealed class LiveSession(
 
     private async ValueTask EndUseAsync(bool hasFinished)
     {
-        if (use.IsCounted)
+        if (_isAwaited)
         {
             await (hasFinished ? Task.CompletedTask : PlaceUse.LeftoverAsync(services.Time));
             services.Registry.Leave(this);

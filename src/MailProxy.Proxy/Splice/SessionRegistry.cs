@@ -111,14 +111,13 @@ internal sealed class SessionRegistry : IDisposable
         }
     }
 
-    /// <summary>
-    /// Returns the users who have a session at this store that began while the store had only one server. Such sessions are called uncounted.
-    /// </summary>
-    public IReadOnlyList<string> UncountedUsersOf(string store)
+    /// <summary>Returns the sessions at this store that began while the store had only one server. Such sessions are called uncounted.</summary>
+    public IEnumerable<UncountedUse> UncountedUsersOf(string store)
     {
         lock (_gate)
         {
-            return _uncounted == 0 ? [] : [.. Find(session => !session.IsCounted && session.StoreId == store).Select(session => session.Context.User!)];
+            return (_uncounted == 0 ? [] : Find(session => !session.IsCounted && session.StoreId == store))
+                .Select(session => new UncountedUse(session.Context.User!, session.Context.Route!.Store!.OnlyServer ?? ""));
         }
     }
 

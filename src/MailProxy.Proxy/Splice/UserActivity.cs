@@ -9,7 +9,7 @@ namespace MailProxy.Proxy.Splice;
 /// </summary>
 internal sealed class UserActivity
 {
-    private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (int Count, StoreNode? Uncounted)> _counts = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
 
     public event Action<string>? Ended;
@@ -22,18 +22,32 @@ internal sealed class UserActivity
         }
     }
 
-    public void Begin(string user)
+    /// <summary>Returns the active users who were sent to this store while it had only one server.</summary>
+    public IReadOnlyList<UncountedUse> UncountedAt(string store)
     {
         lock (_gate)
         {
-            CollectionsMarshal.GetValueRefOrAddDefault(_counts, user, out _)++;
+            return
+            [
+                .. _counts.Where(entry => entry.Value.Uncounted?.Id == store)
+                    .Select(entry => new UncountedUse(entry.Key, entry.Value.Uncounted!.OnlyServer ?? "")),
+            ];
+        }
+    }
+
+    public void Begin(string user, StoreNode? store)
+    {
+        lock (_gate)
+        {
+            ref var entry = ref CollectionsMarshal.GetValueRefOrAddDefault(_counts, user, out _);
+            entry = (entry.Count + 1, store is { Uses: null } ? store : entry.Uncounted);
         }
     }
 
     /// <summary>Counts an activity of the user until the result is disposed.</summary>
-    public IDisposable Count(string user)
+    public IDisposable Count(string user, StoreNode store)
     {
-        Begin(user);
+        Begin(user, store);
         return new Counted(this, user);
     }
 
@@ -42,8 +56,8 @@ internal sealed class UserActivity
     {
         lock (_gate)
         {
-            ref var count = ref CollectionsMarshal.GetValueRefOrNullRef(_counts, user);
-            if (--count > 0)
+            ref var entry = ref CollectionsMarshal.GetValueRefOrNullRef(_counts, user);
+            if (--entry.Count > 0)
             {
                 return;
             }

@@ -40,6 +40,14 @@ public sealed record StoreNode(
     /// </summary>
     internal bool IsSpreadFree { get; init; }
 
+    /// <summary>
+    /// The server that the store had alone, before it got more. Null if this proxy has never seen the store with one server, or if that server is gone.
+    /// </summary>
+    internal string? FirstServer { get; init; }
+
+    /// <summary>The name of the store's only server, at which sessions are not counted. Null if the store has several servers.</summary>
+    public string? OnlyServer => Uses is null && Candidates is [{ Server.Length: > 0 } only] ? only.Server : null;
+
     /// <summary>All servers of the store, even if the user may use only one of them.</summary>
     public IReadOnlyList<StoreCandidate> Servers { get => field ?? Candidates; private init; }
 
@@ -48,10 +56,10 @@ public sealed record StoreNode(
 
     /// <summary>
     /// Returns true if both objects name the same server, or if neither of them names a server. To be the same, two servers must have the same name, the same
-    /// address and at least one port in common.
+    /// address and at least one port in common. <paramref name="other"/> may be from the time when the store had only this server.
     /// </summary>
     public bool IsSameServer(StoreNode? other) =>
-        Server == other?.Server && (Server is null || Candidates[0].IsSameMachine(other!.Candidates[0]));
+        Server is null ? other?.Server is null : Server == (other?.Server ?? other?.OnlyServer) && Candidates[0].IsSameMachine(other!.Candidates[0]);
 
     /// <summary>Returns a copy of the store that is restricted to the given server. If <paramref name="server"/> is null, the copy keeps all servers.</summary>
     internal StoreNode At(StoreCandidate? server, PlaceUses uses) => server is null

@@ -37,6 +37,9 @@ public sealed class EndpointHealth(string address, int port)
     /// </summary>
     internal bool IsSilent => _isSilent;
 
+    /// <summary>Says whether the server does its work at this port after the greeting.</summary>
+    public ServiceRecord Work { get; } = new();
+
     /// <summary>The number of failed connections since the last success.</summary>
     public int Failures => Volatile.Read(ref _failures);
 

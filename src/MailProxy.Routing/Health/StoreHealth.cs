@@ -12,6 +12,11 @@ public sealed class StoreHealth
     private volatile ReturnRamp? _ramp;
     private volatile bool _isBack;
 
+    /// <summary>
+    /// True from the moment when users can change servers within the store. Sessions that began before see it here, because their route does not change.
+    /// </summary>
+    public bool HasPlaces { get => Volatile.Read(ref field); internal set => Volatile.Write(ref field, value); }
+
     /// <summary>True if logins need not wait, because the store has not been down lately.</summary>
     public bool IsCalm => !_isBack && _ramp is null;
 

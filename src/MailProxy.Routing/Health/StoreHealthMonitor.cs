@@ -43,6 +43,9 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
                 look => $"{look.Store}: {look.Service} at {look.Address} has been down for {(time.GetUtcNow() - look.Since).TotalSeconds:0} s ({look.Reason})"))
         : null;
 
+    /// <summary>Tests the servers of stores that have each user on one server.</summary>
+    public IServerProbe Servers => new ServerJudge(this, options, time);
+
     /// <summary>Sets the probe that tests addresses. Without a probe, an address that has gone down stays down until it is removed from the store.</summary>
     public void ProbeWith(IStoreProbe probe) => _probe = probe;
 
@@ -126,6 +129,12 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
             NoteReturn(endpoint);
         }
     }
+
+    /// <summary>
+    /// Records that the user's own server greeted, but did not serve a login or delivery. Returns true if so many users have failed that the server must be
+    /// tested.
+    /// </summary>
+    public bool NotServed(EndpointHealth endpoint, string user, string reason) => endpoint.Work.Failed(user, reason, options, time);
 
     private void NoteReturn(EndpointHealth endpoint)
     {

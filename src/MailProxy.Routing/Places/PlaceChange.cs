@@ -29,6 +29,10 @@ internal sealed class PlaceChange
         return new PlaceTable(1, by, [.. servers.Select(name => new PlaceServer(name, ServerState.Up, now))], free, [.. free]);
     }
 
+    /// <summary>Creates the first table of a store that had only one server. All users stay there, so no session has to end.</summary>
+    public static PlaceTable Grown(string by, string server, DateTimeOffset now, int count = PlaceHash.Count) =>
+        new(1, by, [new PlaceServer(server, ServerState.Up, now)], new short[count], new short[count]);
+
     /// <summary>Returns the finished table. A server without users is left out if <paramref name="isWanted"/> returns false for that server.</summary>
     public PlaceTable Done(Func<PlaceServer, bool>? isWanted = null)
     {

@@ -20,8 +20,13 @@ internal static class PlaceMachine
     {
         if (scene.Table is not { } table)
         {
-            return scene.Listed.Count > 1
-                ? PlaceStep.Write(PlaceChange.First(scene.Self, scene.Listed.Keys.Order(StringComparer.Ordinal), scene.Now, scene.Count)) : PlaceStep.None;
+            return scene.Listed.Count > 1 ? PlaceStep.Write(Begin(scene)) : PlaceStep.None;
+        }
+
+        // Without the table in Consul, a proxy that starts now would make a table of its own.
+        if (scene.IsTableLost)
+        {
+            return PlaceStep.Write(new PlaceChange(table, scene.Self).Done());
         }
 
         // Fence commands come last, so that a command that keeps failing does not stop the other steps.
@@ -37,6 +42,22 @@ internal static class PlaceMachine
     public static bool IsDue(PlaceScene scene) => scene.Table is null
         ? scene.Listed.Count > 1
         : scene.Table.IsChanging || Next(scene with { Members = new Dictionary<string, long> { [scene.Self] = scene.Table.Epoch } }).Kind != PlaceStepKind.None;
+
+    private static PlaceTable Begin(PlaceScene scene)
+    {
+        if (scene.FirstServer is { } server)
+        {
+            return PlaceChange.Grown(scene.Self, server, scene.Now, scene.Count);
+        }
+
+        // The users of a place without a server may use any server. So the first table already gives out the places. Only those with sessions follow at the
+        // usual pace, or all mail programs would connect again at once.
+        var empty = PlaceChange.First(scene.Self, scene.Listed.Keys.Order(StringComparer.Ordinal), scene.Now, scene.Count);
+        var change = new PlaceChange(empty, scene.Self);
+        var unused = Enumerable.Range(0, scene.Count).Count(place => scene.SessionsOf?.Invoke(place) == 0);
+        PlaceBalance.Rebalance(change, scene with { Pace = unused });
+        return new PlaceTable(empty.Epoch, scene.Self, change.Servers, change.Owners, change.Next);
+    }
 
     // If most proxies cannot log in to a server, takes the users away from that server. Does nothing if more than half of the servers would then be out of use.
     // With so many failures, the fault is probably in the storage or the network.
@@ -57,9 +78,13 @@ internal static class PlaceMachine
         {
             if (silent.Contains(change.Servers[index].Name))
             {
-                change.Servers[index] = change.Servers[index].Becomes(ServerState.Leaving, scene.Now, scene.Silent[change.Servers[index].Name])
-                    with
-                { Fence = scene.HasFence ? change.Epoch : 0, Lift = 0 };
+                var server = change.Servers[index];
+                change.Servers[index] = server.Becomes(ServerState.Leaving, scene.Now, scene.Silent[server.Name]) with
+                {
+                    Fence = scene.HasFence ? change.Epoch : 0,
+                    Lift = 0,
+                    Rest = scene.Faulty.TryGetValue(server.Name, out var fault) ? ServerRest.For(fault, server.Rest, scene.Now) : null,
+                };
             }
         }
 
@@ -193,13 +218,15 @@ internal static class PlaceMachine
 
     private static PlaceStep? Return(PlaceScene scene, PlaceTable table)
     {
+        // A dead server that still has users cannot leave, because too many servers are out. The rest of the others ends then: they may work by now.
+        var isNeeded = table.Servers.Any(server => !server.IsOut && scene.Silent.ContainsKey(server.Name) && !scene.Faulty.ContainsKey(server.Name));
         var change = new PlaceChange(table, scene.Self);
         var isAny = false;
         for (var index = 0; index < change.Servers.Count; index++)
         {
             var server = change.Servers[index];
             if (server is { State: ServerState.Gone, Fence: 0, IsDrained: false } && scene.HaveConfirmed(server.Taken)
-                && scene.Now - server.Since >= PlaceScene.ReturnAfter && scene.IsHealthy(server.Name))
+                && scene.Now - server.Since >= PlaceScene.ReturnAfter && scene.IsHealthy(server.Name) && (isNeeded || !(server.Rest?.Until > scene.Now)))
             {
                 change.Servers[index] = server.Becomes(ServerState.Returning, scene.Now);
                 isAny = true;

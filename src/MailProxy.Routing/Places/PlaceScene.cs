@@ -26,6 +26,15 @@ internal sealed record PlaceScene(
     /// <summary>The successful (exit code 0) commands that allow a fenced server to write again, by server and epoch (the version of the table).</summary>
     public IReadOnlySet<(string Server, long Epoch)> Lifted { get; init; } = Nothing;
 
+    /// <summary>The server that the store had alone, before it got more. Null if this proxy does not know of one.</summary>
+    public string? FirstServer { get; init; }
+
+    /// <summary>True if Consul has lost the table.</summary>
+    public bool IsTableLost { get; init; }
+
+    /// <summary>Those servers of <see cref="Silent"/> that are alive, but fail at one of their services.</summary>
+    public IReadOnlyDictionary<string, ServiceFault> Faulty { get; init; } = FrozenDictionary<string, ServiceFault>.Empty;
+
     /// <summary>The time since the table was last changed.</summary>
     public TimeSpan Age { get; init; }
 

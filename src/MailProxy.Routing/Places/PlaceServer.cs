@@ -24,6 +24,9 @@ public sealed record PlaceServer(string Name, ServerState State, DateTimeOffset 
     /// </summary>
     public long Taken { get; init; }
 
+    /// <summary>Not null if the server was alive when it last had to leave, but failed at one of its services.</summary>
+    public ServerRest? Rest { get; init; }
+
     /// <summary>True if the server counts as dead or frozen.</summary>
     public bool IsOut => State is ServerState.Leaving or ServerState.Gone;
 

@@ -6,6 +6,35 @@ namespace MailProxy.Routing.Places;
 /// </summary>
 internal static class PlaceSettlement
 {
+    /// <summary>The same check for sessions that began while the store had one server. They may go on as long as their users stay there.</summary>
+    /// <param name="pinOf">Returns the server to which a user is pinned, or null.</param>
+    /// <param name="isSilent">Returns true if this proxy cannot log in to a server.</param>
+    public static bool IsSettled(PlaceTable table, IEnumerable<UncountedUse> uses, Func<string, string?> pinOf, Func<string, bool> isSilent)
+    {
+        foreach (var at in uses.GroupBy(use => use.Server, StringComparer.Ordinal))
+        {
+            var server = table.IndexOf(at.Key) == PlaceTable.None ? "" : at.Key;
+            var places = new HashSet<int>();
+            foreach (var (user, _) in at)
+            {
+                var pin = pinOf(user) is { } name && table.IndexOf(name) is var index and not PlaceTable.None ? table.Servers[index] : null;
+                if (pin is { State: not ServerState.Gone } && pin.Name != server)
+                {
+                    return false;
+                }
+
+                places.Add(pin?.Name == server ? PlaceUses.Pinned : PlaceHash.PlaceOf(user));
+            }
+
+            if (!IsSettled(table, server, place => places.Contains(place) ? 1 : 0, isSilent(server)))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     /// <param name="server">The server to check. Empty for users who are not tied to one server.</param>
     /// <param name="uses">Takes a place (a group of users). Returns how many sessions and deliveries this proxy has at the server for these users.</param>
     /// <param name="isSilent">True if this proxy cannot log in to the server.</param>

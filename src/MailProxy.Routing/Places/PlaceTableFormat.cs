@@ -18,7 +18,7 @@ internal static class PlaceTableFormat
         new PlaceDocument(table.Epoch, table.By, [.. table.Servers.Select((server, index) => new PlaceServerDocument(
             server.Name, server.State.ToString().ToLowerInvariant(), server.Since, server.Why.Length > 0 ? server.Why : null, server.IsDrained ? true : null,
             NullIfZero(server.Fence), NullIfZero(server.Lift), NullIfZero(server.Taken), Ranges(table.Count, place => table.OwnerOf(place) == index),
-            Ranges(table.Count, place => table.NextOf(place) == index && table.OwnerOf(place) != index)))]),
+            Ranges(table.Count, place => table.NextOf(place) == index && table.OwnerOf(place) != index), server.Rest))]),
         RoutingJson.Default.PlaceDocument);
 
     public static bool TryRead(
@@ -69,6 +69,7 @@ internal static class PlaceTableFormat
                 Fence = server.Fence ?? 0,
                 Lift = server.Lift ?? 0,
                 Taken = server.Taken ?? 0,
+                Rest = server.Rest,
             });
         }
 
@@ -141,4 +142,5 @@ internal sealed record PlaceDocument(long? Epoch, string? By, IReadOnlyList<Plac
 
 /// <summary>A server in the JSON value of the Consul key <c>mailproxy/places/STORE</c>.</summary>
 internal sealed record PlaceServerDocument(
-    string? Name, string? State, DateTimeOffset Since, string? Why, bool? Drained, long? Fence, long? Lift, long? Taken, string? Places, string? Gets);
+    string? Name, string? State, DateTimeOffset Since, string? Why, bool? Drained, long? Fence, long? Lift, long? Taken, string? Places, string? Gets,
+    ServerRest? Rest);

@@ -8,6 +8,9 @@ internal sealed record PlaceView(IReadOnlyDictionary<string, PlaceTable> Tables,
     /// <summary>True if <see cref="Problem"/> is ignored for a store that has no table. The users of such a store can then use any of its servers.</summary>
     public bool IsFreeWithoutTable { get; init; }
 
+    /// <summary>The stores that cannot get a table, because some proxy does not take part. Their users need not wait for the table.</summary>
+    public IReadOnlyCollection<string> Unshared { get; init; } = [];
+
     /// <summary>True if each user of a store must be on only one server at a time.</summary>
     public static bool IsOneServer(StoreNode store) => !store.IsSpreadFree && store.Candidates.Count > 1;
 
@@ -17,11 +20,17 @@ internal sealed record PlaceView(IReadOnlyDictionary<string, PlaceTable> Tables,
     public StoreNode Place(StoreNode store)
     {
         var table = store.IsSpreadFree ? null : Tables.GetValueOrDefault(store.Id);
-        return table is null && !IsOneServer(store)
-            ? store : store with
-            {
-                Placement = new StorePlacement(
-                store, table, table is null && IsFreeWithoutTable ? null : Problem, server => UsesOf(store.Id, server))
-            };
+        store.Health.HasPlaces = table is not null || IsOneServer(store);
+        if (!store.Health.HasPlaces)
+        {
+            return store;
+        }
+
+        var problem = table is not null ? Problem : IsFreeWithoutTable ? null : Problem ?? ProblemWithoutTable(store);
+        return store with { Placement = new StorePlacement(store, table, problem, server => UsesOf(store.Id, server)) };
     }
+
+    // Other proxies may still have all users on the store's first server. A proxy that does not know this server must not choose one.
+    private string? ProblemWithoutTable(StoreNode store) =>
+        store.FirstServer is not null || Unshared.Contains(store.Id) ? null : "the proxies have not decided yet which server has which users";
 }

@@ -5,12 +5,13 @@ internal sealed class StorePlacement
 {
     private readonly StoreNode _store;
     private readonly StoreNode _free;
+    private readonly StoreNode? _first;
     private readonly PlaceTable? _table;
     private readonly StoreNode?[] _servers;
     private readonly string? _problem;
     private readonly Func<string, PlaceUses> _usesOf;
 
-    /// <param name="table">The table that assigns users to servers. Null if the store has no table yet, so that each login may use any server.</param>
+    /// <param name="table">The table that assigns users to servers. Null if the store has no table yet.</param>
     /// <param name="problem">The reason why this proxy must not use the servers, or null if there is none.</param>
     /// <param name="usesOf">Returns the counters of this proxy's sessions at a server. An empty name stands for users who may use any server.</param>
     public StorePlacement(StoreNode store, PlaceTable? table, string? problem, Func<string, PlaceUses> usesOf)
@@ -22,6 +23,10 @@ internal sealed class StorePlacement
         var able = store.Candidates.Where(candidate => table?.Servers.Any(server => server.State != ServerState.Up && server.Name == candidate.Server) != true)
             .ToList();
         _free = able.Count == 0 || able.Count == store.Candidates.Count ? _store : _store.With(store.Health, able);
+
+        // A store that has just grown keeps all users on its first server until there is a table.
+        _first = table is null && store.Candidates.FirstOrDefault(candidate => candidate.Server == store.FirstServer && !candidate.IsOut) is { } first
+            ? store.At(first, usesOf(first.Server)) : null;
         _servers = table is null ? [] :
         [
             .. table.Servers.Select(server => store.Candidates.FirstOrDefault(candidate => candidate.Server == server.Name) is { } candidate
@@ -36,6 +41,11 @@ internal sealed class StorePlacement
         if (_problem is not null)
         {
             return Held(_store, place, reason, $"{detail}; {_problem}", isMoving: false);
+        }
+
+        if (_first is not null)
+        {
+            return new RouteDecision(RouteOutcome.Routed, _first.Id, _first, reason, detail) { Place = place };
         }
 
         if (pinned is not null && _table is not null && _table.IndexOf(pinned) is var index and not PlaceTable.None

@@ -13,5 +13,9 @@ public static class RouteDrift
     /// </param>
     public static bool HasMoved(RouteDecision now, RouteDecision then) =>
         now.Move is not null || now.IsPlaceMoving || (now.StoreId is not null && now.StoreId != then.StoreId && now.StoreId != then.ReferredBy)
-        || (now is { Outcome: RouteOutcome.Routed, Store: { Server: not null } store } && now.StoreId == then.StoreId && !store.IsSameServer(then.Store));
+        || IsServedElsewhere(now, then);
+
+    /// <summary>Returns true if another server of the same store already serves the user, because the proxies have given up the user's server.</summary>
+    public static bool IsServedElsewhere(RouteDecision now, RouteDecision then) =>
+        now is { Outcome: RouteOutcome.Routed, Store: { Server: not null } store } && now.StoreId == then.StoreId && !store.IsSameServer(then.Store);
 }

@@ -42,8 +42,8 @@ internal sealed class ConnectAttempts(
 
     public bool IsGreeted { get; private set; }
 
-    /// <summary>The action to run when the server sends no greeting for a second, or null if the store has no other server.</summary>
-    public Action? ServerIsSlow { get; set; }
+    /// <summary>Watches the login at the user's own server. Null if the store has no other server.</summary>
+    public ServerLogin? Server { get; set; }
 
     /// <summary>The time limit for the store's greeting. The limit is shorter while other addresses remain to be tried.</summary>
     public TimeSpan GreetingLimit => HasMore ? Share(1, time.GetTimestamp()) : limits.StoreGreeting;
@@ -76,7 +76,7 @@ internal sealed class ConnectAttempts(
     /// </summary>
     public void WatchServer(long now)
     {
-        if (ServerIsSlow is not null)
+        if (Server is not null)
         {
             deadline.WatchAfter(SilentServer, this, now);
         }
@@ -90,8 +90,12 @@ internal sealed class ConnectAttempts(
     {
         IsGreeted = true;
         var now = time.GetTimestamp();
-        deadline.Within(limits.StoreLogin, now);
-        if (health is not null)
+        deadline.Within(Server?.Greeted(now) ?? limits.StoreLogin, now);
+        if (Server is not null)
+        {
+            WatchServer(now);
+        }
+        else if (health is not null)
         {
             deadline.WatchAfter(health.SilentAfter, this, now);
         }
@@ -102,7 +106,11 @@ internal sealed class ConnectAttempts(
     {
         if (!IsGreeted)
         {
-            ServerIsSlow?.Invoke();
+            Server?.Suspect();
+        }
+        else if (Server is not null)
+        {
+            Server.StillWaits(this);
         }
         else if (health is not null)
         {

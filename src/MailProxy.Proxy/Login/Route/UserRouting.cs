@@ -21,6 +21,8 @@ internal sealed class UserRouting(IRouter router, StoreAddressing addressing, Ti
 
     public bool HasMoved(string user, string? home, RouteDecision then) => RouteDrift.HasMoved(router.Route(user, home), then);
 
+    public bool IsServedElsewhere(string user, string? home, RouteDecision then) => RouteDrift.IsServedElsewhere(router.Route(user, home), then);
+
     /// <summary>
     /// Call this after the user's server has failed. Waits until another server takes over the user, but at most one second. If no server has taken over, the
     /// caller can retry the failed server.

@@ -102,6 +102,10 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
         _known.GetValueOrDefault(store.Id) is { Candidates.Count: > 1 } known && known.Candidates.Any(
             before => before.Server.Length > 0 && store.Candidates.FirstOrDefault(now => now.Server == before.Server)?.IsSameMachine(before) == false);
 
+    private StoreNode WithFirstServer(StoreNode store) =>
+        !store.IsSpreadFree && _known.GetValueOrDefault(store.Id) is { } known && (known.OnlyServer ?? known.FirstServer) is { } first
+        && store.Candidates.Any(candidate => candidate.Server == first) ? store with { FirstServer = first } : store;
+
     private static RoutingView Apply(RoutingView view, IReadOnlyDictionary<string, StoreNode> services) =>
         view with { Services = services, Loaded = view.Loaded | ViewParts.Catalog };
 
@@ -110,6 +114,7 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
 
     private static bool Same(StoreNode left, StoreNode right) =>
         left.Tls == right.Tls && left.Login == right.Login && left.State == right.State && left.StateDetail == right.StateDetail
+        && left.IsSpreadFree == right.IsSpreadFree
         && left.Candidates.Count == right.Candidates.Count && left.Candidates.Zip(right.Candidates).All(pair => StoreCandidate.Same(pair.First, pair.Second));
 
     private Dictionary<string, StoreNode> Read(IReadOnlyList<ServiceHealth> answer)
@@ -128,9 +133,9 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
         _read = instances;
         var next = instances.Values.GroupBy(instance => instance.Id, StringComparer.Ordinal).ToDictionary(
             group => group.Key,
-            group => StoreMerge.Of(
+            group => WithFirstServer(StoreMerge.Of(
                 [.. group.OrderBy(instance => instance.Node, StringComparer.Ordinal)], _known.GetValueOrDefault(group.Key)?.Health ?? new StoreHealth(),
-                problems),
+                problems)),
             StringComparer.Ordinal);
         _problems.Log(problems);
         return next;

@@ -8,15 +8,19 @@ namespace MailProxy.Routing.Consul.Servers;
 /// </summary>
 internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider time, ILogger logger)
 {
+    // A server that must leave because one of its services fails gets this long to close the sessions of its other services. After that it counts as dead.
+    private static readonly TimeSpan LastWork = TimeSpan.FromSeconds(5);
+
     private readonly ConcurrentDictionary<(string Store, string Server), PlaceUses> _uses = new();
     private readonly Lock _gate = new();
 
     // A cache for IsSettled. For each store, it holds the current table and the servers that are known to be settled. A server is settled if all of this
     // proxy's sessions there belong to users whom the table assigns to that server. It stays settled until the table changes, because no other user can begin a
     // session there. Without the cache, all places (groups of users) would be checked each time a session ends.
-    private readonly Dictionary<string, (PlaceTable Table, HashSet<string> Servers)> _settled = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (PlaceTable Table, long Since, HashSet<string> Servers)> _settled = new(StringComparer.Ordinal);
     private Dictionary<string, KnownTable> _tables = new(StringComparer.Ordinal);
-    private Dictionary<(string Store, string Server), Dictionary<string, string>> _silences = [];
+    private Dictionary<(string Store, string Server), Dictionary<string, SilenceDocument>> _silences = [];
+    private string[] _unshared = [];
     private string? _problem = NotRead;
     private bool _isFreeWithoutTable;
     private string? _unreadable;
@@ -36,7 +40,7 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
     public string? Problem => Volatile.Read(ref _unreadable);
 
     /// <summary>Returns the proxies that cannot log in to a server, each with the reason.</summary>
-    public IReadOnlyDictionary<string, string> SilencesOf(string store, string server) =>
+    public IReadOnlyDictionary<string, SilenceDocument> SilencesOf(string store, string server) =>
         Volatile.Read(ref _silences).GetValueOrDefault((store, server)) ?? [];
 
     public IEnumerable<(string Store, string Server)> SilentServers => Volatile.Read(ref _silences).Keys;
@@ -81,6 +85,19 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
         Changed?.Invoke();
     }
 
+    /// <summary>Lets the users of a store use any server, because the store cannot get its first table. Idempotent.</summary>
+    public void GoOnWithoutTable(string store)
+    {
+        lock (_gate)
+        {
+            if (!_unshared.Contains(store))
+            {
+                _unshared = [.. _unshared, store];
+                Publish(_tables, RouteChange.Anybody);
+            }
+        }
+    }
+
     /// <summary>Begins to use a table that this proxy has just written to Consul.</summary>
     public void Wrote(string store, PlaceTable table, ulong index)
     {
@@ -101,7 +118,7 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
     /// <summary>Applies a new answer from Consul. The answer lists all keys below <c>mailproxy/places/</c>.</summary>
     public void Take(IReadOnlyList<KvPair> pairs)
     {
-        var silences = new Dictionary<(string Store, string Server), Dictionary<string, string>>();
+        var silences = new Dictionary<(string Store, string Server), Dictionary<string, SilenceDocument>>();
         lock (_gate)
         {
             var unreadable = default(string);
@@ -110,7 +127,7 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
                 if (keys.TryReadSilence(pair.Key, out var store, out var server, out var node))
                 {
                     ref var of = ref System.Runtime.InteropServices.CollectionsMarshal.GetValueRefOrAddDefault(silences, (store, server), out _);
-                    (of ??= new(StringComparer.Ordinal))[node] = ReasonOf(pair.Value);
+                    (of ??= new(StringComparer.Ordinal))[node] = SilenceOf(pair.Value);
                 }
                 else if (pair.Key[keys.Places.Length..] is { Length: > 0 } id && StoreId.Problem(id) is null)
                 {
@@ -120,7 +137,7 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
 
             foreach (var (store, known) in _tables.Where(known => known.Value.Index > 0 && pairs.All(pair => pair.Key != keys.Table(known.Key))).ToList())
             {
-                // The table's key was deleted. The next change of the table writes the key again.
+                // The table's key was deleted. The coordinator writes it again.
                 logger.LogWarning("{Key} was deleted. This proxy goes on with the table that it knows", keys.Table(store));
                 Use(store, known with { Index = 0 });
             }
@@ -132,10 +149,8 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
         Changed?.Invoke();
     }
 
-    /// <summary>
-    /// Returns the users whose sessions began when the store had only one server. These sessions are missing from the counters for each server.
-    /// </summary>
-    public Func<string, IEnumerable<string>> UncountedUsersOf { get; set; } = _ => [];
+    /// <summary>Returns the logins, sessions and deliveries that began when the store had only one server.</summary>
+    public Func<string, IEnumerable<UncountedUse>> UncountedUsersOf { get; set; } = _ => [];
 
     /// <summary>Returns true if this proxy cannot log in to a server of a store.</summary>
     public Func<string, string, bool> IsSilent { get; set; } = (_, _) => false;
@@ -150,20 +165,17 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
     {
         if (!_settled.TryGetValue(store, out var settled) || settled.Table != table)
         {
-            if (UncountedUsersOf(store).Select(PlaceHash.PlaceOf)
-                .Any(place => table.OwnerOf(place) != PlaceTable.None || table.NextOf(place) != PlaceTable.None))
-            {
-                return false;
-            }
-
-            _settled[store] = settled = (table, new(StringComparer.Ordinal));
+            _settled[store] = settled = (table, time.GetTimestamp(), new(StringComparer.Ordinal));
         }
+
+        bool IsDead(string server) => IsSilent(store, server) || (time.GetElapsedTime(settled.Since) >= LastWork
+            && table.Servers.Any(known => known is { State: ServerState.Leaving, Rest: not null } && known.Name == server));
 
         foreach (var ((of, server), uses) in _uses)
         {
             if (of == store && !settled.Servers.Contains(server))
             {
-                var isSilent = IsSilent(store, server);
+                var isSilent = IsDead(server);
                 if (!PlaceSettlement.IsSettled(table, server, uses.Of, isSilent))
                 {
                     return false;
@@ -176,12 +188,16 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
             }
         }
 
-        return true;
+        // This check comes last, because it looks at every session.
+        var pins = router.View.Pins;
+        return PlaceSettlement.IsSettled(table, UncountedUsersOf(store), user => pins.GetValueOrDefault(user)?.Server, IsDead);
     }
 
-    // Returns true if the table says that the server is dead. When a connection breaks, the proxy normally gives the server time to finish its work. A dead
-    // server does no more work, so this wait is not needed.
-    private bool IsGone(string store, string server) =>
+    /// <summary>
+    /// Returns true if the table says that the server is dead. When a connection breaks, the proxy normally gives the server time to finish its work. A dead
+    /// server does no more work, so this wait is not needed.
+    /// </summary>
+    public bool IsGone(string store, string server) =>
         Tables.GetValueOrDefault(store)?.Table is { } table && table.IndexOf(server) is not PlaceTable.None and var index
         && table.Servers[index].State == ServerState.Gone;
 
@@ -239,20 +255,21 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
 
     private void Publish(Dictionary<string, KnownTable> all, RouteChange change)
     {
-        var (problem, isFree) = (_problem, _isFreeWithoutTable);
         var tables = all.ToDictionary(entry => entry.Key, entry => entry.Value.Table, StringComparer.Ordinal);
-        router.Publish(view => view with { Places = new PlaceView(tables, problem, UsesOf) { IsFreeWithoutTable = isFree } }, change);
+        var places = new PlaceView(tables, _problem, UsesOf) { IsFreeWithoutTable = _isFreeWithoutTable, Unshared = _unshared };
+        router.Publish(view => view with { Places = places }, change);
     }
 
-    private static string ReasonOf(byte[]? value)
+    private static SilenceDocument SilenceOf(byte[]? value)
     {
         try
         {
-            return PrintableText.Of(JsonSerializer.Deserialize(value, RoutingJson.Default.SilenceDocument)?.Why ?? "");
+            var silence = JsonSerializer.Deserialize(value, RoutingJson.Default.SilenceDocument) ?? new(default, "");
+            return silence with { Why = PrintableText.Of(silence.Why ?? "") };
         }
         catch (JsonException)
         {
-            return "";
+            return new(default, "");
         }
     }
 }

@@ -9,6 +9,9 @@ internal sealed class PlaceConfirmer(PlaceBook book, PlaceMember member, PlaceFi
     // The polling interval, and so the longest time until a change is noticed. The end of a session wakes the loop at once.
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
 
+    // The polling interval while a table is not confirmed. Sessions from the time when the store had one server end without a signal.
+    private static readonly TimeSpan LookSoon = TimeSpan.FromMilliseconds(100);
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
 
     private readonly Signal _signal = new();
@@ -38,6 +41,7 @@ internal sealed class PlaceConfirmer(PlaceBook book, PlaceMember member, PlaceFi
                     }
 
                     _problem = null;
+                    pause = _isAwaited ? LookSoon : pause;
                 }
                 catch (Exception exception) when (exception is ConsulException or IOException or UnauthorizedAccessException)
                 {

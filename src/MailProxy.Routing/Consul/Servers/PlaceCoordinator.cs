@@ -14,6 +14,12 @@ internal sealed class PlaceCoordinator(
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan OthersWait = TimeSpan.FromSeconds(2);
 
+    // A proxy that does not know a store's first server waits this long before it writes the first table. One that knows the server writes it at once.
+    private static readonly TimeSpan FirstTableWait = TimeSpan.FromSeconds(1);
+
+    // Logins wait this long for the first table. A proxy that has not announced itself by then probably never will.
+    private static readonly TimeSpan MissingWait = TimeSpan.FromSeconds(5);
+
     // The longest pause between retries of a failed fence command (the operator's program that keeps a dead server from writing).
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
 
@@ -87,8 +93,8 @@ internal sealed class PlaceCoordinator(
             return null;
         }
 
-        var scene = Look(store, known?.Table, standing);
-        if (!PlaceMachine.IsDue(scene with { Silent = Reasons(store.Id, scene.Table, _ => true) }))
+        var scene = Look(store, known?.Table, standing) with { IsTableLost = known?.Index == 0 };
+        if (!PlaceMachine.IsDue(WithSilences(scene, store.Id, _ => true)))
         {
             standing.DueSince = null;
             return LookEvery - time.GetElapsedTime(standing.BatchSince) is var left && left > TimeSpan.Zero ? left : null;
@@ -97,7 +103,7 @@ internal sealed class PlaceCoordinator(
         standing.DueSince ??= time.GetTimestamp();
         if (known?.Table.By != member.Node)
         {
-            standing.Turn ??= OthersWait + (OthersWait * random.NextDouble());
+            standing.Turn ??= known is not null ? OthersWait + (OthersWait * random.NextDouble()) : store.FirstServer is null ? FirstTableWait : TimeSpan.Zero;
             var left = standing.Turn.Value - time.GetElapsedTime(standing.DueSince.Value);
             if (left > TimeSpan.Zero)
             {
@@ -117,11 +123,23 @@ internal sealed class PlaceCoordinator(
         {
             Members = members.Value.ToDictionary(pair => pair.Key[keys.Members.Length..], pair => EpochOf(pair, store.Id), StringComparer.Ordinal),
         };
-        scene = scene with { Silent = Reasons(store.Id, scene.Table, silences => 2 * silences.Keys.Count(live.Contains) > live.Count) };
-        if (known is null && live.Except(scene.Members.Keys).Order(StringComparer.Ordinal).ToList() is { Count: > 0 } missing)
+        scene = WithSilences(scene, store.Id, reporters => 2 * reporters.Count(live.Contains) > live.Count);
+        var missing = live.Except(scene.Members.Keys).Order(StringComparer.Ordinal).ToList();
+        if (known is null && missing.Count > 0)
         {
             _missing = $"servers: {store.Id}: a user may be on several servers at a time, until these proxies take part: {string.Join(", ", missing)}";
+            if (scene.Age >= MissingWait)
+            {
+                book.GoOnWithoutTable(store.Id);
+            }
+
             return null;
+        }
+
+        // A proxy that started while the store had one server announces itself only when it sees the second. Until then it sends everybody to the first.
+        if (PlaceView.IsOneServer(store) && known?.Table.Counts().Contains(known.Table.Count) == true)
+        {
+            scene = scene with { Members = scene.Members.Concat(missing.Select(node => KeyValuePair.Create(node, 0L))).ToDictionary(StringComparer.Ordinal) };
         }
 
         _missing = null;
@@ -161,6 +179,7 @@ internal sealed class PlaceCoordinator(
                 .ToDictionary(group => group.Key, group => new ListedServer(group.First().Weight, group.First().IsOut), StringComparer.Ordinal),
             new Dictionary<string, long>(), new Dictionary<string, string>())
         {
+            FirstServer = store.FirstServer,
             HasFence = fence.Exists,
             Fenced = Done("fence", store.Id),
             Lifted = Done("lift", store.Id),
@@ -173,10 +192,19 @@ internal sealed class PlaceCoordinator(
         };
     }
 
-    private Dictionary<string, string> Reasons(string store, PlaceTable? table, Func<IReadOnlyDictionary<string, string>, bool> isSilent) =>
-        (table?.Servers ?? []).Select(server => (server.Name, Silences: book.SilencesOf(store, server.Name)))
-            .Where(server => server.Silences.Count > 0 && isSilent(server.Silences))
-            .ToDictionary(server => server.Name, server => server.Silences.Values.First(), StringComparer.Ordinal);
+    // areEnough gets the proxies that cannot log in to a server. The newest of their reports says what is wrong.
+    private PlaceScene WithSilences(PlaceScene scene, string store, Func<IEnumerable<string>, bool> areEnough)
+    {
+        var silent = (scene.Table?.Servers ?? []).Select(server => (server.Name, Silences: book.SilencesOf(store, server.Name)))
+            .Where(server => server.Silences.Count > 0 && areEnough(server.Silences.Keys))
+            .Select(server => (server.Name, Report: server.Silences.Values.OrderByDescending(silence => silence.Since).First())).ToList();
+        return scene with
+        {
+            Silent = silent.ToDictionary(server => server.Name, server => server.Report.Why, StringComparer.Ordinal),
+            Faulty = silent.Where(server => server.Report.Fault is not null)
+                .ToDictionary(server => server.Name, server => server.Report.Fault!, StringComparer.Ordinal),
+        };
+    }
 
     private HashSet<(string Server, long Epoch)> Done(string what, string store) =>
         [

@@ -47,6 +47,7 @@ public sealed class ServerAdmin
     }
 
     /// <summary>Drains a server, or ends the draining. While a server is drained, the proxies gradually move all its users to other servers.</summary>
+    /// <remarks>The end of the draining also ends the server's rest (<see cref="ServerRest"/>).</remarks>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     /// <exception cref="InvalidOperationException">The store does not keep each user on one server, or has no server with this name.</exception>
     public async Task SetDrainedAsync(string store, string server, bool isDrained, CancellationToken cancellationToken)
@@ -66,7 +67,7 @@ public sealed class ServerAdmin
                     $"{store} has no server '{server}'. It has: {string.Join(", ", table.Servers.Select(known => known.Name))}.");
             }
 
-            if (table.Servers[index].IsDrained == isDrained)
+            if (table.Servers[index].IsDrained == isDrained && (isDrained || table.Servers[index].Rest is not { Minutes: > 0 }))
             {
                 return;
             }
@@ -75,6 +76,11 @@ public sealed class ServerAdmin
             // carries out this change.
             var change = new PlaceChange(table, table.By);
             change.Servers[index] = change.Servers[index] with { IsDrained = isDrained };
+            if (!isDrained && change.Servers[index].Rest is not null)
+            {
+                change.Servers[index] = change.Servers[index] with { Rest = new ServerRest(change.Servers[index].Since, 0) };
+            }
+
             if (await KvCas.WriteAsync(_consul, _keys.Table(store), PlaceTableFormat.Write(change.Done()), pair.ModifyIndex, cancellationToken) is not null)
             {
                 return;
@@ -127,6 +133,11 @@ public sealed class ServerAdmin
                 _ => server.State.ToString().ToLowerInvariant(),
             };
             var why = server.Why.Length > 0 ? server.Why : instance?.Detail ?? "not listed in Consul";
+            if (server is { State: ServerState.Gone, IsDrained: false, Rest: { Minutes: > 0 } rest })
+            {
+                why += string.Create(CultureInfo.InvariantCulture, $"; it is tried again at {rest.Until.UtcDateTime:u}, or after 'mailproxy servers online'");
+            }
+
             yield return new ServerLook(server.Name, instance?.Address, instance?.Weight ?? 0, state, server.Since, why, counts[index]);
         }
 

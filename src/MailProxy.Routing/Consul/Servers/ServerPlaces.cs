@@ -46,7 +46,7 @@ internal sealed class ServerPlaces : IAsyncDisposable
     /// </summary>
     /// <param name="savedRoutes">The file with the saved routes, or empty if the routes are not saved.</param>
     /// <param name="uncountedUsersOf">Returns the users whose sessions began when the store had only one server. These sessions are not counted.</param>
-    public void TakePart(string node, ServerOptions options, string savedRoutes, IServerProbe probe, Func<string, IEnumerable<string>> uncountedUsersOf)
+    public void TakePart(string node, ServerOptions options, string savedRoutes, IServerProbe probe, Func<string, IEnumerable<UncountedUse>> uncountedUsersOf)
     {
         var (consul, time, logger) = (_context.Consul, _context.Time, _context.Logger);
         _book.UncountedUsersOf = uncountedUsersOf;
@@ -132,7 +132,7 @@ internal sealed class ServerPlaces : IAsyncDisposable
             try
             {
                 await _watch.ReadNowAsync(stop);
-                _book.Allow(null);
+                _book.Allow(null, isFreeWithoutTable: true);
                 return;
             }
             catch (ConsulException)

@@ -4,7 +4,8 @@ namespace MailProxy.Routing.Consul.Servers;
 
 /// <summary>
 /// Finds out whether this proxy can log in to a server. As long as the proxy cannot log in, the Consul key <c>mailproxy/places/STORE/silent/SERVER/NODE</c>
-/// exists. A server is tested when a login has failed there, or when another proxy reports that it cannot log in there.
+/// exists. A server is tested when a login has failed there, or when another proxy reports that it cannot log in there. The key also
+/// exists while the server is alive, but fails at one of its services.
 /// </summary>
 internal sealed class ServerSilence(
     IConsulClient consul, ConsulKeys keys, PlaceBook book, Router router, string node, IServerProbe probe, TimeProvider time, ILogger logger)
@@ -15,7 +16,7 @@ internal sealed class ServerSilence(
     private static readonly TimeSpan Quick = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
 
-    // The servers that are being tested. The value is true if this proxy cannot log in to the server.
+    // The servers that are being tested. The value is true if the server does not greet this proxy.
     private readonly ConcurrentDictionary<(string Store, string Server), bool> _looking = new();
 
     // The time at which each server began to answer again, after logins had failed there.
@@ -53,37 +54,41 @@ internal sealed class ServerSilence(
     {
         try
         {
-            var began = time.GetTimestamp();
-            var problem = await ProblemAsync(store, server, stop);
-            if (problem is not null && time.GetElapsedTime(began) < Quick)
+            // An earlier process of this proxy may have left a report.
+            var said = book.SilencesOf(store, server).GetValueOrDefault(node);
+            var isSaidNow = false;
+            while (true)
             {
-                await Task.Delay(SecondLook, time, stop);
-                problem = await ProblemAsync(store, server, stop);
-            }
-
-            if (problem is null)
-            {
-                if (book.SilencesOf(store, server).ContainsKey(node))
+                var (report, isInDoubt) = await ExamineAsync(store, server, stop);
+                NoteDeath(store, server, report is { Fault: null });
+                if (report is not null && (!isSaidNow || report.Fault != said!.Fault || report.IsSecondHand != said.IsSecondHand))
                 {
-                    // The server works, but an earlier process of this proxy reported it as unreachable. Delete that report from Consul.
+                    if (!isSaidNow)
+                    {
+                        logger.LogWarning("Store {Store}: this node cannot log in to {Server}: {Problem}", store, server, report.Why);
+                    }
+
+                    await SayAsync(store, server, report, stop);
+                    (said, isSaidNow) = (report, true);
+                }
+                else if (report is null && said is not null)
+                {
+                    if (isSaidNow && said.Fault is not { Greets: true })
+                    {
+                        logger.LogInformation("Store {Store}: this node can log in to {Server} again", store, server);
+                    }
+
                     await WithdrawAsync(store, server, stop);
+                    (said, isSaidNow) = (null, false);
                 }
 
-                return;
-            }
+                if (report is null && !isInDoubt)
+                {
+                    return;
+                }
 
-            logger.LogWarning("Store {Store}: this node cannot log in to {Server}: {Problem}", store, server, problem);
-            _looking[(store, server)] = true;
-            await SayAsync(store, server, problem, stop);
-            while (problem is not null)
-            {
                 await Task.Delay(LookEvery, time, stop);
-                problem = IsListed(store, server) ? await ProblemAsync(store, server, stop) : null;
             }
-
-            _returned[(store, server)] = time.GetTimestamp();
-            logger.LogInformation("Store {Store}: this node can log in to {Server} again", store, server);
-            await WithdrawAsync(store, server, stop);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -99,18 +104,76 @@ internal sealed class ServerSilence(
         }
     }
 
-    private StoreCandidate? Find(string store, string server) =>
-        router.View.Stores.GetValueOrDefault(store)?.Candidates.FirstOrDefault(candidate => candidate.Server == server);
+    private void NoteDeath(string store, string server, bool isDead)
+    {
+        if (!isDead && IsSilent(store, server))
+        {
+            _returned[(store, server)] = time.GetTimestamp();
+        }
 
-    private bool IsListed(string store, string server) => Find(store, server) is not null;
+        _looking[(store, server)] = isDead;
+    }
 
-    private async Task<string?> ProblemAsync(string store, string server, CancellationToken stop) =>
-        Find(store, server) is { } candidate ? await probe.ProbeAsync(router.View.Stores[store], candidate, stop) : null;
+    // Returns what this proxy has to report about the server, if anything, and whether it must go on watching the server even without a report.
+    private async Task<(SilenceDocument? Report, bool IsInDoubt)> ExamineAsync(string store, string server, CancellationToken stop)
+    {
+        if (router.View.Stores.GetValueOrDefault(store) is not { } all || all.Candidates.FirstOrDefault(one => one.Server == server) is not { } candidate)
+        {
+            return (null, false);
+        }
 
-    private async Task SayAsync(string store, string server, string problem, CancellationToken stop) =>
-        await consul.Kv.PutAsync(
-            keys.Silence(store, server, node),
-            JsonSerializer.SerializeToUtf8Bytes(new SilenceDocument(time.GetUtcNow(), PrintableText.Of(problem)), RoutingJson.Default.SilenceDocument), stop);
+        var began = time.GetTimestamp();
+        var problem = await probe.ProbeAsync(all, candidate, stop);
+        if (problem is not null && !IsSilent(store, server) && time.GetElapsedTime(began) < Quick)
+        {
+            await Task.Delay(SecondLook, time, stop);
+            problem = await probe.ProbeAsync(all, candidate, stop);
+        }
+
+        // A server starts afresh after its death, and when its users have left. From then on the table keeps it out of use (ServerRest).
+        if (problem is not null || book.IsGone(store, server))
+        {
+            foreach (var endpoint in candidate.Endpoints)
+            {
+                endpoint.Work.Forget();
+            }
+        }
+
+        if (problem is not null)
+        {
+            return (Report(problem), true);
+        }
+
+        var verdict = await probe.JudgeAsync(all, candidate, stop);
+        if (verdict.Fault is not null)
+        {
+            return (Report(verdict.Why) with { Fault = verdict.Fault }, true);
+        }
+
+        var heard = await HearAsync(store, server, stop);
+        return heard is not null && await probe.AgreesAsync(all, candidate, heard.Fault!, stop)
+            ? (Report(heard.Why) with { Fault = heard.Fault, IsSecondHand = true }, true) : (null, verdict.IsInDoubt || heard is not null);
+    }
+
+    // Returns the report of a running proxy that has itself seen a service fail. Other reports do not count, or the proxies would keep each other convinced.
+    private async Task<SilenceDocument?> HearAsync(string store, string server, CancellationToken stop)
+    {
+        foreach (var (other, report) in book.SilencesOf(store, server))
+        {
+            if (other != node && report is { Fault: not null, IsSecondHand: false }
+                && (await consul.Kv.GetAsync(keys.Proxies + other, default, stop)).Value?.Session is not null)
+            {
+                return report;
+            }
+        }
+
+        return null;
+    }
+
+    private SilenceDocument Report(string problem) => new(time.GetUtcNow(), PrintableText.Of(problem));
+
+    private async Task SayAsync(string store, string server, SilenceDocument report, CancellationToken stop) =>
+        await consul.Kv.PutAsync(keys.Silence(store, server, node), JsonSerializer.SerializeToUtf8Bytes(report, RoutingJson.Default.SilenceDocument), stop);
 
     // Deletes the Consul key that reports the server as unreachable. The deletion is retried until it succeeds, because the server gets no users while the key
     // exists.
@@ -133,4 +196,12 @@ internal sealed class ServerSilence(
 }
 
 /// <summary>The JSON value of the Consul key <c>mailproxy/places/STORE/silent/SERVER/NODE</c>, which says that a proxy cannot log in to a server.</summary>
-internal sealed record SilenceDocument(DateTimeOffset Since, string Why);
+internal sealed record SilenceDocument(DateTimeOffset Since, string Why)
+{
+    /// <summary>The service that fails. Null if the server does not greet at all.</summary>
+    public ServiceFault? Fault { get; init; }
+
+    /// <summary>True if another proxy has found the fault, and this one only agrees.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsSecondHand { get; init; }
+}
