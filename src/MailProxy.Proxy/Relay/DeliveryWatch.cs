@@ -14,7 +14,7 @@ internal sealed class DeliveryWatch(LmtpConnection connection, StoreHealthMonito
 
     /// <summary>Records failures while the server's answer is overdue. Dispose the result when the answer has come.</summary>
     public ITimer Await(string mailbox, string what) => services.Time.CreateTimer(
-        _ => Failed(mailbox, $"no answer to {what} for {health.SilentAfter.TotalSeconds:0.#} s"), null, health.SilentAfter, Again);
+        _ => Failed(mailbox, $"no answer to {what} for {health.SilentAfter.TotalSeconds:0.#} s", isOverdue: true), null, health.SilentAfter, Again);
 
     /// <summary>Call this when the server has answered RCPT. Accepted recipients prove nothing: a server without its storage accepts them too.</summary>
     public void Asked(IReadOnlyList<Delivery> deliveries)
@@ -38,9 +38,9 @@ internal sealed class DeliveryWatch(LmtpConnection connection, StoreHealthMonito
         }
     }
 
-    public void Failed(string mailbox, string reason)
+    public void Failed(string mailbox, string reason, bool isOverdue = false)
     {
-        if (health.NotServed(connection.Connection.Endpoint, mailbox, reason))
+        if (health.NotServed(connection.Connection.Endpoint, mailbox, reason, isOverdue))
         {
             services.Routing.ServerFailed(connection.Node);
         }

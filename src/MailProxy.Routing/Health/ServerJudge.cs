@@ -9,7 +9,7 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
     // The time limit for testing a server. The limit is short, because the users of a frozen server wait for the result.
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(1.5);
 
-    // Failures must go on for this long. A restart of the server also breaks the logins of many users, but only for a moment.
+    // Quick failures must go on for this long. A restart of the server also breaks the logins of many users, but only for a moment.
     private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(5);
 
     // The first of these services that a server offers shows whether the server is alive.
@@ -29,7 +29,8 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
             if (RunOf(endpoint) is { FullAt: { } fullAt } run)
             {
                 isInDoubt = true;
-                if (time.GetElapsedTime(fullAt, run.LastAt) >= Lasting && AreBetter([.. others.Select(other => other.For(service)!)], fullAt))
+                var isLasting = run.IsOverdue || time.GetElapsedTime(fullAt, run.LastAt) >= Lasting;
+                if (isLasting && AreBetter([.. others.Select(other => other.For(service)!)], fullAt))
                 {
                     return new(new ServiceFault(service, Greets: true), $"{name} fails for {options.SilentUsers} users in a row: {run.Reason}", true);
                 }

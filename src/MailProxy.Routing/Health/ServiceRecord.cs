@@ -35,7 +35,7 @@ public sealed class ServiceRecord
 
     /// <summary>Records a login or delivery that got no answer, a broken one or a temporary failure. Returns true if enough users have failed in a row.</summary>
     /// <param name="user">Each user counts once, so that one broken mailbox says nothing about the server.</param>
-    internal bool Failed(string user, string reason, StoreHealthOptions options, TimeProvider time)
+    internal bool Failed(string user, string reason, bool isOverdue, StoreHealthOptions options, TimeProvider time)
     {
         lock (_gate)
         {
@@ -45,7 +45,7 @@ public sealed class ServiceRecord
             _users.RemoveRange(0, Math.Max(0, _users.Count - options.SilentUsers));
             var isFull = _users.Count == options.SilentUsers;
             var isFresh = _run is not null && time.GetElapsedTime(_run.LastAt, now) < options.SilentWindow;
-            _run = new FailureRun(isFull ? (isFresh ? _run!.FullAt : null) ?? now : null, now, reason);
+            _run = new FailureRun(isFull ? (isFresh ? _run!.FullAt : null) ?? now : null, now, reason, isOverdue);
             return isFull;
         }
     }
@@ -63,4 +63,5 @@ public sealed class ServiceRecord
 /// <summary>Failures in a row at one service of a server. The times are timestamps.</summary>
 /// <param name="FullAt">The time since which <see cref="StoreHealthOptions.SilentUsers"/> different users have failed. Null if they are fewer.</param>
 /// <param name="Reason">The reason of the last failure.</param>
-public sealed record FailureRun(long? FullAt, long LastAt, string Reason);
+/// <param name="IsOverdue">True if the last failure is an answer that has been missing for <see cref="StoreHealthOptions.SilentAfter"/>.</param>
+public sealed record FailureRun(long? FullAt, long LastAt, string Reason, bool IsOverdue);

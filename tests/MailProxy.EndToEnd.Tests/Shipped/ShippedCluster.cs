@@ -104,6 +104,19 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
     private string DovecotPorts() => $$"""
         listen = 127.0.0.1
         log_path = /dev/stderr
+
+        # As at sites with shared folders.
+        mail_plugins = acl
+        protocol imap {
+          mail_plugins = acl imap_acl
+        }
+        protocol lmtp {
+          mail_plugins = acl sieve
+        }
+        plugin {
+          acl = vfile
+        }
+
         service imap-login {
           inet_listener imap {
             port = {{Port(9143)}}

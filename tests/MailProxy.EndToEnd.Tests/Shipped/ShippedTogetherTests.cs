@@ -83,6 +83,18 @@ public sealed class ShippedTogetherTests(ShippedCluster cluster) : IClassFixture
     }
 
     [Fact]
+    public async Task With_the_acl_plugin_a_user_has_the_rights_of_the_owner()
+    {
+        Require();
+        using var client = await MailClients.ImapAsync(cluster, Alice);
+        Assert.True(client.Capabilities.HasFlag(ImapCapabilities.Acl));
+        Assert.Equal(FolderAccess.ReadWrite, await client.Inbox.OpenAsync(FolderAccess.ReadWrite));
+        var folder = (await client.GetFolder(client.PersonalNamespaces[0]).CreateAsync("Team", isMessageFolder: true))!;
+        await folder.SetAccessRightsAsync("bob@example.org", new AccessRights("lr"));
+        Assert.Contains(await folder.GetAccessControlListAsync(), entry => entry.Name == "bob@example.org");
+    }
+
+    [Fact]
     public async Task A_user_may_have_more_connections_than_dovecot_allows_by_itself()
     {
         Require();

@@ -69,12 +69,29 @@ internal sealed class TableRouter(Func<string, string> addressOf, Func<string, i
         {
             var make = _stores[id];
             var uses = _uses[id] = new PlaceUses(() => { });
+            _health[id].HasPlaces = true;
             _stores[id] = () =>
             {
                 var store = make();
                 return store.At(new StoreCandidate(store.Address, store.Ports, store.Health, 1, false, "", "mail-1"), uses);
             };
         }
+    }
+
+    /// <summary>Gives the users of <see cref="KeepOnFirstServer"/> to the server mail-2, for which the scripted store <paramref name="other"/> answers.</summary>
+    public void GiveUpServer(string id, string other)
+    {
+        lock (_lock)
+        {
+            var make = _stores[id];
+            _stores[id] = () =>
+            {
+                var store = make();
+                return store.At(new StoreCandidate(addressOf(other), store.Ports, store.Health, 1, false, "", "mail-2"), store.Uses!);
+            };
+        }
+
+        Announce(RouteChange.Anybody);
     }
 
     /// <summary>Gives the server of <see cref="KeepOnFirstServer"/> a new address. Its name stays the same.</summary>

@@ -70,12 +70,33 @@ public sealed class StorePlacementTests
     }
 
     [Fact]
-    public void Without_a_table_a_user_may_use_any_server_and_is_counted()
+    public void Without_a_table_users_stay_on_the_first_server_or_wait()
     {
-        var decision = Route(null, Alice);
-        Assert.Equal((RouteOutcome.Routed, null, 2), (decision.Outcome, decision.Store!.Server, decision.Store.Candidates.Count));
+        var decision = Route(null, Alice, first: "mail-2");
+        Assert.Equal((RouteOutcome.Routed, "mail-2"), (decision.Outcome, decision.Store!.Server));
         Assert.True(decision.BeginUse().IsCounted);
+
+        decision = Route(null, Alice);
+        Assert.Equal((RouteOutcome.Held, false), (decision.Outcome, decision.IsPlaceMoving));
     }
+
+    [Fact]
+    public void The_first_table_of_a_new_store_gives_out_all_places_without_sessions()
+    {
+        var scene = PlaceTables.Scene(Table) with { Table = null, SessionsOf = place => place == 7 ? 1 : 0 };
+        var first = PlaceMachine.Next(scene).Table!;
+        Assert.Equal((1, PlaceHash.Count - 1, PlaceTable.None), (first.Epoch, first.Moving(), first.NextOf(7)));
+    }
+
+    [Theory]
+    [InlineData(Alice, "mail-1", null, true)]
+    [InlineData(Bob, "mail-1", null, false)]
+    [InlineData(Bob, "mail-1", "mail-1", true)]
+    [InlineData(Alice, "mail-1", "mail-2", false)]
+    [InlineData(Alice, "mail-9", null, false)]
+    [InlineData(Alice, "", null, false)]
+    public void A_session_from_the_time_of_one_server_may_stay_only_at_its_users_server(string user, string server, string? pin, bool isSettled) =>
+        Assert.Equal(isSettled, PlaceSettlement.IsSettled(Table, [new UncountedUse(user, server)], _ => pin, _ => false));
 
     [Fact]
     public void A_user_whose_place_is_free_may_use_any_server_that_is_not_given_up()
@@ -109,7 +130,8 @@ public sealed class StorePlacementTests
         Assert.Contains("not read yet", decision.Detail, StringComparison.Ordinal);
     }
 
-    private static RouteDecision Route(PlaceTable? table, string user, string? pin = null, int servers = 2, bool isSpreadFree = false, string? problem = null)
+    private static RouteDecision Route(
+        PlaceTable? table, string user, string? pin = null, int servers = 2, bool isSpreadFree = false, string? problem = null, string? first = null)
     {
         var ports = FrozenDictionary<StoreService, int>.Empty;
         var health = new StoreHealth();
@@ -117,7 +139,8 @@ public sealed class StorePlacementTests
         // The argument "servers" selects the store's servers: 2 for both, 1 for only mail-1, and 0 for only mail-2.
         var candidates = new[] { 1, 2 }.Where(number => servers == 2 || number == 2 - servers)
             .Select(number => new StoreCandidate($"10.0.0.{number}", ports, health, server: $"mail-{number}")).ToList();
-        var store = new StoreNode("store", "10.0.0.1", ports, StoreTlsMode.None, null, StoreState.Online) { IsSpreadFree = isSpreadFree }.With(health, candidates);
+        var store = new StoreNode("store", "10.0.0.1", ports, StoreTlsMode.None, null, StoreState.Online) { IsSpreadFree = isSpreadFree, FirstServer = first }
+            .With(health, candidates);
         var tables = new Dictionary<string, PlaceTable>();
         if (table is not null)
         {

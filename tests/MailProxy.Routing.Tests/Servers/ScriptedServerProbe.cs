@@ -10,10 +10,28 @@ internal sealed class ScriptedServerProbe : IServerProbe
 {
     private readonly ConcurrentDictionary<string, bool> _silent = new();
 
+    /// <summary>The server at which this proxy's own POP3 logins fail, or null.</summary>
+    public string? Faulty { get; set; }
+
+    /// <summary>True if this proxy's logins work, so that it contradicts other proxies.</summary>
+    public bool IsServed { get; set; }
+
+    /// <summary>How often this proxy was asked about another proxy's report.</summary>
+    public int Asked { get; private set; }
+
     public void Silence(string server) => _silent[server] = true;
 
     public void Revive(string server) => _silent.TryRemove(server, out _);
 
     public Task<string?> ProbeAsync(StoreNode store, StoreCandidate server, CancellationToken cancellationToken) =>
         Task.FromResult(_silent.ContainsKey(server.Server) ? "no answer" : null);
+
+    public Task<ServiceVerdict> JudgeAsync(StoreNode store, StoreCandidate server, CancellationToken cancellationToken) => Task.FromResult(
+        server.Server == Faulty ? new ServiceVerdict(new ServiceFault(StoreService.Pop3, Greets: true), "pop3 fails", true) : default);
+
+    public Task<bool> AgreesAsync(StoreNode store, StoreCandidate server, ServiceFault fault, CancellationToken cancellationToken)
+    {
+        Asked++;
+        return Task.FromResult(!IsServed);
+    }
 }

@@ -2,7 +2,10 @@ using System.Text.Json;
 using MailProxy.Routing.Consul.Client.Model;
 using MailProxy.Routing.Consul.Servers;
 using MailProxy.Routing.Consul.Snapshot;
+using MailProxy.Routing.Health;
+using MailProxy.Routing.Places;
 using MailProxy.Routing.Tests.Moves;
+using MailProxy.Testing;
 
 namespace MailProxy.Routing.Tests.Servers;
 
@@ -20,17 +23,40 @@ internal sealed class ServerCluster : IAsyncDisposable
 
     public ScriptedServerProbe Probe { get; } = new();
 
-    public static async Task<ServerCluster> StartAsync()
+    /// <param name="servers">The numbers of the servers. The default is 1 and 2.</param>
+    public static async Task<ServerCluster> StartAsync(params int[] servers)
     {
         var cluster = new ServerCluster(await RunningCluster.StartAsync());
-        using var http = new HttpClient();
-        foreach (var number in new[] { 1, 2 })
-        {
-            using var answer = await http.PutAsync(new Uri(cluster.Cluster.Options.Address + "/v1/catalog/register"), new StringContent(Registration("mail-store", number)));
-            answer.EnsureSuccessStatusCode();
-        }
-
+        await cluster.RegisterAsync(servers is [] ? [1, 2] : servers);
         return cluster;
+    }
+
+    public async Task RegisterAsync(params int[] servers)
+    {
+        foreach (var number in servers)
+        {
+            await TellCatalogAsync("register", Registration("mail-store", number));
+        }
+    }
+
+    public Task DeregisterAsync(int server) => TellCatalogAsync("deregister", $$"""{"Node":"mail-{{server}}"}""");
+
+    /// <summary>Waits for a condition for which the router raises no event.</summary>
+    public static async Task UntilAsync(Func<Task<bool>> isTrue)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while (!await isTrue())
+        {
+            await Beat.WaitAsync(20, patience.Token);
+        }
+    }
+
+    /// <summary>Waits until the table in Consul meets a condition, and returns the table.</summary>
+    public async Task<PlaceTable> TableAsync(Func<PlaceTable, bool> isWanted)
+    {
+        PlaceTable? table = null;
+        await UntilAsync(async () => await ReadAsync(Table) is { } pair && PlaceTableFormat.TryRead(pair.Value, out table, out _) && isWanted(table));
+        return table!;
     }
 
     /// <summary>The request body that registers the store on a server.</summary>
@@ -42,11 +68,11 @@ internal sealed class ServerCluster : IAsyncDisposable
         Check = new { Name = "alive", Status = HealthStatus.Passing },
     });
 
-    public async Task<RoutingService> ProxyAsync(string name)
+    public async Task<RoutingService> ProxyAsync(string name, IServerProbe? probe = null, Func<string, IEnumerable<UncountedUse>>? uncounted = null)
     {
         var proxy = new RoutingService(Cluster.Options, Cluster.Log, TimeProvider.System);
         proxy.TakePart(new MoveParticipation(name, "1"), new ScriptedPresence());
-        proxy.KeepOnOneServer(name, new ServerOptions { PlacesPerSecond = 4096 }, new RoutingSnapshotOptions(), Probe, _ => []);
+        proxy.KeepOnOneServer(name, new ServerOptions { PlacesPerSecond = 4096 }, new RoutingSnapshotOptions(), probe ?? Probe, uncounted ?? (_ => []));
         _proxies.Add(proxy);
         proxy.Start();
         await proxy.ReadyAsync(CancellationToken.None).WaitAsync(TimeSpan.FromSeconds(20));
@@ -67,5 +93,13 @@ internal sealed class ServerCluster : IAsyncDisposable
         }
 
         await Cluster.DisposeAsync();
+    }
+
+    private async Task TellCatalogAsync(string what, string body)
+    {
+        using var http = new HttpClient();
+        using var content = new StringContent(body);
+        using var answer = await http.PutAsync(new Uri($"{Cluster.Options.Address}/v1/catalog/{what}"), content);
+        answer.EnsureSuccessStatusCode();
     }
 }

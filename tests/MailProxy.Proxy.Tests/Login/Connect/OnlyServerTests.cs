@@ -40,6 +40,76 @@ public sealed class OnlyServerTests
         await (await accepted).DisposeAsync();
     }
 
+    [Fact]
+    public async Task A_login_that_hangs_goes_on_at_the_server_that_takes_over()
+    {
+        await using var rig = new ProxyRig(RigTransport.Memory);
+        var other = await rig.StoreAsync("other", 143);
+        var (store, client) = await LogInAsync(rig);
+        await HangAsync(store);
+
+        rig.Router.GiveUpServer("store-1", "other");
+        var accepted = other.AcceptImapLoginAsync();
+        await rig.AdvanceUntilAsync(accepted, TimeSpan.FromSeconds(3));
+        await client.ExpectAsync("a OK *");
+        await (await accepted).DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_login_that_hangs_ends_with_the_hold_limit()
+    {
+        await using var rig = new ProxyRig(RigTransport.Memory);
+        var (store, client) = await LogInAsync(rig);
+        await HangAsync(store);
+
+        rig.Time.Advance(rig.Limits.Hold + TimeSpan.FromSeconds(1));
+        await client.ExpectAsync("a NO [UNAVAILABLE] *");
+    }
+
+    [Fact]
+    public async Task A_message_is_not_completed_at_a_server_that_has_lost_its_recipient()
+    {
+        await using var rig = new ProxyRig(RigTransport.Memory);
+        rig.Router.KeepOnFirstServer("store-1");
+        var store = await rig.StoreAsync("store-1", 24);
+        var client = await rig.ConnectAsync(MailProtocol.Lmtp);
+        await client.SendAsync("LHLO mx.example.org\r\nMAIL FROM:<me@example.net>\r\nRCPT TO:<alice@example.org>\r\nDATA\r\n");
+        var server = await store.AcceptLmtpAsync();
+        await server.TakeRecipientAsync("alice@example.org");
+        await client.ExpectUntilAsync("354 *");
+
+        rig.Router.GiveUpServer("store-1", "other");
+        await client.SendAsync("Subject: late\r\n\r\n.\r\n");
+        await client.ExpectAsync("4* *");
+        await server.AssertCutAsync();
+    }
+
+    [Fact]
+    public async Task A_delivery_from_the_time_of_one_server_is_known_until_it_is_answered()
+    {
+        await using var rig = new ProxyRig(RigTransport.Memory);
+        var store = await rig.StoreAsync("store-1", 24);
+        var client = await rig.ConnectAsync(MailProtocol.Lmtp);
+        await client.SendAsync("LHLO mx.example.org\r\nMAIL FROM:<me@example.net>\r\nRCPT TO:<alice@example.org>\r\nDATA\r\n");
+        var server = await store.AcceptLmtpAsync();
+        await server.TakeRecipientAsync("alice@example.org");
+        await client.ExpectUntilAsync("354 *");
+        await client.SendAsync("Subject: slow\r\n\r\n.\r\n");
+        await server.TakeDataAsync();
+
+        Assert.Equal("alice@example.org", Assert.Single(rig.Node.UncountedUsersOf("store-1")).User);
+        Assert.Empty(rig.Node.UncountedUsersOf("store-2"));
+        await server.SendLineAsync("250 2.0.0 saved");
+        await Eventually.TrueAsync(() => !rig.Node.UncountedUsersOf("store-1").Any(), "the end of the delivery");
+    }
+
+    private static async Task HangAsync(ScriptedStore store)
+    {
+        var server = await store.AcceptOneAsync();
+        await server.SendLineAsync("* OK [CAPABILITY IMAP4rev1 SASL-IR AUTH=PLAIN] store");
+        await server.ExpectAsync("L AUTHENTICATE PLAIN *");
+    }
+
     private static async Task<(ScriptedStore Store, DialogueClient Client)> LogInAsync(ProxyRig rig)
     {
         rig.Router.AddStore("store-1");

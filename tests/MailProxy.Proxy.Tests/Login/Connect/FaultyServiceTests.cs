@@ -1,0 +1,220 @@
+using System.Collections.Frozen;
+using MailProxy.Directory;
+using MailProxy.Proxy.Tests.Rig;
+using MailProxy.Routing.Catalog;
+using MailProxy.Routing.Health;
+using MailProxy.Testing;
+using Xunit;
+
+namespace MailProxy.Proxy.Tests.Login.Connect;
+
+/// <summary>Which answers of a server after its greeting make a proxy report the server, and which do not.</summary>
+public sealed class FaultyServiceTests : IAsyncDisposable
+{
+    private const string Hang = "(hang)";
+    private const string Close = "(close)";
+    private const string Busy = "L NO [UNAVAILABLE] Internal error occurred.";
+
+    private readonly ProxyRig _rig = new(RigTransport.Memory) { Users = new Anybody() };
+    private readonly StoreNode _store;
+    private readonly List<DialogueClient> _hung = [];
+    private ScriptedStore? _server;
+
+    public FaultyServiceTests()
+    {
+        _rig.Router.KeepOnFirstServer("store-1");
+        _rig.Stores.Health.SilentUsers = 2;
+        var first = _rig.Router.Route("anybody", "store-1").Store!;
+        _store = first.With(first.Health, [first.Candidates[0], new StoreCandidate("memory:other", first.Ports, first.Health, server: "mail-2")]);
+    }
+
+    [Theory]
+    [InlineData(StoreService.Imap, Busy, true)]
+    [InlineData(StoreService.Imap, "* BYE Internal error occurred.", true)]
+    [InlineData(StoreService.Imap, Hang, true)]
+    [InlineData(StoreService.Imap, Close, true)]
+    [InlineData(StoreService.Imap, "L NO [AUTHENTICATIONFAILED] Authentication failed.", false)]
+    [InlineData(StoreService.Imap, "L NO [LIMIT] Too many connections.", false)]
+    [InlineData(StoreService.Imap, "L NO [OVERQUOTA] Full.", false)]
+    [InlineData(StoreService.Pop3, "-ERR [SYS/TEMP] Internal error occurred.", true)]
+    [InlineData(StoreService.Pop3, Hang, true)]
+    [InlineData(StoreService.Pop3, Close, true)]
+    [InlineData(StoreService.Pop3, "-ERR [AUTH] Authentication failed.", false)]
+    [InlineData(StoreService.Pop3, "-ERR [IN-USE] Mailbox is locked.", false)]
+    [InlineData(StoreService.Sieve, "NO (TRYLATER) \"Internal error occurred.\"", true)]
+    [InlineData(StoreService.Sieve, Hang, true)]
+    [InlineData(StoreService.Sieve, Close, true)]
+    [InlineData(StoreService.Sieve, "NO \"Authentication failed.\"", false)]
+    [InlineData(StoreService.Lmtp, "451 4.2.0 Internal error occurred.", true)]
+    [InlineData(StoreService.Lmtp, Hang, true)]
+    [InlineData(StoreService.Lmtp, Close, true)]
+    [InlineData(StoreService.Lmtp, "RCPT 451 4.3.0 Temporary internal error", true)]
+    [InlineData(StoreService.Lmtp, "RCPT " + Hang, true)]
+    [InlineData(StoreService.Lmtp, "452 4.2.2 Quota exceeded", false)]
+    [InlineData(StoreService.Lmtp, "RCPT 550 5.1.1 No such user", false)]
+    public async Task A_service_is_faulty_if_it_keeps_failing_for_several_users(StoreService service, string answer, bool isFaulty)
+    {
+        await FailAsync(service, answer, "a", "b", "c");
+        WorkOf(1, service).Served(_rig.Time.GetTimestamp());
+        Assert.Equal(isFaulty ? new ServiceFault(service, Greets: true) : null, await JudgeAsync());
+    }
+
+    [Fact]
+    public async Task One_broken_mailbox_is_no_fault_of_the_server()
+    {
+        await FailAsync(StoreService.Imap, Busy, "a", "a", "a");
+        WorkOf(1, StoreService.Imap).Served(_rig.Time.GetTimestamp());
+        Assert.Null(await JudgeAsync());
+    }
+
+    [Fact]
+    public async Task Failures_of_one_moment_are_no_fault()
+    {
+        await FailAsync(StoreService.Imap, Busy, "a", "b");
+        WorkOf(1, StoreService.Imap).Served(_rig.Time.GetTimestamp());
+        Assert.Null(await JudgeAsync());
+    }
+
+    [Fact]
+    public async Task One_stored_message_clears_the_server_and_contradicts_other_proxies_for_a_while()
+    {
+        await FailAsync(StoreService.Lmtp, "451 4.2.0 Internal error occurred.", "a", "b", "c");
+        await TryAsync(StoreService.Lmtp, "250 2.0.0 Saved", "e");
+        WorkOf(1, StoreService.Lmtp).Served(_rig.Time.GetTimestamp());
+        Assert.Null(await JudgeAsync());
+
+        Task<bool> AgreesAsync() => _rig.Node.ServerProbe.AgreesAsync(_store, _store.Candidates[0], new(StoreService.Lmtp, true), CancellationToken.None);
+        Assert.False(await AgreesAsync());
+        _rig.Time.Advance(_rig.Stores.Health.SilentAfter);
+        Assert.True(await AgreesAsync());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_service_is_not_faulty_if_the_other_server_fails_too(bool isOtherFailing)
+    {
+        await FailAsync(StoreService.Imap, Busy, "a", "b", "c");
+        if (isOtherFailing)
+        {
+            _rig.Node.Health.NotServed(_store.Candidates[1].For(StoreService.Imap)!, "z", "busy");
+        }
+
+        Assert.Null(await JudgeAsync());
+        _rig.Time.Advance(_rig.Stores.Health.SilentAfter);
+        Assert.Equal(isOtherFailing, await JudgeAsync() is null);
+    }
+
+    [Fact]
+    public async Task A_closed_port_is_a_fault_only_if_another_server_greets_there()
+    {
+        await _rig.ConnectAsync(MailProtocol.Pop3);
+        for (var failures = 0; failures < _rig.Stores.Health.Failures; failures++)
+        {
+            _rig.Node.Health.Failed(_store, StoreService.Pop3, _store.Candidates[0].For(StoreService.Pop3)!, "refused");
+        }
+
+        Assert.Null(await JudgeAsync());
+        var other = await _rig.StoreAsync("other", 110);
+        var judged = JudgeAsync();
+        await (await other.AcceptOneAsync()).SendLineAsync("+OK store");
+        Assert.Equal(new ServiceFault(StoreService.Pop3, Greets: false), await judged);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _hung.ForEach(end => end.Connection.Abort());
+        await _rig.DisposeAsync();
+    }
+
+    private ServiceRecord WorkOf(int server, StoreService service) => _store.Candidates[server].For(service)!.Work;
+
+    private async Task<ServiceFault?> JudgeAsync() => (await _rig.Node.ServerProbe.JudgeAsync(_store, _store.Candidates[0], CancellationToken.None)).Fault;
+
+    // The users try one after the other, 6 s apart. If the server hangs, they all wait at the same time.
+    private async Task FailAsync(StoreService service, string answer, params string[] users)
+    {
+        var isHung = answer.EndsWith(Hang, StringComparison.Ordinal);
+        foreach (var user in users)
+        {
+            await TryAsync(service, answer, user);
+            _rig.Time.Advance(TimeSpan.FromSeconds(isHung ? 0 : 6));
+        }
+
+        for (var second = 0; isHung && second < 28; second++)
+        {
+            _rig.Time.Advance(TimeSpan.FromSeconds(1));
+        }
+    }
+
+    private async Task TryAsync(StoreService service, string answer, string user)
+    {
+        _server ??= await _rig.StoreAsync("store-1", _store.Ports[service]);
+        var plain = Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes($"\0{user}@example.org\0secret"));
+        var (protocol, commands, greeting, asked, end) = service switch
+        {
+            StoreService.Imap => (MailProtocol.Imap, $"a LOGIN {user}@example.org secret", "* OK [CAPABILITY IMAP4rev1 SASL-IR AUTH=PLAIN] store", "L *", "a NO *"),
+            StoreService.Pop3 => (MailProtocol.Pop3, $"AUTH PLAIN {plain}", "+OK store", "AUTH *", "-ERR *"),
+            StoreService.Sieve => (MailProtocol.Sieve, $"AUTHENTICATE \"PLAIN\" \"{plain}\"", "\"SASL\" \"PLAIN\"\r\nOK", "AUTHENTICATE *", "NO *"),
+            _ => (MailProtocol.Lmtp, $"LHLO mx.example.org\r\nMAIL FROM:<me@example.net>\r\nRCPT TO:<{user}@example.org>", "", "", ""),
+        };
+        var client = await _rig.ConnectAsync(protocol);
+        await client.SendLineAsync(commands);
+        var server = await (service == StoreService.Lmtp ? _server.AcceptLmtpAsync() : _server.AcceptOneAsync());
+        if (service != StoreService.Lmtp)
+        {
+            await server.SendLineAsync(greeting);
+            await server.ExpectAsync(asked);
+        }
+        else if (answer.StartsWith("RCPT ", StringComparison.Ordinal))
+        {
+            await server.ExpectAsync("RCPT *");
+            answer = answer[5..];
+            end = answer[0] + "* *.*.* *";
+        }
+        else
+        {
+            await server.TakeRecipientAsync($"{user}@example.org");
+            await client.SendLineAsync("DATA");
+            await client.ExpectUntilAsync("354 *");
+            await client.SendAsync("Subject: test\r\n\r\n.\r\n");
+            await server.TakeDataAsync();
+            end = "* *";
+        }
+
+        if (answer == Hang)
+        {
+            _hung.AddRange(client, server);
+            return;
+        }
+
+        await (answer == Close ? Task.CompletedTask : server.SendLineAsync(answer));
+        await server.DisposeAsync();
+        if (answer == Close && service != StoreService.Lmtp)
+        {
+            // The proxy tries the login again for 5 s, because the server may have died.
+            var again = _server.AcceptOneAsync();
+            await _rig.AdvanceUntilAsync(again, TimeSpan.FromSeconds(30));
+            server = await again;
+            await server.SendLineAsync(greeting);
+            await server.ExpectAsync(asked);
+            _rig.Time.Advance(TimeSpan.FromSeconds(5));
+            await server.DisposeAsync();
+        }
+
+        await client.ExpectUntilAsync(end);
+    }
+
+    private sealed class Anybody : IUserDirectory
+    {
+        public string? Unreadiness => null;
+
+        public ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken) =>
+            ValueTask.FromResult(new AuthenticationResult(AuthenticationOutcome.Authenticated, UserOf(request.AuthenticationId)));
+
+        public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken) =>
+            ValueTask.FromResult(new LookupResult(LookupOutcome.Found, [UserOf(address)]));
+
+        private static DirectoryUser UserOf(string name) => new(name, "store-1", FrozenDictionary<string, string>.Empty);
+    }
+}
