@@ -8,13 +8,19 @@ internal sealed class DeliveryWatch(LmtpConnection connection, StoreHealthMonito
 {
     private static readonly TimeSpan Again = TimeSpan.FromSeconds(1);
 
+    private long _began = services.Time.GetTimestamp();
+
     /// <summary>Returns null unless the connection leads to one particular server of a store.</summary>
     public static DeliveryWatch? Of(LmtpConnection connection, SessionServices services) =>
         connection.Node.Server is not null && services.Connector.Health is { } health ? new(connection, health, services) : null;
 
     /// <summary>Records failures while the server's answer is overdue. Dispose the result when the answer has come.</summary>
-    public ITimer Await(string mailbox, string what) => services.Time.CreateTimer(
-        _ => Failed(mailbox, $"no answer to {what} for {health.SilentAfter.TotalSeconds:0.#} s", isOverdue: true), null, health.SilentAfter, Again);
+    public ITimer Await(string mailbox, string what)
+    {
+        _began = services.Time.GetTimestamp();
+        return services.Time.CreateTimer(
+            _ => Failed(mailbox, $"no answer to {what} for {health.SilentAfter.TotalSeconds:0.#} s"), null, health.SilentAfter, Again);
+    }
 
     /// <summary>Call this when the server has answered RCPT. Accepted recipients prove nothing: a server without its storage accepts them too.</summary>
     public void Asked(IReadOnlyList<Delivery> deliveries)
@@ -38,9 +44,9 @@ internal sealed class DeliveryWatch(LmtpConnection connection, StoreHealthMonito
         }
     }
 
-    public void Failed(string mailbox, string reason, bool isOverdue = false)
+    public void Failed(string mailbox, string reason)
     {
-        if (health.NotServed(connection.Connection.Endpoint, mailbox, reason, isOverdue))
+        if (health.NotServed(connection.Connection.Endpoint, mailbox, reason, _began))
         {
             services.Routing.ServerFailed(connection.Node);
         }

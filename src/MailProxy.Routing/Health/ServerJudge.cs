@@ -6,11 +6,14 @@ namespace MailProxy.Routing.Health;
 /// </summary>
 internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions options, TimeProvider time) : IServerProbe
 {
+    /// <summary>Quick failures must go on for this long. A restart of the server also breaks the logins of many users, but only for a moment.</summary>
+    public static readonly TimeSpan Lasting = TimeSpan.FromSeconds(5);
+
     // The time limit for testing a server. The limit is short, because the users of a frozen server wait for the result.
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(1.5);
 
-    // Quick failures must go on for this long. A restart of the server also breaks the logins of many users, but only for a moment.
-    private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(5);
+    // When the storage comes back, the servers do not recover at the same moment. So a server must still fail this long after another one has worked.
+    private static readonly TimeSpan Lag = TimeSpan.FromSeconds(2);
 
     // The first of these services that a server offers shows whether the server is alive.
     private static readonly StoreService[] Order =
@@ -26,17 +29,16 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
         {
             var (endpoint, name) = (server.For(service)!, StoreHealthMonitor.NameOf(service));
             var others = store.Candidates.Where(other => other.Server != server.Server && other.For(service) is not null).ToList();
-            if (RunOf(endpoint) is { FullAt: { } fullAt } run)
+            if (RunOf(endpoint) is { FullAt: not null } run)
             {
                 isInDoubt = true;
-                var isLasting = run.IsOverdue || time.GetElapsedTime(fullAt, run.LastAt) >= Lasting;
-                if (isLasting && AreBetter([.. others.Select(other => other.For(service)!)], fullAt))
+                if (IsToBlame(endpoint, [.. others.Select(other => other.For(service)!)]))
                 {
                     return new(new ServiceFault(service, Greets: true), $"{name} fails for {options.SilentUsers} users in a row: {run.Reason}", true);
                 }
             }
 
-            if (endpoint.IsDown && await LookAsync(store, server, service, cancellationToken) is { } problem)
+            if (endpoint is { IsDown: true, IsSilent: false } && await LookAsync(store, server, service, cancellationToken) is { } problem)
             {
                 isInDoubt = true;
                 if ((await Task.WhenAll(others.Select(other => LookAsync(store, other, service, cancellationToken)))).Contains(null))
@@ -55,10 +57,29 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
             ? !endpoint.Work.HasServedWithin(options.SilentAfter > Lasting ? options.SilentAfter : Lasting, time)
             : await LookAsync(store, server, fault.Service, cancellationToken) is not null);
 
-    // True if another server has worked since this one began to fail. At a quiet time it is enough that no other server has failed for a while.
-    private bool AreBetter(List<EndpointHealth> others, long since) =>
-        others.Exists(other => RunOf(other) is null && other.Work.ServedAt > since)
-        || (others.Exists(other => !other.IsDown) && others.TrueForAll(other => RunOf(other) is null) && time.GetElapsedTime(since) >= options.SilentAfter);
+    private bool IsToBlame(EndpointHealth endpoint, List<EndpointHealth> others)
+    {
+        // Failures that another server had too were not this server's fault.
+        foreach (var other in others.Where(other => other.Work.RecoveredAt > endpoint.Work.Run?.FirstAt))
+        {
+            endpoint.Work.Excuse(other.Work.RecoveredAt);
+        }
+
+        if (RunOf(endpoint) is not { FullAt: { } fullAt } run)
+        {
+            return false;
+        }
+
+        if (others.Exists(other => RunOf(other) is null && other.Work.ServedAt > fullAt))
+        {
+            endpoint.Work.OtherServed(time.GetTimestamp());
+        }
+
+        // At a quiet time no other server may have anything to do. It is then enough that only this one has failed for a while.
+        var failing = time.GetElapsedTime(fullAt, run.LastAt);
+        var isAlone = failing >= options.SilentAfter && others.Exists(other => !other.IsDown) && others.TrueForAll(other => RunOf(other) is null);
+        return (run.IsOverdue || failing >= Lasting) && (isAlone || (run.OtherServedAt is { } at && time.GetElapsedTime(at, run.LastAt) >= Lag));
+    }
 
     private FailureRun? RunOf(EndpointHealth endpoint) => endpoint.Work.Run is { } run && time.GetElapsedTime(run.LastAt) < options.SilentWindow ? run : null;
 

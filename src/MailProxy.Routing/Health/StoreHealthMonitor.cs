@@ -134,9 +134,8 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
     /// Records that the user's own server greeted, but did not serve a login or delivery. Returns true if so many users have failed that the server must be
     /// tested.
     /// </summary>
-    /// <param name="isOverdue">True if the server has not answered for <see cref="SilentAfter"/>.</param>
-    public bool NotServed(EndpointHealth endpoint, string user, string reason, bool isOverdue = false) =>
-        endpoint.Work.Failed(user, reason, isOverdue, options, time);
+    /// <param name="began">The start of the login or delivery, as a timestamp.</param>
+    public bool NotServed(EndpointHealth endpoint, string user, string reason, long began) => endpoint.Work.Failed(user, reason, began, options, time);
 
     private void NoteReturn(EndpointHealth endpoint)
     {

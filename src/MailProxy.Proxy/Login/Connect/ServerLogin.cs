@@ -48,7 +48,7 @@ internal sealed class ServerLogin(SessionServices services, string user, string?
         {
             var reason = $"no answer to a login for {health.SilentAfter.TotalSeconds:0.#} s";
             attempts.Unanswered(reason);
-            Failed(attempts.Endpoint!, reason, isOverdue: true);
+            Failed(attempts.Endpoint!, reason);
         }
 
         attempts.WatchServer(services.Time.GetTimestamp());
@@ -65,7 +65,7 @@ internal sealed class ServerLogin(SessionServices services, string user, string?
         }
         else if (attempts.IsGreeted && answer.Report is { } report && IsFault(report) && !IsServedElsewhere)
         {
-            Failed(attempts.Endpoint!, report.Reason, isOverdue: false);
+            Failed(attempts.Endpoint!, report.Reason);
         }
     }
 
@@ -76,9 +76,9 @@ internal sealed class ServerLogin(SessionServices services, string user, string?
         UserText: null,
     };
 
-    private void Failed(EndpointHealth endpoint, string reason, bool isOverdue)
+    private void Failed(EndpointHealth endpoint, string reason)
     {
-        if (services.Connector.Health?.NotServed(endpoint, user, reason, isOverdue) == true)
+        if (services.Connector.Health?.NotServed(endpoint, user, reason, _greetedAt) == true)
         {
             Suspect();
         }

@@ -135,7 +135,7 @@ internal sealed class ServerSilence(
         {
             foreach (var endpoint in candidate.Endpoints)
             {
-                endpoint.Work.Forget();
+                endpoint.Work.Excuse(time.GetTimestamp());
             }
         }
 

@@ -16,6 +16,7 @@ public sealed class FaultyServiceTests : IAsyncDisposable
     private const string Busy = "L NO [UNAVAILABLE] Internal error occurred.";
 
     private readonly ProxyRig _rig = new(RigTransport.Memory) { Users = new Anybody() };
+    private readonly CancellationTokenSource _patience = new(TimeSpan.FromMinutes(1));
     private readonly StoreNode _store;
     private readonly List<DialogueClient> _hung = [];
     private ScriptedStore? _server;
@@ -24,6 +25,9 @@ public sealed class FaultyServiceTests : IAsyncDisposable
     {
         _rig.Router.KeepOnFirstServer("store-1");
         _rig.Stores.Health.SilentUsers = 2;
+
+        // The scripted server would take a probe's connection for that of a login.
+        _rig.Stores.Health.ProbeEvery = TimeSpan.FromMinutes(10);
         var first = _rig.Router.Route("anybody", "store-1").Store!;
         _store = first.With(first.Health, [first.Candidates[0], new StoreCandidate("memory:other", first.Ports, first.Health, server: "mail-2")]);
     }
@@ -54,33 +58,62 @@ public sealed class FaultyServiceTests : IAsyncDisposable
     [InlineData(StoreService.Lmtp, "RCPT 550 5.1.1 No such user", false)]
     public async Task A_service_is_faulty_if_it_keeps_failing_for_several_users(StoreService service, string answer, bool isFaulty)
     {
-        await FailAsync(service, answer, "a", "b", "c");
-        WorkOf(1, service).Served(_rig.Time.GetTimestamp());
+        await FailAsync(service, answer, "a", "b");
+        await OtherWorksAsync(service);
+        await FailAsync(service, answer, "c");
         Assert.Equal(isFaulty ? new ServiceFault(service, Greets: true) : null, await JudgeAsync());
     }
 
     [Fact]
     public async Task One_broken_mailbox_is_no_fault_of_the_server()
     {
-        await FailAsync(StoreService.Imap, Busy, "a", "a", "a");
-        WorkOf(1, StoreService.Imap).Served(_rig.Time.GetTimestamp());
+        await FailAsync(StoreService.Imap, Busy, "a", "a");
+        await OtherWorksAsync(StoreService.Imap);
+        await FailAsync(StoreService.Imap, Busy, "a");
         Assert.Null(await JudgeAsync());
     }
 
     [Fact]
-    public async Task Failures_of_one_moment_are_no_fault()
+    public async Task Failures_that_do_not_go_on_while_another_server_works_are_no_fault()
     {
-        await FailAsync(StoreService.Imap, Busy, "a", "b");
-        WorkOf(1, StoreService.Imap).Served(_rig.Time.GetTimestamp());
+        await FailAsync(StoreService.Imap, Busy, "a", "b", "c");
+        await OtherWorksAsync(StoreService.Imap);
+        _rig.Time.Advance(_rig.Stores.Health.SilentAfter);
+        Assert.Null(await JudgeAsync());
+    }
+
+    [Fact]
+    public async Task Logins_that_hang_while_others_are_served_are_no_fault()
+    {
+        await TryAsync(StoreService.Imap, Hang, "a");
+        await TryAsync(StoreService.Imap, Hang, "b");
+        Pass(1);
+        WorkOf(0, StoreService.Imap).Served(_rig.Time.GetTimestamp());
+        Pass(21);
+        await OtherWorksAsync(StoreService.Imap);
+        Pass(4);
+        Assert.Null(await JudgeAsync());
+    }
+
+    [Fact]
+    public async Task The_last_server_to_recover_from_a_common_fault_is_not_blamed()
+    {
+        await FailAsync(StoreService.Imap, Hang, "a", "b");
+        OtherFails("y");
+        Pass(5);
+        OtherFails("z");
+        await OtherWorksAsync(StoreService.Imap);
+        Pass(3);
         Assert.Null(await JudgeAsync());
     }
 
     [Fact]
     public async Task One_stored_message_clears_the_server_and_contradicts_other_proxies_for_a_while()
     {
-        await FailAsync(StoreService.Lmtp, "451 4.2.0 Internal error occurred.", "a", "b", "c");
-        await TryAsync(StoreService.Lmtp, "250 2.0.0 Saved", "e");
-        WorkOf(1, StoreService.Lmtp).Served(_rig.Time.GetTimestamp());
+        await FailAsync(StoreService.Lmtp, "451 4.2.0 Internal error occurred.", "a", "b");
+        await OtherWorksAsync(StoreService.Lmtp);
+        await FailAsync(StoreService.Lmtp, "451 4.2.0 Internal error occurred.", "c");
+        await TryAsync(StoreService.Lmtp, "250 2.0.0 Saved", "d");
         Assert.Null(await JudgeAsync());
 
         Task<bool> AgreesAsync() => _rig.Node.ServerProbe.AgreesAsync(_store, _store.Candidates[0], new(StoreService.Lmtp, true), CancellationToken.None);
@@ -92,16 +125,16 @@ public sealed class FaultyServiceTests : IAsyncDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_service_is_not_faulty_if_the_other_server_fails_too(bool isOtherFailing)
+    public async Task At_a_quiet_time_a_service_is_faulty_unless_the_other_server_fails_too(bool isOtherFailing)
     {
         await FailAsync(StoreService.Imap, Busy, "a", "b", "c");
+        Assert.Null(await JudgeAsync());
         if (isOtherFailing)
         {
-            _rig.Node.Health.NotServed(_store.Candidates[1].For(StoreService.Imap)!, "z", "busy");
+            OtherFails("z");
         }
 
-        Assert.Null(await JudgeAsync());
-        _rig.Time.Advance(_rig.Stores.Health.SilentAfter);
+        await FailAsync(StoreService.Imap, Busy, "a", "b", "c");
         Assert.Equal(isOtherFailing, await JudgeAsync() is null);
     }
 
@@ -124,12 +157,22 @@ public sealed class FaultyServiceTests : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _hung.ForEach(end => end.Connection.Abort());
+        _patience.Dispose();
         await _rig.DisposeAsync();
     }
 
     private ServiceRecord WorkOf(int server, StoreService service) => _store.Candidates[server].For(service)!.Work;
 
-    private async Task<ServiceFault?> JudgeAsync() => (await _rig.Node.ServerProbe.JudgeAsync(_store, _store.Candidates[0], CancellationToken.None)).Fault;
+    private async Task<ServiceFault?> JudgeAsync() => (await _rig.Node.ServerProbe.JudgeAsync(_store, _store.Candidates[0], _patience.Token)).Fault;
+
+    private void OtherFails(string user) => _rig.Node.Health.NotServed(_store.Candidates[1].For(StoreService.Imap)!, user, "busy", _rig.Time.GetTimestamp());
+
+    // One success at another server is not enough for a verdict.
+    private async Task OtherWorksAsync(StoreService service)
+    {
+        WorkOf(1, service).Served(_rig.Time.GetTimestamp());
+        Assert.Null(await JudgeAsync());
+    }
 
     // The users try one after the other, 6 s apart. If the server hangs, they all wait at the same time.
     private async Task FailAsync(StoreService service, string answer, params string[] users)
@@ -137,11 +180,24 @@ public sealed class FaultyServiceTests : IAsyncDisposable
         var isHung = answer.EndsWith(Hang, StringComparison.Ordinal);
         foreach (var user in users)
         {
+            Pass(isHung ? 0 : 6);
             await TryAsync(service, answer, user);
-            _rig.Time.Advance(TimeSpan.FromSeconds(isHung ? 0 : 6));
         }
 
-        for (var second = 0; isHung && second < 28; second++)
+        // A delivery starts its timer a moment after the server has got the message, so the clock goes on until the proxy has noticed.
+        Pass(isHung ? 21 : 0);
+        while (isHung && WorkOf(0, service).Run?.FullAt is null)
+        {
+            await Beat.WaitAsync(5, _patience.Token);
+            Pass(1);
+        }
+
+        Pass(1);
+    }
+
+    private void Pass(int seconds)
+    {
+        for (var second = 0; second < seconds; second++)
         {
             _rig.Time.Advance(TimeSpan.FromSeconds(1));
         }
