@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.Directory;
+using MailProxy.Moves.Copying;
 using MailProxy.Moves.Stores;
 using MailProxy.Routing;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -7,7 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace MailProxy.Moves;
 
 /// <summary>Gives the move commands access to Consul, the directory and the stores. The addresses come from a proxy's settings.</summary>
-internal sealed class MoveContext(MoveConnections connections, TimeProvider time) : IAsyncDisposable
+internal sealed class MoveContext(MoveConnections connections, CopyTools copying, TimeProvider time) : IAsyncDisposable
 {
     // The time limit for loading the routes. It is long enough for Consul to elect a new leader first.
     private static readonly TimeSpan LoadLimit = TimeSpan.FromSeconds(30);
@@ -22,6 +23,8 @@ internal sealed class MoveContext(MoveConnections connections, TimeProvider time
     public RouteLedgers Routes { get; } = new(connections.Consul, time);
 
     public StoreApiClients Clients { get; } = new(connections.ClientCertificate, connections.Authorities);
+
+    public CopyTools Copying => copying;
 
     public IRouter Router => _routing.Router;
 

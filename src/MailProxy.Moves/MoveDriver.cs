@@ -12,6 +12,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
     private long? _heldSince;
     private TimeSpan _held;
     private string _reason = "";
+    private bool _isCopyLeft;
 
     /// <exception cref="OperationCanceledException">The command was stopped. The move can be resumed.</exception>
     /// <exception cref="MoveException">At the moment, the move can neither continue nor be undone. The exception's message tells the operator what to
@@ -26,7 +27,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
         catch (OperationCanceledException) when (handle.Lost.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
             throw new MoveException(
-                $"This command lost its lock on the move, because Consul did not answer for too long. Continue with 'mailproxy user move {handle.Move.User} --resume'.");
+                $"This command lost its lock on the move, because Consul did not answer for too long. Continue with 'mailproxy user move {ShellWord.Of(handle.Move.User)} --resume'.");
         }
     }
 
@@ -40,7 +41,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
             {
                 if (await TryUndoAsync(cancellationToken))
                 {
-                    return new MoveResult(MoveOutcome.Undone, _reason, _held);
+                    return new MoveResult(MoveOutcome.Undone, _reason, _held) { IsCopyLeft = _isCopyLeft };
                 }
 
                 // The new store serves the user already, so the move is finished instead of undone.
@@ -76,7 +77,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
     // Runs the actions of one step. Returns false if the step failed and the move can still be undone.
     private async Task<bool> TryStepAsync(IReadOnlyList<MoveAction> actions, CancellationToken holdLimit, CancellationToken cancellationToken)
     {
-        if (handle.Move.Step >= MoveStep.Fencing)
+        if (!MoveMachine.IsUndoneOnFailure(handle.Move))
         {
             await RunWithRetriesAsync(actions, cancellationToken);
             return true;
@@ -143,6 +144,9 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
     private async Task<bool> TryUndoAsync(CancellationToken cancellationToken)
     {
         var step = handle.Move.Step;
+
+        // Nothing deletes what a copy command has written.
+        _isCopyLeft = handle.Move.Via is not null && step >= MoveStep.Freezing;
         foreach (var action in MoveMachine.UndoActions(step))
         {
             try
@@ -160,6 +164,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
             }
             catch (MoveException e) when (MoveMachine.MayFailInUndo(action, step))
             {
+                _isCopyLeft |= action == MoveAction.DropCopy;
                 Report($"{e.Message}; this does no harm");
             }
         }
@@ -172,7 +177,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
         var move = handle.Move;
         switch (action)
         {
-            case MoveAction.CopyAhead:
+            case MoveAction.CopyAhead when move.Via is null:
                 Report($"copying from {move.From} to {move.To}; {move.From} serves {move.User} meanwhile");
                 await CopyAheadAsync(cancellationToken);
                 break;
@@ -183,16 +188,19 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
                 await stores.HoldSourceAsync(move, times.Lease, cancellationToken);
                 break;
             case MoveAction.CopyRest:
-                Report("copying the rest");
+                Report(move.Via is null ? "copying the rest" : "the copy command is next");
                 await CopyRestAsync(cancellationToken);
                 break;
             case MoveAction.FenceSource:
-                Report(move.Via is null ? $"{move.From} refers {move.User} to {move.To} from now on" : "all mail is copied");
+                Report(move.Via is null ? $"{move.From} refers {move.User} to {move.To} from now on" : "the copy command has succeeded");
                 await stores.FenceSourceAsync(move, cancellationToken);
                 break;
             case MoveAction.Activate:
                 Report(move.Via is null ? $"the copy becomes the mail of {move.User} at {move.To}" : "the route changes");
                 await stores.ActivateAsync(move, cancellationToken);
+                break;
+            case MoveAction.Purge when move is { Purge: true, Via: not null }:
+                Report($"the old copy stays at {move.From}: with --via, --purge deletes nothing");
                 break;
             case MoveAction.Purge when move.Purge:
                 Report($"deleting the old copy at {move.From}");
@@ -306,12 +314,16 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
 
 /// <param name="Reason">The reason why the move was undone, or empty if it was not undone.</param>
 /// <param name="Held">The time for which this command made the user's logins wait.</param>
-internal sealed record MoveResult(MoveOutcome Outcome, string Reason, TimeSpan Held);
+internal sealed record MoveResult(MoveOutcome Outcome, string Reason, TimeSpan Held)
+{
+    /// <summary>True if the move was undone, and the new store may still have mail that was copied.</summary>
+    public bool IsCopyLeft { get; init; }
+}
 
 internal enum MoveOutcome
 {
     Moved, // The new store serves the user.
-    Undone, // The old store serves the user, and nothing is left of the move.
+    Undone, // The old store serves the user.
 }
 
 /// <summary>A line of output that shows the progress of the move.</summary>

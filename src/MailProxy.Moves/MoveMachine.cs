@@ -74,6 +74,12 @@ internal static class MoveMachine
         _ => false,
     };
 
+    /// <summary>
+    /// True if a failure or a timeout in the move's current step undoes the move. From the fence on, the step is retried instead. A move with a copy command
+    /// sets no fence, and may run the command again at <see cref="MoveStep.Fencing"/>.
+    /// </summary>
+    public static bool IsUndoneOnFailure(MoveRecord move) => move.Step < (move.Via is null ? MoveStep.Fencing : MoveStep.Activating);
+
     public static bool IsHeld(MoveStep step) => step is > MoveStep.Copying and < MoveStep.Finishing;
 }
 

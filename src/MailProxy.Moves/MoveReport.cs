@@ -50,6 +50,7 @@ internal sealed class MoveReport(TextWriter output, bool isJson) : CommandReport
         Tell(
             isMoved
                 ? string.Create(CultureInfo.InvariantCulture, $"{user} lives at {to} now; logins waited for {result.Held.TotalSeconds:0.0} s.")
+                : result.IsCopyLeft ? $"{user} still lives at {from}. Mail that was copied to {to} was not deleted there."
                 : $"{user} still lives at {from}; nothing is left of the move.",
             new
             {
@@ -93,8 +94,9 @@ internal sealed class MoveReport(TextWriter output, bool isJson) : CommandReport
     /// <summary>Names the commands that continue or undo an interrupted move.</summary>
     public static string HowToContinue(MoveRecord move)
     {
+        var user = ShellWord.Of(move.User);
         var copier = move.Undo ? null : move.Via;
-        return $"Continue: mailproxy user move {move.User} --resume{(copier is null ? "" : " --via COMMAND")}. Undo: mailproxy user move {move.User} --abort."
+        return $"Continue: mailproxy user move {user} --resume{(copier is null ? "" : " --via COMMAND")}. Undo: mailproxy user move {user} --abort."
             + (copier is null ? "" : $" COMMAND copies the mail; {move.Operator} gave '{copier}'.");
     }
 }

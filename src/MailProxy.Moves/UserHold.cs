@@ -38,7 +38,7 @@ internal sealed class UserHold(MoveContext context)
     {
         if (pin?.Move is not null || pin?.Moving is not null)
         {
-            throw new MoveException($"{user.Name} is being moved. To see how far the move is: mailproxy user move {user.Name} --status");
+            throw new MoveException($"{user.Name} is being moved. To see how far the move is: mailproxy user move {ShellWord.Of(user.Name)} --status");
         }
 
         var store = pin?.Store ?? context.Router.Route(user.Name, user.Home) switch
@@ -59,7 +59,7 @@ internal sealed class UserHold(MoveContext context)
         if (pin.Move is not null)
         {
             throw new MoveException(
-                $"{user.Name} is on hold because of a move. Finish it with 'mailproxy user move {user.Name} --resume', or undo it with --abort.");
+                $"{user.Name} is on hold because of a move. Finish it with 'mailproxy user move {ShellWord.Of(user.Name)} --resume', or undo it with --abort.");
         }
 
         // Find the store that the user would get without the pin (per-user route). If the pin names that same store and no server, the pin can be deleted.

@@ -1,4 +1,5 @@
 using MailProxy.Directory;
+using MailProxy.Moves.Copying;
 using MailProxy.Moves.Stores;
 
 namespace MailProxy.Moves;
@@ -69,6 +70,11 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         // Undoing a move copies nothing, so the command may then be empty.
         var stores = MoverFor(unfinished.Via is null ? null : settings.Via ?? "", unfinished.Server);
         await using var handle = await context.Moves.TakeOverAsync(unfinished.Id, Terminal.Operator, stop);
+        if (unfinished.Via is not null)
+        {
+            await GuardedCopy.EndLeftoversAsync(handle.Move, context.Time);
+        }
+
         if (isAbort && !handle.Move.Undo)
         {
             if (!MoveMachine.MayUndo(handle.Move.Step))
@@ -115,13 +121,14 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         var from = route.StoreId ?? throw new MoveException($"{user.Name} has no store to move from: {route.Detail}.");
         var to = context.RequireTarget(request.To!).Id;
         context.RequireStore(from);
-        var result = await BeginAsync(user.Name, from, to, isPinned: pin is not null, isPlanned: false, request.Settings, ProgressOf(request, report), stop);
+        var result = await BeginAsync(
+            user.Name, from, to, isPinned: pin is not null, isPlanned: false, request.Settings, ProgressOf(request.Settings.Server, report), stop);
         report.End(user.Name, from, request.Settings.Server is { } chosen ? $"{chosen} of {to}" : to, result);
         return result.Outcome == MoveOutcome.Moved ? 0 : 1;
     }
 
     // A move to another server of the same store copies no mail. The only step that is reported is the wait for the proxies' confirmations.
-    private static Action<MoveProgress> ProgressOf(MoveRequest request, MoveReport report) => request.Settings.Server is null
+    private static Action<MoveProgress> ProgressOf(string? server, MoveReport report) => server is null
         ? report.Report
         : progress =>
         {
@@ -163,8 +170,8 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         }
 
         var isAbort = request.Kind == MoveRequestKind.Abort;
-        var result = await ResumeAsync(move, isAbort, request.Settings, report.Report, stop);
-        report.End(move.User, move.From, move.To, result);
+        var result = await ResumeAsync(move, isAbort, request.Settings, ProgressOf(move.Server, report), stop);
+        report.End(move.User, move.From, move.Server is { } server ? $"{server} of {move.To}" : move.To, result);
         return result.Outcome == (isAbort ? MoveOutcome.Undone : MoveOutcome.Moved) ? 0 : 1;
     }
 
@@ -172,7 +179,9 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         new MoveDriver(handle, stores, new MoveTimes { Hold = settings.Hold }, context.Time, progress).RunAsync(stop);
 
     private IStoreMover MoverFor(string? via, string? server) =>
-        server is not null ? new NoMover() : via is null ? new StoreApiMover(context.Clients, context.NodeOf) : new CommandMover(via, copierOutput);
+        server is not null ? new NoMover()
+        : via is null ? new StoreApiMover(context.Clients, context.NodeOf)
+        : new CommandMover(via, context, copierOutput);
 
     // The user's pin (per-user route) normally contains the id of the move. If somebody has changed the pin, the move is looked up in the list of all moves.
     private async Task<MoveListing?> FindMoveAsync(string user, CancellationToken stop)

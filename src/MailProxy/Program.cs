@@ -1,1 +1,8 @@
-return await (args is ["proxy", ..] ? MailProxyCommand.RunProxyAsync(args) : MailProxyCommand.RunAsync(args));
+using MailProxy.Moves.Copying;
+
+return await (args switch
+{
+    ["proxy", ..] => MailProxyCommand.RunProxyAsync(args),
+    [CopyGuard.Verb, var command, .. var arguments] => CopyGuard.RunAsync(command, arguments, TimeProvider.System),
+    _ => MailProxyCommand.RunAsync(args),
+});

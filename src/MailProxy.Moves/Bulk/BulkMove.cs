@@ -85,6 +85,10 @@ internal sealed class BulkMove : IDisposable
         return failed;
     }
 
+    /// <summary>Returns those of the users whom this command has not moved. This is for stores that cannot list their users again.</summary>
+    public IReadOnlyList<Resident> NotDone(IEnumerable<Resident> residents) =>
+        [.. residents.ExceptBy(Queue.Done.Select(user => user.User), resident => resident.User, StringComparer.Ordinal)];
+
     public void Dispose() => Queue.Dispose();
 
     private async Task ShiftAsync(BulkPlan plan, CancellationToken finish, CancellationToken stop)

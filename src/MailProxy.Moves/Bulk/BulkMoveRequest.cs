@@ -24,6 +24,10 @@ internal sealed record BulkMoveRequest
     public string? Users { get; init; }
 
     public required MoveSettings Settings { get; init; }
+
+    /// <summary>What the command's last lines must say about options that did nothing.</summary>
+    public IReadOnlyList<string> Remarks =>
+        Settings is { Purge: true, Via: not null } ? ["The old copies of the mail stay: with --via, --purge deletes nothing."] : [];
 }
 
 internal enum BulkMoveRequestKind

@@ -102,6 +102,7 @@ internal sealed class RelocationQueue(
             }
 
             reason = result.Reason.Length > 0 ? result.Reason : "an interrupted move of this user was undone";
+            reason += result.IsCopyLeft ? $"; mail that was copied to {user.To} was not deleted there" : "";
         }
         catch (MoveException exception)
         {

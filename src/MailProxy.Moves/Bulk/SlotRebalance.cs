@@ -73,7 +73,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
         await KeepWeightsAsync(weights, finish, either.Token);
 
         // Every user who is still at an old store is reported, whatever the reason.
-        var left = new List<Resident>();
+        var left = new List<Resident>(run.Residents.AsksStores ? [] : run.NotDone(residents));
         foreach (var giver in run.Residents.AsksStores && !finish.IsCancellationRequested ? givers : [])
         {
             left.AddRange((await run.Residents.ReadAsync(giver, withSizes: false, either.Token)).Where(IsConcerned));
@@ -115,7 +115,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
             finish.IsCancellationRequested ? $"Interrupted: users who were not moved are served by their old store. Continue with '{slots.Command} --resume'."
             : isDone ? "Every slot and its users are at the store that was asked for."
             : $"The users listed above are served by their old store. Solve the problems, then repeat '{slots.Command} --resume'.";
-        report.End(isDone, failed, [remark]);
+        report.End(isDone, failed, [.. request.Remarks, remark]);
         return isDone ? 0 : 1;
     }
 

@@ -60,7 +60,7 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
         await run.RunAsync(plan, finish, either.Token);
         await MoveNewcomersAsync(run, weights, finish, either.Token);
         await run.RetryAsync(finish, either.Token);
-        return await EndAsync(run, handle, finish, stop);
+        return await EndAsync(run, residents, handle, finish, stop);
     }
 
     private async Task<BulkPlan> PlanAsync(
@@ -121,11 +121,11 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
         }
     }
 
-    private async Task<int> EndAsync(BulkMove run, PlanHandle handle, CancellationToken finish, CancellationToken stop)
+    private async Task<int> EndAsync(BulkMove run, IReadOnlyList<Resident> residents, PlanHandle handle, CancellationToken finish, CancellationToken stop)
     {
-        var left = run.Residents.AsksStores ? await run.Residents.ReadAsync(store, withSizes: false, stop) : [];
+        var left = run.Residents.AsksStores ? await run.Residents.ReadAsync(store, withSizes: false, stop) : run.NotDone(residents);
         var failed = run.NotMoved(left);
-        var remarks = new List<string>();
+        var remarks = new List<string>(request.Remarks);
         var homes = run.Queue.Done.Count(user => user.HasHome);
         if (homes > 0)
         {
@@ -139,7 +139,7 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
             : run.Residents.AsksStores
             ? $"{store} serves no users any more and keeps draining. {(request.Settings.Purge ? "Old copies that were not purged" : "Old copies of the mail")} are still there. Switch the store off, or set it offline."
             : failed.Count > 0 ? "Repeat the command for the users listed above."
-            : $"Every user in {request.Users} was moved.");
+            : $"Every user in {request.Users} who lived at {store} was moved.");
         var isDone = failed.Count == 0 && left.Count == 0 && !finish.IsCancellationRequested;
         if (isDone)
         {

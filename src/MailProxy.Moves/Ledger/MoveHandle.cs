@@ -53,7 +53,7 @@ internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulL
         {
             throw new MoveException(
                 $"The pin of {Move.User} was changed during the move: {_keys.Pin(Move.User)} names {pin.Pin?.Store ?? "no store"} now. "
-                + $"Undo the move with 'mailproxy user move {Move.User} --abort', then begin again.");
+                + $"Undo the move with 'mailproxy user move {ShellWord.Of(Move.User)} --abort', then begin again.");
         }
 
         operations.Add(new() { Verb = "cas", Key = _keys.Pin(Move.User), Value = PinParser.Write(MoveMachine.PinOf(next)), Index = pin.Index });

@@ -20,7 +20,7 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
         + $"step: {MoveText.NameOf(other.Move.Step)}{(other.Move.Undo ? ", being undone" : "")}. "
         + (other.IsDriven
             ? "That command still runs, or died less than 30 s ago."
-            : $"That command has stopped. Continue with 'mailproxy user move {other.Move.User} --resume', or undo the move with --abort."));
+            : $"That command has stopped. Continue with 'mailproxy user move {ShellWord.Of(other.Move.User)} --resume', or undo the move with --abort."));
 
     public async Task<Pin?> PinAsync(string user, CancellationToken cancellationToken) => (await ReadPinAsync(user, cancellationToken)).Pin;
 

@@ -3,7 +3,7 @@ namespace MailProxy.Moves.Stores;
 /// <summary>Moves a user between two servers of the same store. Both servers share the mailboxes, so nothing is copied.</summary>
 internal class NoMover : IStoreMover
 {
-    public Task CheckAsync(MoveRecord move, CancellationToken cancellationToken) => Task.CompletedTask;
+    public virtual Task CheckAsync(MoveRecord move, CancellationToken cancellationToken) => Task.CompletedTask;
 
     public virtual Task CopyAsync(MoveRecord move, bool isLast, Action<CopyProgress> progress, CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -18,7 +18,8 @@ internal sealed class BulkMoveArguments
     private readonly Option<string?> _via =
         new("--via") { Description = "For stores without a move API: a command that copies one user's mail. It is run with user, old store and new store. Needs --users." };
     private readonly Option<FileInfo?> _users = new("--users") { Description = "For stores without a move API: a file with their users, one on each line." };
-    private readonly Option<bool> _purge = new("--purge") { Description = "At the end of each move, delete the old copy at the old store." };
+    private readonly Option<bool> _purge =
+        new("--purge") { Description = "At the end of each move, delete the old copy at the old store. Does nothing with --via." };
     private readonly Option<int> _timeout =
         new("--timeout") { Description = "Seconds that a user may wait on hold before their move is undone.", DefaultValueFactory = _ => 60 };
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Show the plan and change nothing." };

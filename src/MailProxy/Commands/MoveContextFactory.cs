@@ -1,3 +1,7 @@
+using MailProxy.Dev;
+using MailProxy.Moves.Copying;
+using MailProxy.StoreReading;
+
 namespace MailProxy.Commands;
 
 /// <summary>For commands that move users: reads a proxy's configuration, and connects to Consul, the directory and the stores.</summary>
@@ -16,6 +20,9 @@ internal static class MoveContextFactory
         }
 
         var tls = CredentialFiles.Load(config.Stores.Tls);
-        return new MoveContext(new MoveConnections(config.Consul, config.Directory, tls.ClientCertificate, tls.Authorities), TimeProvider.System);
+        var copying = new CopyTools(
+            DevBanner.IsOwnProgram ? [Environment.ProcessPath!] : [Environment.ProcessPath!, DevBanner.Library], Path.GetFullPath(file),
+            (store, user, cancel) => ImapMailReader.LogInAsync(config, tls, store, user, TimeProvider.System, cancel));
+        return new MoveContext(new MoveConnections(config.Consul, config.Directory, tls.ClientCertificate, tls.Authorities), copying, TimeProvider.System);
     }
 }

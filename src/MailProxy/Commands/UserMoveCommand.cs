@@ -17,7 +17,7 @@ internal static class UserMoveCommand
         {
             Description = "For stores without a move API: a command that copies the mail. It is run with user, old store and new store while the user is on hold. Give it again with --resume.",
         };
-        var purge = new Option<bool>("--purge") { Description = "At the end, delete the old copy at the old store." };
+        var purge = new Option<bool>("--purge") { Description = "At the end, delete the old copy at the old store. Does nothing with --via." };
         var server = new Option<string?>("--server")
         {
             Description = "Move to this server of the store that the user lives at already. Nothing is copied. By its name or address.",
@@ -135,7 +135,7 @@ internal static class UserMoveCommand
         catch (Exception exception) when (exception is MoveException or OperationCanceledException)
         {
             var why = exception is MoveException ? exception.Message : $"Consul did not answer within {ExplainLimit.TotalSeconds:0} s.";
-            report.Problem($"The state of this move is not known now: {why} Ask again with: mailproxy user move {user} --status.");
+            report.Problem($"The state of this move is not known now: {why} Ask again with: mailproxy user move {ShellWord.Of(user)} --status.");
         }
     }
 }

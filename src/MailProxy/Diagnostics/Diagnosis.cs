@@ -76,11 +76,11 @@ internal sealed record Diagnosis(WhyCause Cause, string Sentence)
         return new(WhyCause.Held, move switch
         {
             null when route.Move is null =>
-                $"{user} is on hold, so logins wait. To end the hold: mailproxy user release {user}{config}",
-            null => $"{held} ({route.Detail}). Whether its command still runs, and how to go on if it doesn't: mailproxy user move {user} --status{config}",
-            { IsDriven: true } => $"{held}; its command runs. How far it is: mailproxy user move {user} --status{config}",
+                $"{user} is on hold, so logins wait. To end the hold: mailproxy user release {ShellWord.Of(user)}{config}",
+            null => $"{held} ({route.Detail}). Whether its command still runs, and how to go on if it doesn't: mailproxy user move {ShellWord.Of(user)} --status{config}",
+            { IsDriven: true } => $"{held}; its command runs. How far it is: mailproxy user move {ShellWord.Of(user)} --status{config}",
             _ => $"{held}, but its command has ended before it was done, so they wait until you go on with the move or take it back. "
-                + MoveReport.HowToContinue(move.Move).Replace($"user move {user}", $"user move {user}{config}", StringComparison.Ordinal),
+                + MoveReport.HowToContinue(move.Move).Replace($"user move {ShellWord.Of(user)}", $"user move {ShellWord.Of(user)}{config}", StringComparison.Ordinal),
         });
     }
 

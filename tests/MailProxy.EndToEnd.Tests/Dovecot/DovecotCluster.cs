@@ -47,6 +47,14 @@ public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
     /// <summary>True if the proxy sends the client's address to the Dovecots in a PROXY header.</summary>
     private protected virtual bool HasProxyHeader => false;
 
+    /// <summary>Extra text for the configuration of both Dovecots.</summary>
+    private protected virtual string More => "";
+
+    /// <summary>More users of store-1, with the password <c>secret</c>.</summary>
+    private protected virtual string[] MoreUsers => [];
+
+    internal string ProxyFile => _folder.File("proxy.json");
+
     public int Port(int standard) => _base + standard;
 
     /// <summary>The result of <see cref="Port"/> as text.</summary>
@@ -87,8 +95,8 @@ public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
         File.SetUnixFileMode(_folder.Path, Passable);
         _base = PortBase.Find();
         var authority = new TestAuthority();
-        First = new DovecotServer(new DovecotOptions(_folder.File("store-1"), Port(9100), Tls) { TakesProxyHeader = HasProxyHeader });
-        Second = new DovecotServer(new DovecotOptions(_folder.File("store-2"), Port(9200), Tls) { TakesProxyHeader = HasProxyHeader });
+        First = new DovecotServer(new DovecotOptions(_folder.File("store-1"), Port(9100), Tls) { TakesProxyHeader = HasProxyHeader, More = More });
+        Second = new DovecotServer(new DovecotOptions(_folder.File("store-2"), Port(9200), Tls) { TakesProxyHeader = HasProxyHeader, More = More });
         await Task.WhenAll(First.InstallAsync(authority), Second.InstallAsync(authority));
         _agent = await EmbeddedConsulAgent.StartAsync(new EmbeddedAgentOptions { Port = 0 }, NullLogger.Instance, TimeProvider.System, CancellationToken.None);
         await RegisterAsync("store-1", First.Options, "master", Tls == DovecotTls.None ? "none" : "starttls");
@@ -148,6 +156,7 @@ public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
                         home = store,
                         password = "{PLAIN}" + (store == ReplayStore ? DovecotOptions.UserPassword : "secret")
                     };
+        users = users.Concat(MoreUsers.Select(name => new { name, home = "store-1", password = "{PLAIN}secret" }));
         var master = new { name = Master, password = "{PLAIN}boss", mayActAs = users.Select(user => user.name) };
         await File.WriteAllTextAsync(
             _folder.File("users.json"), JsonSerializer.Serialize(new { domains = new[] { "example.org" }, users = users.Append<object>(master) }));

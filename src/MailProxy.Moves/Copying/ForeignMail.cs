@@ -1,0 +1,33 @@
+namespace MailProxy.Moves.Copying;
+
+/// <summary>Finds the messages at a new store that never came from the old one.</summary>
+internal static class ForeignMail
+{
+    /// <summary>
+    /// A message came from the old store if that store has it, in whatever folder, or has expunged it. It counts as expunged if its folder is a copy of a
+    /// folder of the old store, and that folder has given out the UID and does not have it any more.
+    /// </summary>
+    /// <returns>The folders of the new store that have other messages, each with their number.</returns>
+    public static IReadOnlyList<(string Folder, int Count)> Find(IReadOnlyList<MailFolder> source, IReadOnlyList<MailFolder> target)
+    {
+        var known = source.SelectMany(folder => folder.Messages.Values).ToHashSet();
+        var byValidity = source.ToLookup(folder => folder.UidValidity);
+        foreach (var folder in target)
+        {
+            if (OriginalOf(folder, [.. byValidity[folder.UidValidity]]) is { } original)
+            {
+                known.UnionWith(
+                    folder.Messages.Where(message => message.Key < original.UidNext && !original.Messages.ContainsKey(message.Key))
+                        .Select(message => message.Value));
+            }
+        }
+
+        return [.. target.Select(folder => (folder.Name, Count: folder.Messages.Values.Count(digest => !known.Contains(digest)))).Where(one => one.Count > 0)];
+    }
+
+    // A UIDVALIDITY is often the time in seconds, so unrelated folders can have the same. A folder with another name is therefore taken for the renamed
+    // original only if it has the same id, or a message in common.
+    private static MailFolder? OriginalOf(MailFolder copy, List<MailFolder> alike) => alike.Find(folder => folder.Guid is not null && copy.Guid is not null
+        ? folder.Guid == copy.Guid
+        : folder.Name == copy.Name || copy.Messages.Any(message => folder.Messages.TryGetValue(message.Key, out var digest) && digest == message.Value));
+}

@@ -1,0 +1,74 @@
+using MailProxy.Transport;
+
+namespace MailProxy.Proxy.Imap;
+
+/// <summary>Logs in at a store by IMAP as the proxy does, but without a client. This is for operators' commands.</summary>
+public sealed class ImapStoreLogin(IMailTransport transport, StoreLegOptions options, StoreTlsIdentity tls, MasterAccount? master, IStoreTokenSigner? tokens)
+{
+    /// <param name="user">The user's name at the store.</param>
+    /// <returns>The connection after the login, which the caller must dispose.</returns>
+    /// <exception cref="IOException">The login failed, or the store needs the user's own password. The message says why.</exception>
+    public async Task<ConnectionContext> LogInAsync(StoreNode store, string user, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(store);
+        var method = StoreLoginMethods.Of(store, options.Login) switch
+        {
+            StoreLoginMethod.Master when master is null => throw new IOException("Stores:MasterUser is not set"),
+            StoreLoginMethod.Token when tokens is null => throw new IOException("Stores:TokenKeyFile is not set"),
+            StoreLoginMethod.Password or StoreLoginMethod.Bearer => throw new IOException("the store takes only the user's own password or token"),
+            var known => known ?? throw new IOException($"there is no login method '{store.Login}'"),
+        };
+        if (!StoreConnector.TryFindPort(store, MailProtocol.Imap, out var port, out _))
+        {
+            throw new IOException("the store offers no port for IMAP");
+        }
+
+        using var secret = method == StoreLoginMethod.Token ? tokens!.Sign(store.Id, user, "imap", SessionIds.TextOf(0)) : new Secret([]);
+        var (connection, address) = await ConnectAsync(store, port.Service, user, cancellationToken);
+        try
+        {
+            await connection.ReturnHomeAsync();
+            await ProxyHeaderToStore.SendAsync(connection, store, session: null, cancellationToken);
+            var settings = tls.SettingsFor(address);
+            if (port.IsImplicit && await connection.Tls()!.BecomeClientAsync(settings, cancellationToken) is var outcome and not TlsOutcome.Done)
+            {
+                throw new IOException(HandshakeProblem.Of(connection, outcome));
+            }
+
+            var upgrade = !port.IsImplicit && store.Tls == StoreTlsMode.StartTls ? settings : null;
+            var leg = new StoreLeg(store, user, method, master, secret, upgrade, 0, null, null, 1, "");
+            var answer = await new ImapStoreDialogue(tellClientAddress: false).LogInAsync(new ProtocolConnection(connection), leg, cancellationToken);
+            return answer.IsDone ? connection : throw new IOException(answer.Reason);
+        }
+        catch
+        {
+            connection.Abort();
+            await connection.DisposeAsync();
+            throw;
+        }
+    }
+
+    private async Task<(ConnectionContext Connection, string Address)> ConnectAsync(
+        StoreNode store, StoreService service, string user, CancellationToken cancellationToken)
+    {
+        var problem = "none of its addresses can be used";
+        foreach (var endpoint in CandidateOrder.Of(store, service, user).Select(candidate => candidate.For(service)!))
+        {
+            IReadOnlyList<EndPoint>? resolved = null;
+            for (var next = 0; next < (resolved?.Count ?? 1); next++)
+            {
+                try
+                {
+                    resolved ??= await StoreResolver.ResolveAsync(endpoint, cancellationToken);
+                    return (await transport.ConnectAsync(resolved[next], cancellationToken), endpoint.Address);
+                }
+                catch (Exception exception) when (exception is SocketException or IOException or ConnectionAbortedException)
+                {
+                    problem = $"{endpoint}: {exception.Message}";
+                }
+            }
+        }
+
+        throw new IOException(problem);
+    }
+}
