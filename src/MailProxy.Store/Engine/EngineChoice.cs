@@ -11,16 +11,17 @@ internal static class EngineChoice
     {
         if (!File.Exists(folders.EngineFile))
         {
-            return HasEntries(folders.Heap) ? EngineKind.Heap : RocksDatabase.Exists(folders.Database) || HasEntries(folders.Messages)
-                ? EngineKind.Hashed : null;
+            return HasEntries(folders.Heap) ? EngineKind.Heap
+                : !RocksDatabase.Exists(folders.Database) && !HasEntries(folders.Messages) ? null
+                : HasEntries(folders.Maildirs) ? EngineKind.Maildir : EngineKind.Hashed;
         }
 
         var name = File.ReadAllText(folders.EngineFile).Trim();
         return Enum.GetValues<EngineKind>().FirstOrDefault(engine => NameOf(engine) == name) is not EngineKind.Auto and var known
             ? known
-            : throw new StoreUnusableException(name == Copies.StoreConversion.Mark
-                ? $"The conversion of {folders.Data} was interrupted; run mailproxy store convert again."
-                : $"{folders.EngineFile} names an engine that this program does not know; use the program that wrote it.");
+            : throw (name == Copies.StoreConversion.Mark
+                ? new StoreUnusableException($"The conversion of {folders.Data} was interrupted; run mailproxy store convert again.")
+                : new StoreDamagedException($"{folders.EngineFile} names an engine that this program does not know: a newer program wrote it, or it is damaged."));
     }
 
     /// <summary>Returns the engine of a folder that the caller has locked. A new folder gets the configured engine.</summary>

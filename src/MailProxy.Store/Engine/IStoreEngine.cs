@@ -83,5 +83,12 @@ public class StoreUnusableException : Exception
     }
 }
 
+/// <summary>Thrown if the store cannot start, because its files are damaged. <see cref="FolderRepair"/> helps.</summary>
+public sealed class StoreDamagedException(string damage, Exception? cause = null)
+    : StoreUnusableException($"{damage} Nothing was removed. Run mailproxy store repair.", cause!)
+{
+    public string Damage => damage;
+}
+
 /// <summary>Thrown if the store cannot start, because another process or node uses its mail.</summary>
 public sealed class StoreBusyException(string message, Exception? cause = null) : StoreUnusableException(message, cause!);

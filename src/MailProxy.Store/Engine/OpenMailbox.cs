@@ -157,7 +157,7 @@ internal sealed class OpenMailbox : IMailbox
             _parts.Committer.Submit(new BackgroundChange(group => group.RenewStructure(link, record)));
             return structure;
         }
-        catch (IOException error)
+        catch (IOException error) when (error is not DamagedContentException)
         {
             throw StoreFaultException.From(error, "reading a message's structure");
         }

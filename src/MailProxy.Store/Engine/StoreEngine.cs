@@ -27,6 +27,16 @@ public sealed class StoreEngine : IStoreEngine
         _parts = parts;
         _mayHaveScript = parts.Filters.MayHaveScript;
         Moves = new(parts);
+        if (!parts.Base.IsCopy)
+        {
+            Setback.Skip(parts);
+        }
+
+        if (parts.Base.SetAside.Trouble is not null)
+        {
+            parts.Base.Logger.LogWarning("Mail is set aside in {Folder}. mailproxy store repair puts it back", parts.Base.SetAside.Folder);
+        }
+
         if (Kind == EngineKind.Maildir && !parts.Base.IsCopy)
         {
             _workers.Add(Maildirs = new(parts));
@@ -89,7 +99,8 @@ public sealed class StoreEngine : IStoreEngine
         try
         {
             _parts.Base.Room.KeepReserve();
-            return _parts.Committer.Trouble ?? (_parts.Base.Room.IsNearlyFull ? "The disk is nearly full: new mail is refused." : Archivist?.Trouble);
+            return _parts.Committer.Trouble
+                ?? (_parts.Base.Room.IsNearlyFull ? "The disk is nearly full: new mail is refused." : _parts.Base.SetAside.Trouble ?? Archivist?.Trouble);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -279,6 +290,11 @@ public sealed class StoreEngine : IStoreEngine
         catch (Exception error)
         {
             opened?.Dispose();
+            if ((error as DatabaseException ?? error.InnerException as DatabaseException) is { IsDamage: true } damage && error is not StoreUnusableException)
+            {
+                throw new StoreDamagedException($"The database in {Path.GetFullPath(options.Data)} cannot be read: {damage.Message}.", error);
+            }
+
             if (error is IOException or UnauthorizedAccessException or DatabaseException or StoreFaultException)
             {
                 throw new StoreUnusableException($"The mail folder {Path.GetFullPath(options.Data)} cannot be read or written: {error.Message}", error);

@@ -21,7 +21,7 @@ internal sealed class StoreParts : IDisposable
         Filters = new(store.Database);
         FilterChanges = new(this);
         Contents = store.OpenContents();
-        Readers = new(Contents);
+        Readers = new(Contents, store);
         Sweeper = new(store.Database, Contents, Readers, store.Logger);
         DiskSync = new(store.Options.SyncThreads);
         Committer = new(
@@ -69,7 +69,8 @@ internal sealed class StoreParts : IDisposable
     public Task PrepareAsync(MessageDraft draft) => DiskSync.RunAsync(() => Contents.Prepare(draft));
 
     /// <summary>Opens a message's content. Returns null if the message is gone.</summary>
-    /// <exception cref="StoreFaultException">The content cannot be read.</exception>
+    /// <exception cref="StoreFaultException">The content cannot be read now.</exception>
+    /// <exception cref="DamagedContentException">The content is damaged. Reading the stream may throw this exception too.</exception>
     public Stream? OpenContent(MailboxState mailbox, uint uid)
     {
         if (mailbox.Find(uid, Database) is not { } message)
@@ -80,26 +81,30 @@ internal sealed class StoreParts : IDisposable
         MessageContent? content = null;
         try
         {
-            content = Readers.Open(message.Link);
+            content = Readers.Open(message.Link, message.Entry.Size);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            if (mailbox.Find(uid, Database) is not null)
+            if (mailbox.Find(uid, Database)?.Link == message.Link)
             {
-                throw StoreFaultException.From(error, "opening a message");
+                throw error as DamagedContentException ?? (Exception)StoreFaultException.From(error, "opening a message");
             }
         }
 
         // The message may have been expunged while its content was being opened, so it is looked up again. If the message still exists, the stream is safe to
         // use: the background cleanup does not remove content that is open.
-        if (mailbox.Find(uid, Database) is not null)
+        if (mailbox.Find(uid, Database)?.Link == message.Link)
         {
-            return content ?? throw new StoreFaultException("The store failed while opening a message: its content is missing.");
+            return content ?? throw new DamagedContentException("Its content is missing.");
         }
 
+        // The message is gone, or a repair has given it another link.
         content?.Dispose();
-        return null;
+        return OpenContent(mailbox, uid);
     }
+
+    /// <summary>Like <see cref="OpenContent"/>, but finds damage anywhere in the message at once.</summary>
+    public Stream? OpenWhole(MailboxState mailbox, uint uid) => MessageContent.Checked(OpenContent(mailbox, uid));
 
     /// <summary>Submits a change to a user's data, and keeps the user's state in memory until the change is done.</summary>
     /// <exception cref="StoreFaultException">The change failed and left nothing behind.</exception>

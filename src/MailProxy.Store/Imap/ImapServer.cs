@@ -52,10 +52,10 @@ public sealed class ImapServer(IStoreEngine engine, StoreAccess access, ImapServ
         }
     }
 
-    // Sends a BYE. In the middle of sending a literal, the connection is closed without a BYE, because the client would read the BYE as part of the literal.
+    // Sends a BYE. In the middle of a response, the connection is closed without a BYE, because the client would read the BYE as part of that response.
     private static async ValueTask SayGoodbyeAsync(ImapConnection client, string text)
     {
-        if (client.IsMidLiteral || client.Disconnected.IsCancellationRequested)
+        if (client.IsMidResponse || client.Disconnected.IsCancellationRequested)
         {
             client.Connection.Abort();
             return;

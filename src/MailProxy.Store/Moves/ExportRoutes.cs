@@ -35,8 +35,15 @@ internal sealed class ExportRoutes(StoreMoves moves)
     public Task<IResult> Content(HttpContext context, string user, CancellationToken cancellationToken)
     {
         var uid = MoveRoutes.Number(context.Request.RouteValues["uid"] as string, 0U);
-        return Task.FromResult(
-            moves.Engine.Moves.Export(user).OpenContent(MailboxOf(context), uid) is { } content ? Results.Stream(content, "message/rfc822") : Gone("message"));
+        try
+        {
+            return Task.FromResult(
+                moves.Engine.Moves.Export(user).OpenContent(MailboxOf(context), uid) is { } content ? Results.Stream(content, "message/rfc822") : Gone("message"));
+        }
+        catch (DamagedContentException damage)
+        {
+            return Task.FromResult(Results.Text(damage.Message, statusCode: StatusCodes.Status422UnprocessableEntity));
+        }
     }
 
     private static ulong MailboxOf(HttpContext context) => MoveRoutes.Number(context.Request.RouteValues["mailbox"] as string, 0UL);

@@ -171,7 +171,7 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
             return Problem(400, "Bad source", "Give the source's address as https://host:port.");
         }
 
-        var progress = await moves.PullAsync(user, Checked(request.Move), from, cancellationToken);
+        var progress = await moves.PullAsync(user, Checked(request.Move), from, cancellationToken, request.SkipDamaged);
         return Results.Json(progress, MoveJson.Default.PullProgress, statusCode: StatusCodes.Status202Accepted);
     }
 

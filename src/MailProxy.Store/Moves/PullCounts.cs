@@ -17,6 +17,9 @@ internal sealed class PullCounts
 
     public long Removed { get; set; }
 
+    /// <summary>A line for each message that the source store cannot hand out.</summary>
+    public System.Collections.Concurrent.ConcurrentQueue<string> Damaged { get; } = [];
+
     public long Messages => Interlocked.Read(ref _messages);
 
     public long Octets => Interlocked.Read(ref _octets);

@@ -58,5 +58,5 @@ internal sealed class PullJob(string move, TimeProvider time, CancellationToken 
 
     private PullProgress Describe(PullPhase phase, string? hold, string? error) => new(
         move, phase, hold, Counts.Mailboxes, Counts.MailboxesTotal, Counts.Messages, Counts.Octets, Counts.Reused, Counts.Changed, Counts.Removed,
-        time.GetElapsedTime(_begin).TotalSeconds, error);
+        time.GetElapsedTime(_begin).TotalSeconds, error, phase == PullPhase.Running || Counts.Damaged.IsEmpty ? null : [.. Counts.Damaged.Order()]);
 }

@@ -43,6 +43,7 @@ internal sealed class PullSource(HttpClient http, Uri from, string user, string 
     /// <summary>
     /// Passes a message's content to a callback as it arrives. Returns false if the message was expunged. Throws if no data arrive for the given time.
     /// </summary>
+    /// <exception cref="DamagedContentException">The other store says that the message is damaged.</exception>
     public async Task<bool> ReadAsync(ulong mailbox, uint uid, Func<ReadOnlyMemory<byte>, ValueTask> take, TimeSpan stall, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -54,6 +55,11 @@ internal sealed class PullSource(HttpClient http, Uri from, string user, string 
             if (response.StatusCode == HttpStatusCode.NotFound)
             {
                 return false;
+            }
+
+            if (response.StatusCode == HttpStatusCode.UnprocessableEntity)
+            {
+                throw new DamagedContentException(await response.Content.ReadAsStringAsync(deadline.Token));
             }
 
             await ThrowUnlessDoneAsync(response, deadline.Token);
@@ -68,7 +74,7 @@ internal sealed class PullSource(HttpClient http, Uri from, string user, string 
 
             return true;
         }
-        catch (Exception exception) when (ConnectionFaults.IsFailedRequest(exception, cancellationToken))
+        catch (Exception exception) when (exception is not DamagedContentException && ConnectionFaults.IsFailedRequest(exception, cancellationToken))
         {
             throw Failed(exception);
         }

@@ -118,7 +118,7 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
     }
 
     /// <summary>Begins to copy a user's mail from another store. If the mail is already being copied, returns the progress.</summary>
-    public async Task<PullProgress> PullAsync(string user, string move, Uri from, CancellationToken cancellationToken)
+    public async Task<PullProgress> PullAsync(string user, string move, Uri from, CancellationToken cancellationToken, bool skipDamaged = false)
     {
         var job = new PullJob(move, time, _stop.Token);
         if (Reserve(user, move, job) is { } running)
@@ -137,7 +137,10 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
                     {
                         using var client = newClient();
                         var source = new PullSource(client, from, user, move);
-                        var pull = new UserPull(engine, source, staged, job.Counts, options.PullConnections, job.DeliveriesSince);
+                        var pull = new UserPull(engine, source, staged, job.Counts, options.PullConnections, job.DeliveriesSince)
+                        {
+                            SkipsDamaged = skipDamaged,
+                        };
                         var hold = await pull.RunAsync(stop);
                         job.DeliveriesSince = pull.DeliveriesSince;
                         LogEnd(job.Progress, user, from, hold);

@@ -35,6 +35,9 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
 
     private bool _hasChanged;
 
+    /// <summary>True to leave damaged messages out. Otherwise the pull fails, after it has found them all.</summary>
+    public bool SkipsDamaged { get; init; }
+
     /// <summary>The move's next pull needs the deliveries from this time on. The unit is seconds since 1970, by the source store's clock.</summary>
     public long DeliveriesSince { get; private set; }
 
@@ -58,6 +61,12 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
             }
 
             counts.Mailboxes++;
+        }
+
+        if (!counts.Damaged.IsEmpty && !SkipsDamaged)
+        {
+            throw new PullFailedException(
+                $"{counts.Damaged.Count} of the messages are damaged at the source. Put them back there with mailproxy store repair BACKUP, or leave them out with --skip-damaged.");
         }
 
         var deliveries = await DeliveriesAsync(cancellationToken);
@@ -198,7 +207,7 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
         // Messages that arrived after the counters were read are left to the next pull.
         var wanted = page.Messages.Where(message => message.Uid < mailbox.UidNext).ToList();
         _hasChanged |= wanted.Count != page.Messages.Count;
-        var messages = new StagedMessage?[wanted.Count];
+        var (messages, damagedBefore) = (new StagedMessage?[wanted.Count], counts.Damaged.Count);
         try
         {
             await Parallel.ForEachAsync(
@@ -206,11 +215,18 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
                 new ParallelOptions { MaxDegreeOfParallelism = connections, CancellationToken = cancellationToken },
                 async (index, stop) =>
                 {
-                    var draft = await FetchAsync(mailbox, wanted[index], stop);
-                    messages[index] = draft is null ? null : new(wanted[index], draft, null, null);
+                    try
+                    {
+                        var draft = await FetchAsync(mailbox, wanted[index], stop);
+                        messages[index] = draft is null ? null : new(wanted[index], draft, null, null);
+                    }
+                    catch (DamagedContentException damage)
+                    {
+                        counts.Damaged.Enqueue($"{mailbox.Name}, UID {wanted[index].Uid}: {damage.Message}".ReplaceLineEndings(" "));
+                    }
                 });
             var staying = messages.Where(message => message is not null).Select(message => message!.Value).ToList();
-            _hasChanged |= staying.Count != wanted.Count;
+            _hasChanged |= staying.Count + counts.Damaged.Count - damagedBefore != wanted.Count;
             await staged.AddAsync(local, [.. staying.Where(message => message.Present is null || staged.Differs(local, message.Message))], cancellationToken);
         }
         finally
@@ -278,8 +294,7 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
 
                 if (attempt == Attempts)
                 {
-                    throw new PullFailedException(
-                        $"The content of message {message.Uid} of {mailbox.Name} does not match the source's digest, after {Attempts} attempts. Check the source's disk. The message was not copied.");
+                    throw new DamagedContentException($"Its content does not match the source's digest, after {Attempts} attempts.");
                 }
 
                 await draft.DisposeAsync();

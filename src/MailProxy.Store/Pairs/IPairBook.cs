@@ -24,8 +24,13 @@ public interface IPairBook
 /// <param name="Standby">The name of the standby that has every acknowledged change, or null if there is no such standby.</param>
 public sealed record PairRecord(ulong Term, string Serving, string Host, int Port, string? Standby)
 {
-    /// <summary>A counter of writes, which makes each written record differ from all earlier ones.</summary>
+    /// <summary>A counter of writes. A node that has seen a higher value knows that Consul has gone back in time.</summary>
     public ulong Change { get; init; }
+
+    /// <summary>With <see cref="Position"/>: how far the serving node's history had got. Null in a record of an older version.</summary>
+    public string? TermId { get; init; }
+
+    public ulong Position { get; init; }
 
     [JsonIgnore]
     public ulong Version { get; init; }

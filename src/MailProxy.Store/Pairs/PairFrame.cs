@@ -8,7 +8,7 @@ internal enum PairFrame : byte
 {
     Heartbeat,
 
-    /// <summary>The first frame. The standby sends the protocol version and its name. The serving node sends the protocol version and the store's id.</summary>
+    /// <summary>The first frame of each side: the protocol version, and a <see cref="PairHello"/>.</summary>
     Hello,
 
     /// <summary>
@@ -43,4 +43,23 @@ internal enum PairFrame : byte
 
     /// <summary>From the standby: 1 if it has caught up completely, otherwise 0.</summary>
     Done,
+
+    /// <summary>From the standby: rows with a digest as their value. The answer is a Survey frame with those of them that the serving node lacks.</summary>
+    Survey,
+
+    /// <summary>From the standby: the name of a file that it has set aside. The answer is an Offer frame with a <see cref="OfferAnswer"/>.</summary>
+    Offer,
+
+    /// <summary>From the standby: the name, the length and the octets of such a file.</summary>
+    File,
+
+    /// <summary>From the standby: 1 if the catch-up may begin, or 0 if an operator must choose between the two nodes.</summary>
+    Ready,
+}
+
+internal enum OfferAnswer : byte
+{
+    Wanted,
+    Waiting,
+    PutBack,
 }

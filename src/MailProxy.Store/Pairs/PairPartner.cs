@@ -1,3 +1,5 @@
+using MailProxy.Store.Engine.Copies;
+
 namespace MailProxy.Store.Pairs;
 
 /// <summary>
@@ -13,6 +15,7 @@ internal sealed class PairPartner
     private readonly IPairBook _book;
     private readonly ILogger _logger;
     private readonly string _id;
+    private readonly Lock _saving = new();
     private string? _problem;
 
     /// <exception cref="IOException">The data folder cannot be used.</exception>
@@ -20,34 +23,52 @@ internal sealed class PairPartner
     {
         (_folders, Network, _book, _logger) = (folders, network, book, logger);
         folders.Create();
-        if (File.Exists(PairFile) && File.ReadAllText(PairFile).Split() is [var id, var last, ..])
+        if (File.Exists(PairFile) && File.ReadAllText(PairFile).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) is [var id, var last, .. var rest])
         {
-            (_id, HasServedLast) = (id, last == "serving");
+            (_id, HasServedLast, Other) = (id, last == "serving", rest.ElementAtOrDefault(1));
+            SeenChange = ulong.TryParse(rest.FirstOrDefault(), CultureInfo.InvariantCulture, out var change) ? change : 0;
             return;
         }
 
         _id = RandomNumberGenerator.GetHexString(8, lowercase: true);
-        Remember(role == PairRole.First);
+        HasServedLast = role == PairRole.First;
+        Save();
     }
 
     public PairNetwork Network { get; }
 
     public string Name => string.Create(CultureInfo.InvariantCulture, $"{Network.Host}:{Network.Port}/{_id}");
 
-    /// <summary>True if this node's most recent role was serving node, not standby. Only such a node may begin to serve when the pair has no record.</summary>
+    /// <summary>True if this node's most recent role was serving node, not standby. Only such a node may begin a pair.</summary>
     public bool HasServedLast { get; private set; }
+
+    /// <summary>The name of the other node when this node last met it, or null if it never has.</summary>
+    public string? Other { get; private set; }
+
+    /// <summary>The highest <see cref="PairRecord.Change"/> that this node knows of.</summary>
+    public ulong SeenChange { get; private set; }
 
     private string PairFile => Path.Combine(_folders.Data, "pair");
 
-    public void Remember(bool isServing)
-    {
-        _folders.Files.Replace(PairFile, Encoding.ASCII.GetBytes($"{_id} {(isServing ? "serving" : "standby")}\n"), durable: true);
-        HasServedLast = isServing;
-    }
+    /// <summary>Returns the address in a node's name, or null if it has none.</summary>
+    public static (string Host, int Port)? AddressOf(string? name) => name?.Split('/')[0] is { } address && address.LastIndexOf(':') is > 0 and var colon
+        && ushort.TryParse(address[(colon + 1)..], CultureInfo.InvariantCulture, out var port) ? (address[..colon], port) : null;
 
-    /// <summary>Returns a record with the next term number, in which this node serves without a standby.</summary>
-    public PairRecord AsServing(PairRecord? before) =>
-        new((before?.Term ?? 0) + 1, Name, Network.Host, Network.Port, null) { Change = before?.Change ?? 0, Version = before?.Version ?? 0 };
+    public void Remember(bool isServing) => Change(HasServedLast != isServing, () => HasServedLast = isServing);
+
+    public void Meet(string other) => Change(other != Other && !other.Any(char.IsWhiteSpace), () => Other = other);
+
+    /// <summary>Notes a record that is known to be the current one, even if this node has seen later ones.</summary>
+    public void Accept(PairRecord record) => Change(record.Change != SeenChange, () => SeenChange = record.Change);
+
+    /// <summary>Returns the record that replaces another one, in which this node serves without a standby.</summary>
+    public PairRecord AsServing(PairRecord? before, ulong term, History history) => new(term, Name, Network.Host, Network.Port, null)
+    {
+        Change = Math.Max(before?.Change ?? 0, SeenChange) + 1,
+        TermId = history.Terms[^1].Id,
+        Position = history.Position,
+        Version = before?.Version ?? 0,
+    };
 
     /// <summary>Reads the pair's record, and retries until the read succeeds.</summary>
     public async Task<PairRecord?> ReadAsync(CancellationToken stop)
@@ -58,6 +79,7 @@ internal sealed class PairPartner
             {
                 var record = await _book.ReadAsync(stop);
                 _problem = null;
+                Change(record?.Change > SeenChange, () => SeenChange = record!.Change);
                 return record;
             }
             catch (IOException error)
@@ -74,7 +96,9 @@ internal sealed class PairPartner
     {
         try
         {
-            return await _book.TryWriteAsync(record with { Change = record.Change + 1 }, stop);
+            var isWritten = await _book.TryWriteAsync(record, stop);
+            Change(isWritten, () => SeenChange = record.Change);
+            return isWritten;
         }
         catch (IOException error)
         {
@@ -82,6 +106,31 @@ internal sealed class PairPartner
             return false;
         }
     }
+
+    private void Change(bool isNeeded, Action change)
+    {
+        if (!isNeeded)
+        {
+            return;
+        }
+
+        lock (_saving)
+        {
+            change();
+            try
+            {
+                Save();
+            }
+            catch (IOException error)
+            {
+                // A full disk must not stop the node. With an old file, the histories still keep all mail.
+                _logger.LogWarning("{File} cannot be written: {Problem}", PairFile, error.Message);
+            }
+        }
+    }
+
+    private void Save() => _folders.Files.Replace(
+        PairFile, Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{_id} {(HasServedLast ? "serving" : "standby")} {SeenChange} {Other}\n")), durable: true);
 
     private Task WaitAfterAsync(IOException error, CancellationToken stop)
     {

@@ -11,7 +11,7 @@ namespace MailProxy.Store.Pairs;
 internal sealed class PairWire : IDisposable
 {
     /// <summary>The protocol version, which is the first number that each side sends.</summary>
-    public const ulong Version = 1;
+    public const ulong Version = 2;
 
     private const int BufferOctets = 64 * 1024;
 
@@ -70,6 +70,31 @@ internal sealed class PairWire : IDisposable
                     Dispose();
                 }
             }
+        }
+    }
+
+    public void SendHello(PairHello hello) => Send(PairFrame.Hello, writer =>
+    {
+        writer.Write(Version);
+        Write(writer, JsonSerializer.SerializeToUtf8Bytes(hello, HelloJson.Default.PairHello));
+    });
+
+    /// <exception cref="IOException">The connection has ended, or the other node has another version.</exception>
+    public PairHello ReadHello()
+    {
+        try
+        {
+            return ReadFrame() == PairFrame.Hello && ReadNumber() == Version
+                && JsonSerializer.Deserialize(ReadOctets(), HelloJson.Default.PairHello) is { } hello
+                ? hello with { Name = hello.Name.ReplaceLineEndings(" ") } : throw new IOException("It has another version. Give both nodes the same version.");
+        }
+        catch (JsonException error)
+        {
+            throw new IOException("Its greeting is not valid.", error);
+        }
+        catch (EndOfStreamException error)
+        {
+            throw new IOException("It has closed the connection. Its log says why.", error);
         }
     }
 

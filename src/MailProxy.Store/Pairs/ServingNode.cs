@@ -19,7 +19,12 @@ public sealed class ServingNode : IAsyncDisposable
     private readonly TaskCompletionSource _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SemaphoreSlim _oneStandby = new(1);
     private readonly Task _running = Task.CompletedTask;
+    private readonly SemaphoreSlim _oneRecord = new(1);
     private volatile PairWire? _wire;
+
+    // The standby that the pair's record must name.
+    private volatile string? _standby;
+    private volatile bool _isYielding;
 
     /// <param name="partner">
     /// This node's access to the pair's record. Null for the engine <c>database</c>, where PostgreSQL keeps the second copy of the mail.
@@ -89,16 +94,25 @@ public sealed class ServingNode : IAsyncDisposable
         {
             using var wire = await OwnThread.RunAsync(() => _partner!.Network.Admit(socket));
             wire.StartHeartbeat(() => _feed.IsWell);
-            var name = await OwnThread.RunAsync(() => wire.ReadFrame() == PairFrame.Hello && wire.ReadNumber() == PairWire.Version
-                ? Encoding.UTF8.GetString(wire.ReadOctets()).ReplaceLineEndings(" ") : throw new IOException("It has another version."));
+            var hello = await OwnThread.RunAsync(wire.ReadHello);
             if (!await _oneStandby.WaitAsync(Patience, _stop.Token))
             {
+                // A further node must hear that this one serves, or it would go by a record that may be old. But if this node has lost its standby and cannot
+                // tell Consul, that standby should take over.
+                if (_wire is { IsClosed: false })
+                {
+                    wire.SendHello(new(_partner!.Name, NodeState.Busy, NodeData.Of(Engine.Parts)));
+                }
+
                 throw new IOException("The store has a standby already.");
             }
 
-            await FeedAsync(wire, name);
+            if (await OwnThread.RunAsync(() => Admit(wire, hello)))
+            {
+                await FeedAsync(wire, hello.Name);
+            }
         }
-        catch (Exception error) when (PairWire.IsEnd(error))
+        catch (Exception error) when (PairWire.IsEnd(error) || error is StoreFaultException or DatabaseException or UnauthorizedAccessException)
         {
             Logger.LogWarning("A standby at {Address} was not accepted: {Problem}", peer, error.Message);
         }
@@ -108,9 +122,65 @@ public sealed class ServingNode : IAsyncDisposable
         }
     }
 
+    // Unless this method returns true, it lets the next standby in.
+    private bool Admit(PairWire wire, PairHello standby)
+    {
+        var isAdmitted = false;
+        try
+        {
+            _wire = wire;
+            var own = NodeData.Of(Engine.Parts);
+            if (standby.Data.CompareTo(own) > 0)
+            {
+                // No change may come between the comparison and the end of the service.
+                Engine.Parts.Committer.Commit(_ => YieldIf(standby.Data.CompareTo(own = NodeData.Of(Engine.Parts)) > 0, standby.Name));
+            }
+
+            wire.SendHello(new(_partner!.Name, _isYielding ? NodeState.Yielding : NodeState.Serving, own));
+            if (_isYielding)
+            {
+                _partner.Meet(standby.Name);
+                _lost.TrySetResult();
+                return false;
+            }
+
+            if (standby.Data.IsForeignTo(own))
+            {
+                Trouble = "The other node has the mail of another store: an operator must choose.";
+                Logger.LogError("{Reason}", StandbyJoin.Foreign(standby.Name, _partner.Name));
+
+                // The standby must read this node's answer before the connection ends.
+                _ = wire.ReadFrame();
+                return false;
+            }
+
+            if (!(isAdmitted = new StandbyAdmission(Engine.Parts, wire, standby.Name).Run()))
+            {
+                Trouble = "The other node has mail that this one lacks: an operator must choose.";
+                Logger.LogError("{Reason}", WaitingNode.Undecided(standby.Name, _partner.Name));
+            }
+
+            _partner.Meet(standby.Name);
+            return isAdmitted;
+        }
+        finally
+        {
+            _ = isAdmitted ? 0 : _oneStandby.Release();
+        }
+    }
+
+    private void YieldIf(bool isOlder, string other)
+    {
+        if (isOlder)
+        {
+            _feed.GiveUp();
+            _isYielding = true;
+            Logger.LogError("This node stops, because the data of {Other} are newer. Start it again: it becomes the standby", other);
+        }
+    }
+
     private async Task FeedAsync(PairWire wire, string name)
     {
-        _wire = wire;
         var catchUp = new StandbyCatchUp(Engine.Parts, _feed, wire);
         var listening = OwnThread.RunAsync(catchUp.Listen);
         var isRequired = false;
@@ -155,17 +225,10 @@ public sealed class ServingNode : IAsyncDisposable
 
     // Records the standby's name. Returns false if the other node has taken over. The record is written even if the name is unchanged. This changes the
     // record's version, so that an earlier write that is still in flight cannot succeed later.
-    private async Task<bool> SetStandbyAsync(string? name)
+    private Task<bool> SetStandbyAsync(string? name)
     {
-        while (await ReadOwnAsync() is { } record)
-        {
-            if (await _partner!.TryWriteAsync(record with { Standby = name }, _stop.Token))
-            {
-                return true;
-            }
-        }
-
-        return false;
+        _standby = name;
+        return KeepRecordAsync(mustWrite: true);
     }
 
     private async Task CheckAsync()
@@ -174,30 +237,55 @@ public sealed class ServingNode : IAsyncDisposable
         {
             await Task.Delay(CheckEvery, _stop.Token);
         }
-        while (await ReadOwnAsync() is not null);
+        while (await KeepRecordAsync(mustWrite: false));
     }
 
-    private async Task<PairRecord?> ReadOwnAsync()
+    // Writes the record again if Consul has lost it, or has gone back to an earlier one. Returns false if the other node has taken over.
+    private async Task<bool> KeepRecordAsync(bool mustWrite)
     {
-        // If Consul has lost the record, the serving node writes it again.
-        var record = await _partner!.ReadAsync(_stop.Token);
-        if (record is null)
+        await _oneRecord.WaitAsync(_stop.Token);
+        try
         {
-            await _partner.TryWriteAsync(_partner.AsServing(null) with { Term = Term }, _stop.Token);
-            return await ReadOwnAsync();
-        }
+            while (!_isYielding)
+            {
+                var record = await _partner!.ReadAsync(_stop.Token);
+                var isOwn = record?.Serving == _partner.Name && record.Term == Term;
+                if (!isOwn && record?.Term >= Term)
+                {
+                    Lose(record.Serving);
+                    break;
+                }
 
-        if (record.Serving == _partner.Name && record.Term == Term)
+                if (isOwn && !mustWrite && record!.Standby == _standby && record.Change == _partner.SeenChange)
+                {
+                    return true;
+                }
+
+                if (await _partner.TryWriteAsync(_partner.AsServing(record, Term, Engine.Parts.Base.History.Current!) with { Standby = _standby }, _stop.Token))
+                {
+                    if (!isOwn || record!.Change + 1 < _partner.SeenChange)
+                    {
+                        Logger.LogWarning("Consul had lost the record of this pair, or had an old one. This node has written it again");
+                    }
+
+                    return true;
+                }
+            }
+
+            return false;
+        }
+        finally
         {
-            return record;
+            _oneRecord.Release();
         }
+    }
 
+    private void Lose(string serving)
+    {
         _feed.GiveUp();
         if (_lost.TrySetResult())
         {
-            Logger.LogError("This node stops, because {Serving} has taken the store over. Start it again: it becomes the standby", record.Serving);
+            Logger.LogError("This node stops, because {Serving} has taken the store over. Start it again: it becomes the standby", serving);
         }
-
-        return null;
     }
 }

@@ -17,6 +17,7 @@ internal sealed class StandbyCatchUp(StoreParts parts, StandbyFeed feed, PairWir
 
     private readonly CopySource _source = new(parts);
     private readonly ConcurrentQueue<ulong> _wanted = [];
+    private readonly HashSet<ulong> _damaged = [];
     private readonly WorkQueue<bool> _answers = new();
 
     /// <summary>Reads what the standby sends, until the connection ends.</summary>
@@ -57,12 +58,6 @@ internal sealed class StandbyCatchUp(StoreParts parts, StandbyFeed feed, PairWir
     /// <exception cref="StoreFaultException">The store accepts no changes.</exception>
     public bool Run()
     {
-        var id = _source.TakeId();
-        wire.Send(PairFrame.Hello, writer =>
-        {
-            writer.Write(PairWire.Version);
-            writer.Write(id);
-        });
         parts.Committer.Commit(_ => feed.Attach(wire));
         while (TrySendPage())
         {
@@ -75,6 +70,7 @@ internal sealed class StandbyCatchUp(StoreParts parts, StandbyFeed feed, PairWir
             SendWanted();
         }
 
+        NameDamaged();
         return feed.Require(wire);
     }
 
@@ -104,7 +100,7 @@ internal sealed class StandbyCatchUp(StoreParts parts, StandbyFeed feed, PairWir
             {
                 while (links.Count < LinksTogether && links.Sum(one => one.Content.Length) < OctetsTogether && _wanted.TryDequeue(out var link))
                 {
-                    if (_source.Open(link) is { } content)
+                    if (Open(link) is { } content)
                     {
                         links.Add((link, content, null));
                         links[^1] = (link, content, _source.FindEqual(link, content));
@@ -123,6 +119,29 @@ internal sealed class StandbyCatchUp(StoreParts parts, StandbyFeed feed, PairWir
             }
 
             ReadAnswer();
+        }
+    }
+
+    // A damaged message is sent without content. StoreCopy.Add says what the standby makes of that.
+    private Stream? Open(ulong link)
+    {
+        try
+        {
+            return _source.Open(link);
+        }
+        catch (DamagedContentException)
+        {
+            _damaged.Add(link);
+            return new MemoryStream();
+        }
+    }
+
+    private void NameDamaged()
+    {
+        foreach (var message in _damaged.Count == 0 ? [] : new StoreVerify(parts, records: false).Messages(_damaged).OfType<Engine.Transfer.DamagedItem>())
+        {
+            parts.Base.Logger.LogError(
+                "The standby has not got a damaged message. To put it back from a backup, run mailproxy store repair BACKUP. {Message}", message);
         }
     }
 

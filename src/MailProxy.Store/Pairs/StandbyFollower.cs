@@ -3,33 +3,19 @@ using MailProxy.Store.Engine.Copies;
 namespace MailProxy.Store.Pairs;
 
 /// <summary>The standby's side of one connection: writes what the serving node sends, and acknowledges the data when they are durable.</summary>
-internal sealed class StandbyFollower(StoreParts parts, PairWire wire)
+internal sealed class StandbyFollower(StoreCopy copy, PairWire wire)
 {
-    private readonly StoreCopy _copy = new(parts);
     private readonly List<NewLink> _links = [];
 
     /// <summary>True if this standby has all data, except for commit groups that are still in transit.</summary>
     public bool IsCaughtUp { get; private set; }
 
     /// <summary>Applies what the serving node sends, until the connection ends.</summary>
-    /// <exception cref="StoreUnusableException">This node cannot be the serving node's standby.</exception>
     /// <exception cref="StoreFaultException">This node's disk has failed.</exception>
-    public void Run(string name)
+    public void Run()
     {
         try
         {
-            wire.Send(PairFrame.Hello, writer =>
-            {
-                writer.Write(PairWire.Version);
-                PairWire.Write(writer, Encoding.UTF8.GetBytes(name));
-            });
-            wire.StartHeartbeat(() => true);
-            if (wire.ReadFrame() != PairFrame.Hello || wire.ReadNumber() != PairWire.Version)
-            {
-                throw new StoreUnusableException("The serving node has a version that this one cannot follow. Give both nodes the same version.");
-            }
-
-            _copy.Begin(wire.ReadNumber());
             while (true)
             {
                 Apply(wire.ReadFrame());
@@ -51,27 +37,27 @@ internal sealed class StandbyFollower(StoreParts parts, PairWire wire)
         switch (kind)
         {
             case PairFrame.Content:
-                _links.Add(new(wire.ReadNumber(), _copy.Receive(wire.Input, (long)wire.ReadNumber()), 0));
+                _links.Add(new(wire.ReadNumber(), copy.Receive(wire.Input, (long)wire.ReadNumber()), 0));
                 return;
             case PairFrame.Copy:
                 _links.Add(new(wire.ReadNumber(), null, wire.ReadNumber()));
                 return;
             case PairFrame.Group:
                 var number = wire.ReadNumber();
-                Answer(_copy.Apply(_links, wire.ReadOctets()), PairFrame.Written, number);
+                Answer(copy.Apply(_links, wire.ReadOctets()), PairFrame.Written, number);
                 break;
             case PairFrame.Contents:
-                Answer(_copy.Add(_links), PairFrame.Done, 0);
+                Answer(copy.Add(_links), PairFrame.Done, 0);
                 break;
             case PairFrame.Page:
                 var (table, start, end) = ((StoreTable)wire.ReadNumber(), wire.ReadOctets(), wire.ReadOctets());
-                Answer(_copy.Apply(new TablePage(table, start, end.Length > 0 ? end : null, wire.ReadOctets())), PairFrame.Done, 0);
+                Answer(copy.Apply(new TablePage(table, start, end.Length > 0 ? end : null, wire.ReadOctets())), PairFrame.Done, 0);
                 break;
             case PairFrame.End:
                 // Content that is still missing is requested again. The serving node may have skipped the earlier request, because it had not yet stored that
                 // content itself.
-                IsCaughtUp = _copy.TryEnd();
-                Answer([.. _copy.Missing], PairFrame.Done, IsCaughtUp ? 1u : 0);
+                IsCaughtUp = copy.TryEnd();
+                Answer([.. copy.Missing], PairFrame.Done, IsCaughtUp ? 1u : 0);
                 break;
             default:
                 throw new IOException("The serving node has sent an unknown frame.");

@@ -1,16 +1,16 @@
+using MailProxy.Store.Engine.Copies;
+
 namespace MailProxy.Store.Pairs;
 
 /// <summary>A node of a pair that does not serve yet. While it waits, it is the standby of the serving node (docs/store-standby.md).</summary>
 public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork network, IPairBook book, ILogger logger, TimeProvider time)
 {
-    // Each stored message has a link number, which identifies its content. Before a crash, the other node may have used numbers that this node never saw. To
-    // avoid reusing them, a node skips this many numbers when it begins to serve.
-    private const ulong LinkGap = 1 << 22;
-
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
+    // A standby that lost its connection longer ago than this does not know what the serving node has done since.
+    private static readonly TimeSpan JustNow = TimeSpan.FromSeconds(10);
+
     private readonly MimeKitMessageAnalyzer _analyzer = new();
-    private StoreEngine? _copy;
 
     /// <summary>A text for operators that says what the node is doing.</summary>
     public string Status { get; private set; } = "Starting";
@@ -29,19 +29,14 @@ public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork
         }
 
         // The node first checks that it can listen on its port and open its data folder. A node that cannot use them must not take over.
-        network.Listen().Dispose();
-        var copyOptions = options.With(options.Data, options.Engine);
-        _copy = await Task.Run(() => StoreEngine.Open(copyOptions, _analyzer, isCopy: true, logger, time), stop);
         PairPartner partner;
         ulong term;
-        try
+        using (var waiting = network.Listen())
         {
+            await using var copy = await Task.Run(() => OpenCopy(), stop);
             partner = new(folders, role, network, book, logger);
-            term = await WaitForRecordAsync(partner, stop);
-        }
-        finally
-        {
-            await _copy.DisposeAsync();
+            await using var other = new OtherNode(copy.Parts, partner, waiting, Tell);
+            term = await WaitForTurnAsync(copy.Parts, partner, other, stop);
         }
 
         partner.Remember(isServing: true);
@@ -69,98 +64,77 @@ public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork
             throw new StoreUnusableException($"{folders.Data} has no mail of its own, so there is nothing to promote.");
         }
 
-        // The store is opened only as a check: opening fails if the copy is incomplete.
-        await (await StoreEngine.OpenAsync(options, _analyzer, logger, time, stop)).DisposeAsync();
-        await using (_copy = StoreEngine.Open(options, _analyzer, isCopy: true, logger, time))
+        await using var copy = OpenCopy();
+        var own = NodeData.Of(copy.Parts);
+        if (!own.IsComplete)
         {
-            SkipLinks();
-            var partner = new PairPartner(folders, role, network, book, logger);
-            if (!await book.TryWriteAsync(partner.AsServing(await book.ReadAsync(stop)), stop))
-            {
-                throw new IOException("The other node has just changed the pair's record, so it is alive. Nothing was changed.");
-            }
+            throw new StoreUnusableException(
+                $"{folders.Data} is an incomplete copy of the other node. To serve what it has, run mailproxy store repair --accept-incomplete first.");
+        }
+
+        var partner = new PairPartner(folders, role, network, book, logger);
+        var setback = new Setback(own.History?.Time ?? Setback.LongAgo.ToUnixTimeSeconds());
+        _ = await new TermStart(copy.Parts, partner).TryBeginAsync(await book.ReadAsync(stop), 0, TermKind.Promoted, setback, WriteAsync)
+            ?? throw new IOException("The other node has just changed the pair's record, so it is alive. This node was not promoted.");
+
+        async Task<bool> WriteAsync(PairRecord record)
+        {
+            var isWritten = await book.TryWriteAsync(record, stop);
+            partner.Accept(record);
+            return isWritten;
         }
     }
 
-    private async Task<ulong> WaitForRecordAsync(PairPartner partner, CancellationToken stop)
+    /// <summary>Returns what both nodes log if only an operator can choose between them.</summary>
+    internal static string Undecided(string waiting, string serving) =>
+        $"{waiting} has mail that {serving} lacks, and neither their histories nor Consul say which is newer. Nothing was changed. Stop the node whose mail is "
+        + "right, run mailproxy store promote --accept-loss there, and start it. The other node then sets aside what only it has.";
+
+    private StoreEngine OpenCopy() => StoreEngine.Open(options.With(options.Data, options.Engine), _analyzer, isCopy: true, logger, time);
+
+    private async Task<ulong> WaitForTurnAsync(StoreParts parts, PairPartner partner, OtherNode other, CancellationToken stop)
     {
-        var began = TimeProvider.System.GetTimestamp();
-        PairRecord? hasFailedIn = null;
+        var (began, start, known) = (TimeProvider.System.GetTimestamp(), new TermStart(parts, partner), partner.Other);
+        var met = Meeting.Nobody;
         while (true)
         {
             var record = await partner.ReadAsync(stop);
-            var isOwn = record is null ? partner.HasServedLast : record.Serving == partner.Name;
-            var mayServe = isOwn
-                ? record?.Standby is null || TimeProvider.System.GetElapsedTime(began) > HandOver
-                : record?.Standby == partner.Name && record.Term == hasFailedIn?.Term;
-            if (mayServe)
+            var isTakeover = met.FollowedUntil is { } end && TimeProvider.System.GetElapsedTime(end) < JustNow
+                && new TurnRules(partner, NodeData.Of(parts), record).MayTakeOver(met.Hello!.Name);
+            if (!isTakeover && met.Hello?.State != NodeState.Yielding)
             {
-                if (record is not null)
+                met = await other.MeetAsync(record, stop);
+                if (met.Hello?.State is NodeState.Serving or NodeState.Busy)
                 {
-                    SkipLinks();
-                }
-
-                if (partner.AsServing(record) is var own && await partner.TryWriteAsync(own, stop))
-                {
-                    return own.Term;
-                }
-
-                continue;
-            }
-
-            if (record is null || isOwn)
-            {
-                Tell(isOwn ? "This node waits for its standby to take over" : "This node waits for the first node of its pair");
-            }
-            else
-            {
-                await FollowAsync(partner, record, stop);
-
-                // The serving node no longer answers. If this is the first failure, the loop continues without a pause, so that this standby can take over at
-                // once. The pause is also skipped if the pair's record has changed.
-                (var earlier, hasFailedIn) = (hasFailedIn, record);
-                if (earlier != record || await partner.ReadAsync(stop) != record)
-                {
+                    // After a catch-up there is no pause, so that this standby can take over at once.
+                    known = met.FollowedUntil is null ? known : met.Hello.Name;
+                    await Task.Delay(met.FollowedUntil is null ? Pause : TimeSpan.Zero, stop);
                     continue;
                 }
             }
 
-            await Task.Delay(Pause, stop);
-        }
-    }
+            var own = NodeData.Of(parts);
+            var rules = new TurnRules(partner, own, record);
+            var reason = isTakeover || met.Hello?.State == NodeState.Yielding ? null
+                : rules.ReasonToWait(met.Hello, hasWaited: TimeProvider.System.GetElapsedTime(began) > HandOver);
+            if (reason is not null)
+            {
+                Tell(met.Problem is { } problem && reason.EndsWith("serves the store", StringComparison.Ordinal)
+                    ? $"{reason}: {problem}" : reason, reason.Contains("promote", StringComparison.Ordinal) ? LogLevel.Warning : LogLevel.Information);
+                await Task.Delay(Pause, stop);
+                continue;
+            }
 
-    // Acts as the standby, until the serving node stops answering.
-    private async Task FollowAsync(PairPartner partner, PairRecord record, CancellationToken stop)
-    {
-        if (partner.HasServedLast)
-        {
-            partner.Remember(isServing: false);
-        }
+            var kind = isTakeover ? TermKind.Takeover : own is { History: null, HasMail: true } && !rules.IsVouched ? TermKind.Unvouched : TermKind.Plain;
+            var setback = isTakeover ? null : rules.SetbackBeside(met.Hello, known);
+            if (await start.TryBeginAsync(record, met.Hello?.Data.LastTerm ?? 0, kind, setback, next => partner.TryWriteAsync(next, stop)) is { } term)
+            {
+                return term;
+            }
 
-        try
-        {
-            using var wire = await OwnThread.RunAsync(() => network.Connect(record.Host, record.Port));
-            await using var abort = stop.Register(wire.Dispose);
-            Tell($"This node is the standby of {record.Serving}");
-            await OwnThread.RunAsync(() => new StandbyFollower(_copy!.Parts, wire).Run(partner.Name));
+            // The other node has stopped for this one. But if it has started again and won the record, it must be asked again.
+            met = met.Hello?.State == NodeState.Yielding ? Meeting.Nobody : met;
         }
-        catch (IOException error)
-        {
-            Tell($"This node waits for {record.Serving}, which serves the store: {error.Message}");
-        }
-        catch (StoreFaultException fault)
-        {
-            throw new StoreUnusableException($"This standby stops: {fault.Message}", fault);
-        }
-
-        stop.ThrowIfCancellationRequested();
-    }
-
-    private void SkipLinks()
-    {
-        var next = new byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64LittleEndian(next, (_copy!.Parts.Database.GetNumber(StoreKeys.NextLink) ?? 0) + LinkGap);
-        _copy.Parts.Committer.Commit(group => group.SetRow(StoreTable.Default, StoreKeys.NextLink, next));
     }
 
     // Waits until this node can open the store in PostgreSQL. An advisory lock admits only one node at a time.
@@ -192,11 +166,11 @@ public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork
         }
     }
 
-    private void Tell(string status)
+    private void Tell(string status, LogLevel level = LogLevel.Information)
     {
         if (status != Status)
         {
-            logger.LogInformation("{Status}", Status = status);
+            logger.Log(level, "{Status}", Status = status);
         }
     }
 }

@@ -79,6 +79,10 @@ internal sealed class Maildrop : IAsyncDisposable
     public async ValueTask<Stream?> OpenContentAsync(int number, CancellationToken cancellationToken) =>
         await (await InboxAsync(cancellationToken)).OpenContentAsync(_snapshot.Messages[number - 1].Uid, cancellationToken);
 
+    /// <summary>Names a damaged message in the log.</summary>
+    public void Report(int number, DamagedContentException damage, ILogger logger) =>
+        damage.Report(logger, _user, MailboxName.Inbox, _snapshot.Messages[number - 1].Uid);
+
     public void Delete(int number)
     {
         _deleted.Add(number);

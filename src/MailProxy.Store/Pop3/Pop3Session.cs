@@ -49,6 +49,8 @@ internal sealed class Pop3Session(
 
     public StoreAccess Access => access;
 
+    public ILogger Logger => logger;
+
     public UidlFormat UidlFormat => options.Logins.UidlFormat;
 
     private Pop3Transaction Transaction => _transaction!;

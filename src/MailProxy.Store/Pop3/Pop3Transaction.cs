@@ -11,6 +11,9 @@ internal sealed class Pop3Transaction(Pop3Session session, Maildrop maildrop)
     // Long listings are sent in parts of this many octets, so that they do not fill the memory.
     private const int UnsentLimit = 32 * 1024;
 
+    // TOP checks this many octets before it answers. Clients that ask for the header of each message must not make the store read all attachments.
+    private const int TopOctets = 256 * 1024;
+
     public Maildrop Maildrop => maildrop;
 
     /// <summary>The number of messages that were sent completely.</summary>
@@ -118,7 +121,14 @@ internal sealed class Pop3Transaction(Pop3Session session, Maildrop maildrop)
         Stream? content;
         try
         {
-            content = await maildrop.OpenContentAsync(number, CancellationToken.None);
+            // Once the answer has begun, only closing the connection could tell the client of damage.
+            content = MessageContent.Checked(await maildrop.OpenContentAsync(number, CancellationToken.None), filter is null ? long.MaxValue : TopOctets);
+        }
+        catch (DamagedContentException damage)
+        {
+            maildrop.Report(number, damage, session.Logger);
+            await session.Say("-ERR [SYS/PERM] This message is damaged on the server.");
+            return false;
         }
         catch (Exception exception)
         {

@@ -39,7 +39,8 @@ internal static class MailProxyCommand
             NodeCommand.Create<StoreConfig>(
                 "store", "Run one reference store node, or work on its mail.", PairedStoreHost.StartAsync,
                 StoreBackupCommand.CreateBackup(), StoreBackupCommand.CreateRestore(), StoreArchiveCommand.Create(),
-                StoreConvertCommand.Create(), StoreImportCommand.Create(), StorePromoteCommand.Create()),
+                StoreConvertCommand.Create(), StoreImportCommand.Create(), StorePromoteCommand.Create(), StoreRepairCommand.CreateVerify(),
+                StoreRepairCommand.CreateRepair()),
             CheckCommand.Create(),
             RouteCommand.Create(),
             new Command("user", "Commands about one user, for example why the user cannot log in.")

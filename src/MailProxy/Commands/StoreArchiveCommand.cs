@@ -21,7 +21,7 @@ internal static class StoreArchiveCommand
                     parsed.GetValue(since) ?? DateTimeOffset.UnixEpoch, parsed.GetValue(until) ?? DateTimeOffset.MaxValue);
                 await using var desk = await StoreDataCommand.OpenDeskAsync(config, addsMail: false, logger, stop);
                 var found = new List<ArchivedItem>();
-                await foreach (var message in desk.ReadAsync(request, stop).Cast<ArchivedItem>())
+                await foreach (var message in desk.ReadAsync(request, stop).Where(item => !counts.TryNote(item)).Cast<ArchivedItem>())
                 {
                     await (folder is null ? Task.CompletedTask : SaveAsync(message, folder, stop));
                     found.Add(message with { Content = null });

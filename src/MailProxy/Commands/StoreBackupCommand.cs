@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using MailProxy.Store.Engine.Repair;
 using MailProxy.Store.Engine.Transfer;
 
 namespace MailProxy.Commands;
@@ -14,7 +16,8 @@ internal static class StoreBackupCommand
             async (parsed, config, counts, logger, stop) =>
             {
                 await using var desk = await StoreDataCommand.OpenDeskAsync(config, addsMail: false, logger, stop);
-                var (items, path) = (desk.ReadAsync(new(MailRequestKind.Backup, parsed.GetValue(user)), stop), parsed.GetRequiredValue(file));
+                var items = desk.ReadAsync(new(MailRequestKind.Backup, parsed.GetValue(user)), stop).Where(item => !counts.TryNote(item));
+                var path = parsed.GetRequiredValue(file);
                 if (path == "-")
                 {
                     await using var output = new BufferedStream(Console.OpenStandardOutput(), 64 * 1024);
@@ -22,7 +25,7 @@ internal static class StoreBackupCommand
                     return null;
                 }
 
-                await WriteFileAsync(items, path, counts, stop);
+                await WriteFileAsync(items, path, FolderRepair.LastRebuild(config.Store.Data), counts, stop);
                 return $"{path} has {StoreDataCommand.Describe(counts)}.";
             });
     }
@@ -36,7 +39,7 @@ internal static class StoreBackupCommand
             async (parsed, config, counts, logger, stop) =>
             {
                 var path = parsed.GetRequiredValue(file);
-                await using var input = path == "-" ? new BufferedStream(Console.OpenStandardInput(), 64 * 1024) : (Stream)File.OpenRead(path);
+                await using var input = OpenInput(path);
                 await using var desk = await StoreDataCommand.OpenDeskAsync(config, addsMail: true, logger, stop);
                 var (wanted, current) = (parsed.GetValue(user), "");
                 await desk.ImportAsync(MailTar.ReadAsync(input, null, Array.MaxLength, stop).Where(IsWanted), counts, stop);
@@ -45,14 +48,32 @@ internal static class StoreBackupCommand
 
                 bool IsWanted(MailItem item)
                 {
-                    current = item is MailboxItem mailbox ? mailbox.User : current;
-                    return wanted is null || wanted.Equals(current, StringComparison.OrdinalIgnoreCase);
+                    current = item.OwnerOr(current);
+                    return wanted is null || item is ProblemItem || wanted.Equals(current, StringComparison.OrdinalIgnoreCase);
                 }
             });
     }
 
+    public static Stream OpenInput(string path) => path == "-" ? new BufferedStream(Console.OpenStandardInput(), 64 * 1024) : File.OpenRead(path);
+
+    // The old backup may have the last good copies of the damaged messages. Its new name depends on which these are, so that each night does not add a file.
+    private static void KeepOldBackup(string path, TransferCounts counts)
+    {
+        var damaged = string.Join('\n', counts.Damaged.Select(message => message with { Problem = "" }));
+        var kept = $"{path}.before-damage-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(damaged)), 0, 4)}";
+        if (File.Exists(path) && !File.Exists(kept))
+        {
+            File.Move(path, kept);
+        }
+
+        if (File.Exists(kept))
+        {
+            counts.Problems.Add($"An earlier backup is kept as {kept}. To put the damaged messages back from it, run mailproxy store repair {kept}");
+        }
+    }
+
     // The backup gets its final file name only when it is complete and safely on disk. So a failed backup does not replace a good one.
-    private static async Task WriteFileAsync(IAsyncEnumerable<MailItem> items, string path, TransferCounts counts, CancellationToken stop)
+    private static async Task WriteFileAsync(IAsyncEnumerable<MailItem> items, string path, DateTime? rebuilt, TransferCounts counts, CancellationToken stop)
     {
         if (System.IO.Directory.Exists(path) || Path.GetFullPath(path).StartsWith("/dev/", StringComparison.Ordinal))
         {
@@ -67,6 +88,18 @@ internal static class StoreBackupCommand
             {
                 await MailTar.WriteAsync(items, output, counts, stop);
                 output.Flush(flushToDisk: true);
+            }
+
+            if (counts.Damaged.Count > 0)
+            {
+                KeepOldBackup(path, counts);
+            }
+
+            if (File.Exists(path) && File.GetLastWriteTimeUtc(path) < rebuilt)
+            {
+                var kept = $"{path}.before-repair-{rebuilt:yyyyMMdd-HHmmss}";
+                File.Move(path, kept);
+                await Terminal.Error.WriteLineAsync($"The earlier backup may have what the last repair could not save. It is kept as {kept}.");
             }
 
             File.Move(draft, path, overwrite: true);

@@ -9,14 +9,16 @@ namespace MailProxy.Commands;
 /// <summary>Helpers that the subcommands of <c>mailproxy store</c> share: the store's configuration, progress output, and error messages.</summary>
 internal static class StoreDataCommand
 {
-    private const string NotServing = "This node of a pair does not serve now. Run the command on the node that serves.";
+    public const string NotServing = "This node of a pair does not serve now. Run the command on the node that serves.";
 
     private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(2);
 
     /// <param name="run">
     /// Does the work, and returns a sentence about the result. The function returns null if it has written its own result to standard output.
     /// </param>
-    public static Command With(Command command, Func<ParseResult, StoreConfig, TransferCounts, ILogger, CancellationToken, Task<string?>> run)
+    /// <param name="acceptsFindings">An option with which the command succeeds although it has passed over damaged messages.</param>
+    public static Command With(
+        Command command, Func<ParseResult, StoreConfig, TransferCounts, ILogger, CancellationToken, Task<string?>> run, Option<bool>? acceptsFindings = null)
     {
         var arguments = ConfigArguments.OfNode();
         var json = new Option<bool>("--json") { Description = "JSON instead of text." };
@@ -24,25 +26,27 @@ internal static class StoreDataCommand
         arguments.AddTo(command);
         command.SetAction(async (parsed, stop) =>
         {
+            var counts = new TransferCounts();
             try
             {
                 var config = arguments.Source<StoreConfig>(parsed).Load();
-                var counts = new TransferCounts();
                 string? result;
                 await using (TimeProvider.System.CreateTimer(_ => Terminal.Error.WriteLine(Describe(counts) + " ..."), null, ProgressEvery, ProgressEvery))
                 {
                     result = await run(parsed, config, counts, new ErrorLines(), stop);
                 }
 
+                var isClean = NameFindings(counts);
                 if (result is not null)
                 {
                     Terminal.Out.WriteLine(parsed.GetValue(json) ? OperatorCommand.Json(counts) : result);
                 }
 
-                return 0;
+                return isClean || (acceptsFindings is not null && parsed.GetValue(acceptsFindings)) ? 0 : 1;
             }
             catch (Exception exception) when ((exception is StoreFaultException ? exception.Message : StartFailure.Explain(exception)) is { } sentence)
             {
+                NameFindings(counts);
                 return await OperatorCommand.RefuseAsync(sentence);
             }
         });
@@ -53,7 +57,8 @@ internal static class StoreDataCommand
     public static string Describe(TransferCounts counts) => string.Create(
         CultureInfo.InvariantCulture,
         $"{counts.Messages:N0} {(counts.Messages == 1 ? "message" : "messages")} ({counts.Octets / 1e6:N1} MB)"
-        + $"{(counts.Skipped > 0 ? $", and {counts.Skipped:N0} that were there already" : "")}{(counts.Checked > 0 ? $", {counts.Checked:N0} checked" : "")}");
+        + $"{(counts.Skipped > 0 ? $", and {counts.Skipped:N0} that were there already" : "")}{(counts.Checked > 0 ? $", {counts.Checked:N0} checked" : "")}"
+        + $"{(counts.Healed > 0 ? $", {counts.Healed:N0} damaged ones replaced" : "")}{(counts.Damaged.Count > 0 ? $"; {counts.Damaged.Count:N0} damaged or passed over" : "")}");
 
     /// <summary>Returns the result of an import or a restore, such as "Imported 1,200 messages (35.2 MB)."</summary>
     public static string DescribeAdded(string verb, TransferCounts counts) => $"{verb} {Describe(counts)}." + (counts.Renumbered == 0 ? "" : string.Create(
@@ -71,8 +76,8 @@ internal static class StoreDataCommand
             return running;
         }
 
-        // This store runs on two nodes (a pair), and this node is stopped. At its next start, this node replaces its mail with a copy of the other node's mail.
-        // Any mail added here would be lost.
+        // This store runs on two nodes (a pair), and this node is stopped. At its next start, this node may replace its mail with the other node's.
+        // Any mail added here would then be set aside.
         if (addsMail && config.Pair.Role != PairRole.None)
         {
             throw new StoreUnusableException(NotServing);
@@ -113,6 +118,19 @@ internal static class StoreDataCommand
         {
             throw new StoreUnusableException($"{store.Data} belongs to another user. Run the command as that user: sudo -u '#{owner}' mailproxy store ...");
         }
+    }
+
+    // Returns true if there was nothing to name.
+    private static bool NameFindings(TransferCounts counts)
+    {
+        List<string> lines =
+        [
+            .. counts.Damaged.Select(message => $"Damaged: {message}"),
+            .. counts.SetAside.Select(item => $"Set aside: {item.Path}{(item.User is null ? "" : $", for {item.User}")}"),
+            .. counts.Problems,
+        ];
+        lines.ForEach(Terminal.Error.WriteLine);
+        return lines.Count == 0;
     }
 
     // Logs to standard error. A node logs to standard output, but these commands print their results there.

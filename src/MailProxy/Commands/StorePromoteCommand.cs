@@ -8,9 +8,9 @@ internal static class StorePromoteCommand
 {
     public static Command Create()
     {
-        var accept = new Option<bool>("--accept-loss") { Description = "Mail that only the other node has is lost.", Required = true };
+        var accept = new Option<bool>("--accept-loss") { Description = "Mail that only the other node has is not served.", Required = true };
         return StoreDataCommand.With(
-            new Command("promote", "Let this stopped standby serve at its next start. Only for a pair whose serving node is lost for good.") { accept },
+            new Command("promote", "Let this stopped node serve at its next start. Only if the pair cannot decide by itself.") { accept },
             async (parsed, config, _, logger, stop) =>
             {
                 if (config.Pair.Role == PairRole.None || !parsed.GetValue(accept))
@@ -21,7 +21,7 @@ internal static class StorePromoteCommand
                 StoreDataCommand.RequireOwner(config.Store);
                 using var book = new ConsulPairBook(config);
                 await PairedStoreHost.Waiting(config, null, book, logger).PromoteAsync(stop);
-                return $"This node serves {config.Node.Name} when you start it. If the other node comes back, it loses the mail that only it has.";
+                return $"This node serves {config.Node.Name} when you start it. If the other node comes back, it sets aside the mail that only it has.";
             });
     }
 }

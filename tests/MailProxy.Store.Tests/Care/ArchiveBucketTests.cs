@@ -115,8 +115,9 @@ public sealed class ArchiveBucketTests(ArchiveBucketTests.Service service) : ICl
         await store.DeliverAsync("one", Alice);
         await RunAsync(store);
         await S3.PutObjectAsync(new() { BucketName = _bucket, Key = Assert.Single(await VersionsAsync()).Key, ContentBody = "two" }, Stop);
-        var refusal = await Assert.ThrowsAnyAsync<IOException>(() => ReadAsync(store, Alice));
-        Assert.EndsWith("is not the message that was archived.", refusal.Message, StringComparison.Ordinal);
+        var items = new MailDesk(store.Engine, ownsEngine: false).ReadAsync(new(MailRequestKind.ReadArchive, Alice, default, DateTimeOffset.MaxValue), Stop);
+        var damaged = Assert.IsType<DamagedItem>(Assert.Single(await items.ToListAsync(Stop)));
+        Assert.EndsWith("is not the message that was archived.", damaged.Problem, StringComparison.Ordinal);
     }
 
     [Theory]

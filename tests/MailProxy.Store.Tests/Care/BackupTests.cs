@@ -72,7 +72,8 @@ public sealed class BackupTests
         await store.DeliverAsync("new", Alice, Bob);
 
         await using var inbox = await store.MailboxAsync(Alice);
-        Assert.Equal(("old", "new"), (await ContentAsync(inbox, 1), await ContentAsync(inbox, 2)));
+        Assert.Equal(("old", "new"), (await ContentAsync(inbox, Uids(inbox)[0]), await ContentAsync(inbox, Uids(inbox)[1])));
+        Assert.InRange(inbox.Snapshot.UidNext, 3u, (uint)int.MaxValue);
     }
 
     [Fact]
@@ -143,11 +144,13 @@ public sealed class BackupTests
 
         Assert.Contains("ends too early", await ErrorAsync(() => RestoreAsync(store, backup[..(at + 3)])), StringComparison.Ordinal);
         Assert.Contains("ends too early", await ErrorAsync(() => RestoreAsync(store, [])), StringComparison.Ordinal);
-        Assert.Contains("does not match", await ErrorAsync(() => RestoreAsync(store, [.. backup[..at], 0, .. backup[(at + 1)..]])), StringComparison.Ordinal);
-        Assert.Contains("no backup", await ErrorAsync(() => RestoreAsync(store, Encoding.ASCII.GetBytes(new string('x', 2_000)))), StringComparison.Ordinal);
-        Assert.Contains("INBOX/1.eml is larger than Store:MaxMessageOctets", await ErrorAsync(() => RestoreAsync(target, backup)), StringComparison.Ordinal);
+        Assert.Contains("does not match", await DamageAsync(store, [.. backup[..at], 0, .. backup[(at + 1)..]]), StringComparison.Ordinal);
+        Assert.Contains("no backup", await ErrorAsync(() => RestoreAsync(store, Encoding.ASCII.GetBytes(new string('x', 5_000)))), StringComparison.Ordinal);
+        Assert.Contains("INBOX/1.eml in the backup: It is larger than Store:MaxMessageOctets", await DamageAsync(target, backup), StringComparison.Ordinal);
         Assert.Contains("has no mail on this store", await ErrorAsync(() => BackUpAsync(store, Carol)), StringComparison.Ordinal);
         Assert.Equal(1, store.StoredLinks());
+
+        static async Task<string> DamageAsync(TestStore into, byte[] file) => Assert.Single((await RestoreAsync(into, file)).Damaged).Problem;
 
         static async Task<string> ErrorAsync(Func<Task> work) => (await Assert.ThrowsAsync<IOException>(work)).Message;
     }
@@ -175,7 +178,7 @@ public sealed class BackupTests
     private static async Task<HashSet<string>> LinesAsync(TestStore store, string user) =>
     [
         .. (await MailDump.OfAsync(store, user)).Split('\n').Where(line => !line.StartsWith("MailboxInfo", StringComparison.Ordinal))
-            .Select(line => Regex.Replace(Regex.Replace(line, @"^(  \d+ \d+) \d+ \d+$", "$1"), @"^(  \d+) \d+ (?=.*\[)", "$1 ")),
+            .Select(line => Regex.Replace(Regex.Replace(line, @"^(  \d+) \d+ \d+ \d+$", "$1"), @"^(  \d+) \d+ (?=.*\[)", "$1 ")),
     ];
 
     private static async Task<byte[]> BackUpAsync(TestStore store, string? user)

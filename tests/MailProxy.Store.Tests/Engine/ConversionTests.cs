@@ -105,7 +105,7 @@ public sealed class ConversionTests
         File.Move(file, file + ".away");
         await Assert.ThrowsAsync<StoreUnusableException>(() => Conversion(store, new()).RunAsync(EngineKind.Heap, Stop));
         File.Move(file + ".away", file);
-        await Assert.ThrowsAsync<StoreUnusableException>(() => OpenAsync(options => options.Data = Path.Combine(store.Data, "converting")));
+        Assert.False(Directory.Exists(Path.Combine(store.Data, "converting")));
 
         // After the failed conversion, the store still works.
         await store.ReopenAsync();

@@ -4,7 +4,6 @@ using MailProxy.Store.Engine.Database;
 using MailProxy.Store.Engine.Disk;
 using MailProxy.Store.Engine.Heap;
 using MailProxy.Testing;
-using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
@@ -65,7 +64,7 @@ public sealed class HeapIndexTests
         folders.Create();
         Directory.CreateDirectory(folders.Heap);
         using var index = new HeapIndex(new FullDatabase());
-        using var heap = HeapBlobs.Open(folders, index, new(), NullLogger.Instance);
+        using var heap = new HeapBlobs(new(folders), index, new(), new(1, 0));
         using var batch = new StoreBatch();
         heap.Write(batch, durable: true);
         await index.Lost.WaitAsync(Stop);

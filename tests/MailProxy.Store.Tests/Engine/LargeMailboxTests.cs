@@ -36,7 +36,7 @@ public sealed class LargeMailboxTests
         (group, user) =>
         {
             var inbox = user.Mailboxes["INBOX"].Mailbox!;
-            inbox.PendingCounters = inbox.PendingCounters with { UidNext = uid };
+            inbox.PendingCounters = inbox.PendingCounters with { UidNext = uid, Usage = inbox.PendingCounters.Usage?.Plus(uid, 0) };
             group.Touch(inbox);
             return true;
         },

@@ -57,7 +57,7 @@ public sealed class MaildirImportTests : IDisposable
         Write("cur/1.host", Convert.FromHexString(start));
         await using var store = await OpenAsync();
 
-        Assert.Matches($"cur/1.host (is )?{reason}", (await Assert.ThrowsAsync<IOException>(() => ImportAsync(store))).Message);
+        Assert.Matches($"cur/1.host (is )?{reason}", Assert.Single((await ImportAsync(store)).Damaged).Problem);
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using CsCheck;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Maildir;
+using MailProxy.Store.Engine.Repair;
 using MailProxy.Store.Engine.Transfer;
 using MailProxy.Testing;
 using Xunit;
@@ -52,6 +53,29 @@ public sealed class MaildirTests() : EngineTests(EngineKind.Maildir)
         Assert.DoesNotContain("Error", answer, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task After_the_documented_step_no_mod_sequence_falls_at_Dovecot()
+    {
+        await using var store = await OpenAsync();
+        await (await store.Engine.OpenUserAsync(Alice, Stop)).CreateAsync("-a b", SpecialUse.None, Stop);
+        await using var mailbox = await store.MailboxAsync(Alice, "-a b");
+        await store.AppendAsync(mailbox, Message);
+        await store.Engine.Parts.Committer.SubmitAsync(
+            group =>
+            {
+                var state = ((OpenMailbox)mailbox).State;
+                group.Touch(state);
+                return state.PendingCounters = state.PendingCounters with { HighestModSeq = Setback.ModSeqAt(DateTimeOffset.UtcNow) };
+            },
+            Stop);
+        var known = mailbox.Snapshot.HighestModSeq;
+        await store.CloseAsync();
+        var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "../../../../../docs/store-engines.md"), Stop);
+        var recipe = page.Split("```").Single(block => block.Contains("--min-highest-modseq", StringComparison.Ordinal))["sh".Length..];
+        var answer = await AskDovecotAfterAsync(recipe, store.Data, Path.Combine(store.Data, "maildir", Alice), "STATUS \"-a b\" (HIGHESTMODSEQ)");
+        Assert.True(ulong.Parse("0" + Regex.Match(answer, @"HIGHESTMODSEQ (\d+)").Groups[1].Value, null) >= known, answer);
+    }
+
     [Theory]
     [InlineData(EngineKind.Heap)]
     [InlineData(EngineKind.Maildir)]
@@ -80,7 +104,7 @@ public sealed class MaildirTests() : EngineTests(EngineKind.Maildir)
             (MessageFlags.Seen, "$Label1", 2020, Message), (message.Flags, message.Keywords[0], message.InternalDate.Year, await ContentAsync(mailbox, 2)));
         Assert.Contains("Würzburg/Mai", await (await store.Engine.OpenUserAsync(Alice, Stop)).ListSubscriptionsAsync(Stop));
         await using var inbox = await store.MailboxAsync(Alice);
-        Assert.Equal("Subject: new\r\n\r\ntext\r\n", await ContentAsync(inbox, 1));
+        Assert.Equal("Subject: new\r\n\r\ntext\r\n", await ContentAsync(inbox, Uids(inbox).Single()));
     }
 
     [Fact]
@@ -141,7 +165,10 @@ public sealed class MaildirTests() : EngineTests(EngineKind.Maildir)
         seed: "0000000000M1", iter: 2_000);
 
     // Dovecot's IMAP process serves one Maildir on its standard input. It refuses to run as root.
-    private static async Task<string> AskDovecotAsync(string top, string maildir, params string[] commands)
+    private static Task<string> AskDovecotAsync(string top, string maildir, params string[] commands) => AskDovecotAfterAsync("", top, maildir, commands);
+
+    // No Dovecot runs that could look a user up. So the recipe's doveadm works without its option -u, as the user of the Maildir.
+    private static async Task<string> AskDovecotAfterAsync(string recipe, string top, string maildir, params string[] commands)
     {
         Assert.SkipUnless(File.Exists(Dovecot), "dovecot-imapd is not installed");
         var script = $$"""
@@ -150,6 +177,9 @@ public sealed class MaildirTests() : EngineTests(EngineKind.Maildir)
             if [ "$(id -u)" = 0 ]; then
               chmod a+x "$1" "$2" && chown -R nobody "$1" && as='setpriv --reuid=nobody --regid=nogroup --clear-groups'
             fi
+            home=$1 user=alice
+            doveadm() { verb="$1 $2"; shift 4; env -i USER=alice HOME="$home" $as /usr/bin/doveadm -c "$home/test.conf" -o stats_writer_socket_path= $verb "$@" 2>&1; }
+            {{recipe}}
             exec env -i USER=alice TZ=UTC HOME="$1" $as {{Dovecot}} -c "$1/test.conf" 2>&1
             """;
         using var process =

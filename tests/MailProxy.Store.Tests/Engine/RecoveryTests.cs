@@ -224,7 +224,7 @@ public sealed class RecoveryTests() : EngineTests(EngineKind.Hashed)
         await store.DeliverAsync("precious", Alice);
         await store.CloseAsync();
         Directory.Delete(Path.Combine(store.Data, "db"), recursive: true);
-        var error = await Assert.ThrowsAsync<StoreUnusableException>(store.ReopenAsync);
+        var error = await Assert.ThrowsAsync<StoreDamagedException>(store.ReopenAsync);
         Assert.Contains("missing", error.Message, StringComparison.Ordinal);
         Assert.Single(store.MessageFiles());
     }

@@ -1,6 +1,7 @@
 using System.Text;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Database;
+using MailProxy.Store.Engine.Repair;
 using MailProxy.Store.Mime;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -93,6 +94,8 @@ internal sealed class TestStore : IAsyncDisposable
             File.Copy(file, Path.Combine(copy, Path.GetRelativePath(Data, file)));
         }
 
+        // The store would take a copied folder for one from a backup.
+        ReachMark.Read(new(copy))?.Write(new(copy));
         return new TestStore(new StoreOptions { Data = copy, RepeatWindow = _options.RepeatWindow }, _time);
     }
 

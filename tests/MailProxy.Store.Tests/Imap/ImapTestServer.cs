@@ -36,6 +36,9 @@ internal sealed class ImapTestServer : IAsyncDisposable
 
     public StoreEngine Engine { get; }
 
+    /// <summary>The errors that the server has logged. They fail the test, unless it removes them.</summary>
+    public System.Collections.Concurrent.ConcurrentQueue<string> Errors => _logger.Errors;
+
     public EndPoint EndPoint => _server.BoundEndPoint;
 
     public static async Task<ImapTestServer> StartAsync(

@@ -60,7 +60,7 @@ public sealed class BadSourceTests() : TwoStores(EngineKind.Hashed)
         Assert.Equal(PullPhase.Failed, first.Phase);
         await Target.RestartAsync();
         var second = await Target.PullWellAsync(Alice, "m-1", Source);
-        Assert.Equal(600 - 512, second.Messages); // two whole pages were durable
+        Assert.Equal(1, second.Messages);
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class BadSourceTests() : TwoStores(EngineKind.Hashed)
         await File.WriteAllTextAsync(Source.Store.MessageFiles().Order(StringComparer.Ordinal).First(), "message !", Stop);
         var progress = await Target.PullAsync(Alice, "m-1", Source);
         Assert.Equal(PullPhase.Failed, progress.Phase);
-        Assert.Contains("does not match the source's digest", progress.Error, StringComparison.Ordinal);
+        Assert.Contains("1 of the messages are damaged at the source", progress.Error, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -51,9 +51,9 @@ internal sealed class MoveNode : IAsyncDisposable
         await ServeAsync();
     }
 
-    public async Task<PullProgress> PullAsync(string user, string move, MoveNode from)
+    public async Task<PullProgress> PullAsync(string user, string move, MoveNode from, bool skipDamaged = false)
     {
-        await Client.PullAsync(user, new PullRequest(move, from.Address), TestStore.Stop);
+        await Client.PullAsync(user, new PullRequest(move, from.Address, skipDamaged), TestStore.Stop);
         return await PulledAsync(user, move);
     }
 

@@ -26,7 +26,9 @@ internal sealed class PairNode(PairRole role, EngineKind engine, MemoryPairBook.
 
     public PostgresOptions Database { get; init; } = new();
 
-    public StoreOptions Options => new() { Data = _folder.Path, Engine = engine, Database = Database };
+    public Store.Engine.Archive.ArchiveTarget Archive { get; set; }
+
+    public StoreOptions Options => new() { Data = _folder.Path, Engine = engine, Archive = { Target = Archive }, Database = Database };
 
     public WaitingNode Waiting => new(
         Options,
@@ -41,7 +43,12 @@ internal sealed class PairNode(PairRole role, EngineKind engine, MemoryPairBook.
         },
         Book,
         Log,
-        TimeProvider.System);
+        TimeProvider.System)
+    {
+        HandOver = HandOver,
+    };
+
+    public TimeSpan HandOver { get; set; }
 
     /// <summary>Completes when this node becomes the serving node.</summary>
     public Task<ServingNode> Turn { get; private set; } = Task.FromCanceled<ServingNode>(new(canceled: true));
@@ -64,6 +71,8 @@ internal sealed class PairNode(PairRole role, EngineKind engine, MemoryPairBook.
             await (await Turn).DisposeAsync();
         }
     }
+
+    public bool HasSaid(string text) => Log.Entries.Any(entry => entry.Text.Contains(text, StringComparison.Ordinal));
 
     public async ValueTask DisposeAsync()
     {

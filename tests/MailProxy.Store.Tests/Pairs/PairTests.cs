@@ -72,7 +72,7 @@ public sealed class PairTests
         await store.DeliverAsync("one", Alice);
         await second.StopAsync();
         var delivery = store.DeliverAsync("two", Alice);
-        await UntilAsync(() => Has(first, "cannot be used"));
+        await UntilAsync(() => first.HasSaid("cannot be used"));
         Assert.False(delivery.IsCompleted);
         (first.Book.AnswersToLose, first.Book.IsAway) = (1, false);
         await delivery;
@@ -81,7 +81,7 @@ public sealed class PairTests
         // The standby lacks a message, so it does not take over until an operator promotes it.
         await first.StopAsync();
         second.Start();
-        await UntilAsync(() => Has(second, "which serves the store: Connection refused"));
+        await UntilAsync(() => second.HasSaid("which serves the store: Connection refused"));
         Assert.False(second.Turn.IsCompleted);
         await second.StopAsync();
         await second.Waiting.PromoteAsync(Stop);
@@ -92,7 +92,7 @@ public sealed class PairTests
         await UntilAsync(() => _book.Record!.Standby is not null);
         await second.StopAsync();
         await using var inbox = await (await first.StoreAsync()).MailboxAsync(Alice);
-        Assert.Equal(("one", "three", 2), (await ContentAsync(inbox, 1), await ContentAsync(inbox, 2), Uids(inbox).Count));
+        Assert.Equal(("one", "three", 2), (await ContentAsync(inbox, 1), await ContentAsync(inbox, Uids(inbox)[1]), Uids(inbox).Count));
     }
 
     [Fact]
@@ -119,7 +119,7 @@ public sealed class PairTests
         var back = await first.StoreAsync();
         await back.Engine.DrainGarbageAsync();
         await using var inbox = await back.MailboxAsync(Alice);
-        Assert.Equal(("one", "two", 2), (await ContentAsync(inbox, 1), await ContentAsync(inbox, 2), back.StoredLinks()));
+        Assert.Equal(("one", "two", 2), (await ContentAsync(inbox, 1), await ContentAsync(inbox, Uids(inbox)[1]), back.StoredLinks()));
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class PairTests
         }
 
         second.Start();
-        await UntilAsync(() => Has(second, "waits for the first node"));
+        await UntilAsync(() => second.HasSaid("waits for the first node"));
         await using var first = new PairNode(PairRole.First, EngineKind.Heap, _book).Start();
         Assert.Contains("mail of another store", (await Assert.ThrowsAsync<StoreUnusableException>(() => second.Turn)).Message, StringComparison.Ordinal);
     }
@@ -170,13 +170,11 @@ public sealed class PairTests
         await (await first.StoreAsync()).DeliverAsync("secret", Alice);
         await using var second = new PairNode(PairRole.Second, EngineKind.Heap, _book) { Certificate = Certificates.OtherClient }.Start();
 
-        await UntilAsync(() => Has(first, "Access:TrustedStores does not name"));
+        await UntilAsync(() => first.HasSaid("Access:TrustedStores does not name"));
 
         Assert.Null(_book.Record!.Standby);
-        Assert.False(Has(first, "catches up"));
+        Assert.False(first.HasSaid("catches up"));
     }
-
-    private static bool Has(PairNode node, string text) => node.Log.Entries.Any(entry => entry.Text.Contains(text, StringComparison.Ordinal));
 
     private static async Task UntilAsync(Func<bool> condition)
     {

@@ -119,7 +119,7 @@ internal sealed class ArchiveBucket : IDisposable
             var digest = Convert.ToHexStringLower(SHA256.HashData(content.GetBuffer().AsSpan(0, (int)content.Length)), 0, DigestOctets);
             content.Position = 0;
             return name.EndsWith($"-{digest}.eml", StringComparison.Ordinal)
-                ? content : throw new ArchiveRefusalException($"{name} in the bucket {_bucket} is not the message that was archived.");
+                ? content : throw new DamagedContentException($"{name} in the bucket {_bucket} is not the message that was archived.");
         },
         stop);
 
@@ -181,7 +181,7 @@ internal sealed class ArchiveBucket : IDisposable
             throw new ArchiveRefusalException($"The bucket {_bucket} answers {(int)error.StatusCode} {error.ErrorCode}: {error.Message}", error);
         }
         catch (Exception error) when (error is AmazonServiceException or AmazonClientException or HttpRequestException or TimeoutException
-            or System.Net.Sockets.SocketException or System.Xml.XmlException or (IOException and not ArchiveRefusalException)
+            or System.Net.Sockets.SocketException or System.Xml.XmlException or (IOException and not (ArchiveRefusalException or DamagedContentException))
             || (error is OperationCanceledException && !stop.IsCancellationRequested))
         {
             throw new BucketOutageException($"The bucket {_bucket}: {error.Message}", error);

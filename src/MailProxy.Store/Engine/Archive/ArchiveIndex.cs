@@ -81,6 +81,10 @@ internal sealed class ArchiveIndex(StoreBase store)
         return page;
     }
 
+    /// <summary>Returns the entries whose content is on the store, and not in a bucket.</summary>
+    public static IEnumerable<ArchiveEntry> OnStore(StoreDatabase database) =>
+        database.Rows(StoreTable.Archive, "U"u8.ToArray()).Select(row => ArchiveEntry.Read(row.Key, row.Value)).Where(entry => entry.Object.Length == 0);
+
     /// <summary>Reads an entry again. Returns null if it has been deleted.</summary>
     public ArchiveEntry? Refresh(ArchiveEntry entry) => store.Database.Get(StoreTable.Archive, entry.UserKey) is { } value ? entry.With(value) : null;
 }

@@ -56,11 +56,11 @@ internal sealed class Archivist : IDisposable
     {
         // Open the local content first, so that the background cleanup cannot remove it. Then read the entry again, because the message may have just been
         // uploaded or deleted.
-        var content = entry.Object.Length == 0 ? _parts.Readers.Open(entry.Link) : null;
+        var content = entry.Object.Length == 0 ? _parts.Readers.Open(entry.Link, entry.Size) : null;
         var now = _parts.Archive.Refresh(entry);
         if (now?.Object.Length == 0)
         {
-            return content ?? throw new IOException($"The content of link {entry.Link} is missing.");
+            return MessageContent.Checked(content ?? throw new DamagedContentException("Its content is missing."));
         }
 
         await (content?.DisposeAsync() ?? ValueTask.CompletedTask);
@@ -111,7 +111,7 @@ internal sealed class Archivist : IDisposable
         var bucket = Bucket;
         try
         {
-            await using var content = _parts.Readers.Open(entry.Link) ?? throw new IOException("Its content is missing.");
+            await using var content = _parts.Readers.Open(entry.Link, entry.Size) ?? throw new IOException("Its content is missing.");
             var uploaded = entry with { Object = await bucket.PutAsync(entry, content, _stop.Token) };
             return group =>
             {

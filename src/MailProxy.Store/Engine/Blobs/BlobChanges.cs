@@ -11,6 +11,7 @@ internal sealed class BlobChanges(BlobContents contents, StoreDatabase database,
     private readonly Dictionary<byte[], ulong> _instances = new(KeyComparer.Instance);
 
     private readonly Dictionary<MessageDraft, Piece[]> _drafts = [];
+    private readonly HashSet<ulong> _intact = [];
 
     public void Add(ulong link, MessageDraft draft)
     {
@@ -61,7 +62,7 @@ internal sealed class BlobChanges(BlobContents contents, StoreDatabase database,
         foreach ((var blob, var row) in _blobs)
         {
             batch.Set(StoreTable.Blobs, StoreKeys.Number(blob), row.Uses > 0 ? row.Write() : null);
-            if (row.Digest.Length > 0 && (row.Uses == 0 || _instances.ContainsKey(row.Digest)))
+            if (row.Digest.Length > 0 && (_instances.TryGetValue(row.Digest, out var instance) ? instance == blob : row.Uses == 0))
             {
                 batch.Set(StoreTable.Instances, row.Digest, row.Uses > 0 ? StoreKeys.Number(blob) : null);
             }
@@ -77,6 +78,7 @@ internal sealed class BlobChanges(BlobContents contents, StoreDatabase database,
             batch.PutNumber(StoreKeys.NextBlob, contents.NextBlob);
         }
 
+        (store as Heap.HeapBlobs)?.Messages = _drafts.Count;
         store.Write(batch, durable);
     }
 
@@ -111,7 +113,7 @@ internal sealed class BlobChanges(BlobContents contents, StoreDatabase database,
         {
             foreach (var piece in draft.Pieces)
             {
-                if (Find(piece.Digest) is not { } blob)
+                if (Find(piece) is not { } blob)
                 {
                     blob = contents.TakeBlob();
                     added.Add((blob, new(0, piece.StoredLength, piece.Compression, store.Add(blob, draft.OctetsOf(piece, buffer)), piece.Digest)));
@@ -136,9 +138,27 @@ internal sealed class BlobChanges(BlobContents contents, StoreDatabase database,
         return [.. pieces];
     }
 
-    private ulong? Find(byte[] digest) => digest.Length == 0 ? null
-        : _instances.TryGetValue(digest, out var blob) ? blob
-        : database.Get(StoreTable.Instances, digest) is { } value ? StoreKeys.NumberOf(value) : null;
+    private ulong? Find(DraftPiece piece) => piece.Digest.Length == 0 ? null
+        : _instances.TryGetValue(piece.Digest, out var blob) ? blob
+        : database.Get(StoreTable.Instances, piece.Digest) is { } value && IsIntact(StoreKeys.NumberOf(value), piece) ? StoreKeys.NumberOf(value) : null;
+
+    // A stored blob is read before it is shared. Otherwise new mail, and a message from a backup, would inherit its damage.
+    private bool IsIntact(ulong blob, DraftPiece piece)
+    {
+        if (_intact.Contains(blob))
+        {
+            return true;
+        }
+
+        try
+        {
+            return RowOf(blob) is { } row && PieceContent.Matches(store, blob, row, piece.Digest) && _intact.Add(blob);
+        }
+        catch (Exception error) when (error is DamagedContentException || DamagedContentException.IsAboutOneFile(error))
+        {
+            return false;
+        }
+    }
 
     private Piece[]? PiecesOf(ulong link) =>
         _links.TryGetValue(link, out var pieces) ? pieces : database.Get(StoreTable.Pieces, StoreKeys.Number(link)) is { } value ? Piece.Read(value) : null;

@@ -14,7 +14,10 @@ internal sealed class BlobContents(StoreBase store, IBlobStore blobs) : IMessage
     // With PostgreSQL, each session compresses its own incoming message (the draft), so that sessions work in parallel. If the PostgreSQL server did the
     // compressing, it would handle one message at a time, and all sessions would wait.
     public MessageDraft NewDraft() => new BlobDraft(
-        store.Folders, store.Analyzer, store.Options.MaxMessageOctets, compresses: store.Engine == EngineKind.Database && Setting == SingleInstance.Delivery);
+        store.Folders, store.Analyzer, store.Options.MaxMessageOctets, compresses: store.Engine == EngineKind.Database && Setting == SingleInstance.Delivery)
+    {
+        Checksums = store.HasChecksumRows ? new() : null,
+    };
 
     public bool NeedsPreparing(MessageDraft draft, int links) =>
         Setting == SingleInstance.Parts || (Setting == SingleInstance.Content && draft.Size >= PieceSplitter.SharedFrom);

@@ -14,6 +14,22 @@ internal sealed class PieceContent(Piece[] pieces, StoreDatabase database, IBlob
     private int _index;
     private long _start;
 
+    /// <summary>True if a shared blob can be read, and still has the digest under which it is shared.</summary>
+    /// <exception cref="DamagedContentException">The blob is damaged.</exception>
+    public static bool Matches(IBlobStore blobs, ulong blob, BlobRow row, byte[] digest)
+    {
+        using var stored = MemoryPool<byte>.Shared.Rent(row.Length);
+        var octets = stored.Memory.Span[..row.Length];
+        if (!blobs.TryRead(blob, row, octets))
+        {
+            return false;
+        }
+
+        using var plain = MemoryPool<byte>.Shared.Rent(Piece.MaxOctets);
+        return SHA256.HashData(row.Compression == BlobCompression.None ? octets : plain.Memory.Span[..Decompress(row.Compression, octets, plain.Memory.Span)])
+            .AsSpan().SequenceEqual(digest);
+    }
+
     protected override int ReadAt(long offset, Span<byte> buffer)
     {
         while (offset < _start)
@@ -55,7 +71,7 @@ internal sealed class PieceContent(Piece[] pieces, StoreDatabase database, IBlob
             ArrayPool<byte>.Shared.Return(stored);
         }
 
-        throw new IOException($"Blob {piece.Blob} of a message is missing.");
+        throw new DamagedContentException($"Its blob {piece.Blob} is missing.");
     }
 
     // Decompresses a blob and encodes it in base64 again, as needed. Each step returns its input array to the pool.
@@ -79,14 +95,14 @@ internal sealed class PieceContent(Piece[] pieces, StoreDatabase database, IBlob
         }
 
         // A blob that is too short must be an error, because the rest of the pooled array may contain other users' mail.
-        return length >= piece.Length ? octets : throw new IOException($"Blob {piece.Blob} is too short for its message.");
+        return length >= piece.Length ? octets : throw new DamagedContentException($"Its blob {piece.Blob} is too short.");
     }
 
     private static int Decompress(BlobCompression compression, ReadOnlySpan<byte> octets, Span<byte> plain) => compression switch
     {
         BlobCompression.Brotli when BrotliDecoder.TryDecompress(octets, plain, out var length) => length,
         BlobCompression.Lz4 when LZ4Codec.Decode(octets, plain) is >= 0 and var length => length,
-        _ => throw new IOException("A blob is damaged."),
+        _ => throw new DamagedContentException("One of its blobs cannot be decompressed."),
     };
 
     private void Unload()

@@ -61,10 +61,11 @@ internal static class AddMessages
     }
 
     /// <summary>Adds a message to a mailbox, and returns its new UID. The UID and mod-sequence of the given entry are ignored.</summary>
-    public static uint Add(CommitGroup group, MailboxState mailbox, ulong link, MessageEntry entry, ulong modSeq)
+    /// <param name="keptUid">The UID that an imported message keeps. It must be UIDNEXT or higher.</param>
+    public static uint Add(CommitGroup group, MailboxState mailbox, ulong link, MessageEntry entry, ulong modSeq, uint? keptUid = null)
     {
         group.Touch(mailbox);
-        var uid = mailbox.PendingCounters.UidNext;
+        var uid = keptUid ?? mailbox.PendingCounters.FreeUid;
         mailbox.PendingCounters = mailbox.PendingCounters with { UidNext = checked(uid + 1) };
         mailbox.AddPendingUsage(1, entry.Size);
         mailbox.SetPending(uid, new(entry with { Uid = uid, ModSeq = modSeq }, link));

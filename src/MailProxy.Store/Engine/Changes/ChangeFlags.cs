@@ -43,6 +43,7 @@ internal static class ChangeFlags
         if (changed.Count > 0)
         {
             group.Touch(mailbox);
+            group.NoteChanged(Copies.ChangedRows.OfFlags(mailbox.Id));
             var sequence = mailbox.NextModSeq();
             foreach (var message in changed)
             {

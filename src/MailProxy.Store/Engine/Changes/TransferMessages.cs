@@ -30,6 +30,7 @@ internal static class TransferMessages
         var found = Find(group, source, uids);
         var result = Add(group, target, found, [.. found.Select(message => message.Link)]);
         Remove(group, source, found);
+        group.NoteChanged(Copies.ChangedRows.OfFlags(target.Id));
         return result;
     }
 

@@ -1,3 +1,4 @@
+using MailProxy.Store.Engine.Copies;
 using MailProxy.Store.Engine.Filters;
 
 namespace MailProxy.Store.Engine.Commit;
@@ -26,6 +27,9 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
     private readonly List<(StoreTable Table, byte[] Key, byte[]? Value)> _rows = [];
     private readonly List<(StoreTable Table, byte[] Key, byte[]? Value)> _localRows = [];
 
+    private readonly Dictionary<ulong, byte[]?> _checksums = [];
+    private readonly List<byte[]> _changed = [];
+    private History? _history;
     private bool _isWriteRequired;
 
     /// <summary>The current time in seconds since 1970.</summary>
@@ -66,6 +70,9 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
     public void RequireWrite() => _isWriteRequired = true;
 
     public void Touch(MailboxState mailbox) => _mailboxes.Add(mailbox);
+
+    /// <summary>Notes a change that makes no link, so that a node of a pair can find the change later. The key is one of <see cref="ChangedRows"/>.</summary>
+    public void NoteChanged(byte[] key) => _changed.Add(key);
 
     /// <summary>
     /// Makes this group write a mailbox's counters, but not its messages, to the database. Call this when a session has shown messages as \Recent.
@@ -113,6 +120,8 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
     /// <summary>Writes a database row that is not replicated to copies of this store.</summary>
     public void SetLocalRow(StoreTable table, byte[] key, byte[]? value) => _localRows.Add((table, key, value));
 
+    public uint TakeUidValidity() => store.Sequences.TakeUidValidity();
+
     public void RaiseUidValidity(uint value) => store.Sequences.RaiseUidValidity(value);
 
     /// <summary>Creates a mailbox that has no name yet. A mailbox from another store keeps its <paramref name="uidValidity"/>.</summary>
@@ -141,6 +150,12 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
             contents.Copy(link.Number, link.Source);
         }
 
+        if (store.HasChecksumRows)
+        {
+            _checksums[link.Number] = link.Draft?.Checksums!.ToRow()
+                ?? (_checksums.TryGetValue(link.Source, out var pending) ? pending : Database.Get(StoreTable.Checksums, StoreKeys.Number(link.Source)));
+        }
+
         store.Counters.AddLink();
         return link.Number;
     }
@@ -150,7 +165,7 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
     {
         // Every recorded link needs a structure, because the recovery after a crash deletes links without a structure.
         var structure = (_structures.TryGetValue(source, out var pending) ? pending : Database.Get(StoreTable.Structures, StoreKeys.Number(source)))
-            ?? throw new StoreFaultException("The database has lost the structure of a message; restore it from a backup.");
+            ?? throw new StoreFaultException("The database has lost the structure of a message; stop the store and run mailproxy store repair.");
         var number = AddLink(new NewLink(store.Sequences.Links.Take(), null, source));
         _structures[number] = structure;
         return number;
@@ -184,6 +199,10 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
         contents.Forget(link);
         SetLocalRow(StoreTable.Garbage, StoreKeys.Garbage(new(GarbageKind.Link, link)), null);
         SetLocalRow(StoreTable.Digests, StoreKeys.Number(link), null);
+        if (store.HasChecksumRows)
+        {
+            _checksums[link] = null;
+        }
     }
 
     /// <summary>Marks a mailbox for removal. The sweeper deletes the mailbox's messages later.</summary>
@@ -240,12 +259,21 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
         _garbage.ForEach(one => batch.Put(StoreTable.Garbage, StoreKeys.Garbage(one), []));
         deliveries.WritePending(batch);
         store.Sequences.Write(batch);
+        if (store.History.IsKept && MustBeDurable && _served.Count + _moves.Count > 0)
+        {
+            _history = store.History.Advance(batch, _changed.Concat(_users.Select(user => ChangedRows.OfNames(user.Name))));
+        }
     }
 
     /// <summary>Adds the local (not replicated) rows to the batch, and writes it. Call <see cref="WriteRows"/> on the batch first.</summary>
     public void Write(StoreBatch batch)
     {
         _localRows.ForEach(row => batch.Set(row.Table, row.Key, row.Value));
+        foreach ((var link, var checksums) in _checksums)
+        {
+            batch.Set(StoreTable.Checksums, StoreKeys.Number(link), checksums);
+        }
+
         contents.Write(batch, MustBeDurable);
     }
 
@@ -253,6 +281,7 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
     public void Publish()
     {
         contents.Publish();
+        store.History.Publish(_history);
 
         // Sessions get to see the changed mailboxes first, and the changed mailbox names afterwards. So a new name never leads to an outdated mailbox.
         foreach (var mailbox in _mailboxes)

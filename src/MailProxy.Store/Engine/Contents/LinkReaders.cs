@@ -3,7 +3,7 @@ namespace MailProxy.Store.Engine.Contents;
 /// <summary>
 /// Opens message content, and tracks which links are being read. The <see cref="Sweeper"/> does not remove a link until its last reader has finished.
 /// </summary>
-internal sealed class LinkReaders(IMessageContents contents)
+internal sealed class LinkReaders(IMessageContents contents, StoreBase store)
 {
     private readonly Dictionary<ulong, (int Count, Action? Then)> _read = [];
 
@@ -11,7 +11,9 @@ internal sealed class LinkReaders(IMessageContents contents)
     /// Opens a link's content. Returns null if there is none. The link may have been released just before this call, so the caller must check afterwards that
     /// the message still exists.
     /// </summary>
-    public MessageContent? Open(ulong link)
+    /// <param name="size">The size that the message was stored with, if the caller knows it. Content without checksums is checked by this alone.</param>
+    /// <exception cref="DamagedContentException">The content has the wrong size, or cannot be opened. Reading it may throw this exception too.</exception>
+    public MessageContent? Open(ulong link, long? size = null)
     {
         lock (_read)
         {
@@ -22,7 +24,7 @@ internal sealed class LinkReaders(IMessageContents contents)
         MessageContent? content = null;
         try
         {
-            content = contents.Open(link);
+            content = OpenChecked(link, size);
             content?.Closed = () => Close(link);
             return content;
         }
@@ -48,6 +50,34 @@ internal sealed class LinkReaders(IMessageContents contents)
 
             return isRead;
         }
+    }
+
+    private MessageContent? OpenChecked(ulong link, long? size)
+    {
+        var checksums = store.HasChecksumRows ? store.Database.Get(StoreTable.Checksums, StoreKeys.Number(link)) : null;
+        MessageContent? content;
+        try
+        {
+            content = contents.Open(link);
+        }
+        catch (Exception error) when (DamagedContentException.IsAboutOneFile(error))
+        {
+            throw new DamagedContentException($"It cannot be opened: {error.Message}", error);
+        }
+
+        if (content is null)
+        {
+            return null;
+        }
+
+        var wanted = size is { } known && known != content.Length ? known : checksums is null ? content.Length : ContentChecksums.SizeOf(checksums);
+        if (wanted != content.Length)
+        {
+            content.Dispose();
+            throw new DamagedContentException($"It has {content.Length} octets instead of {wanted}.");
+        }
+
+        return checksums is null ? content : new CheckedContent(content, checksums);
     }
 
     private void Close(ulong link)

@@ -16,12 +16,50 @@ internal abstract class MessageContent(long length) : Stream
 
     public override long Position { get; set; }
 
+    /// <summary>Reads a range, only to find damage before anything of it is sent. The stream's position stays as it is.</summary>
+    /// <exception cref="DamagedContentException">The range is damaged.</exception>
+    public static void Check(Stream content, long offset = 0, long count = long.MaxValue)
+    {
+        var position = content.Position;
+        using var buffer = MemoryPool<byte>.Shared.Rent(16 * 1024);
+        for (content.Position = offset; count > 0 && content.Read(buffer.Memory.Span[..(int)Math.Min(count, buffer.Memory.Length)]) is > 0 and var read;)
+        {
+            count -= read;
+        }
+
+        content.Position = position;
+    }
+
+    /// <summary>Checks a stream from its start, and returns it. A damaged stream is disposed.</summary>
+    /// <exception cref="DamagedContentException">The content is damaged.</exception>
+    public static Stream? Checked(Stream? content, long count = long.MaxValue)
+    {
+        try
+        {
+            Check(content ?? Null, 0, count);
+            return content;
+        }
+        catch
+        {
+            content?.Dispose();
+            throw;
+        }
+    }
+
+    /// <exception cref="DamagedContentException">The octets are damaged.</exception>
     public override int Read(Span<byte> buffer)
     {
         var wanted = (int)Math.Clamp(length - Position, 0, buffer.Length);
-        var read = wanted == 0 ? 0 : ReadAt(Position, buffer[..wanted]);
-        Position += read;
-        return read;
+        try
+        {
+            var read = wanted == 0 ? 0 : ReadAt(Position, buffer[..wanted]);
+            Position += read;
+            return read > 0 || wanted == 0 ? read : throw new DamagedContentException("Its file has become shorter.");
+        }
+        catch (Exception error) when (DamagedContentException.IsAboutOneFile(error))
+        {
+            throw new DamagedContentException($"It cannot be read: {error.Message}", error);
+        }
     }
 
     public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));

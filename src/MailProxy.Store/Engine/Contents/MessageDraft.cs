@@ -28,6 +28,9 @@ internal class MessageDraft(StoreFolders folders, IMessageAnalyzer analyzer, lon
     /// <summary>The number that is reserved for the first link to this message's content, or null if no number is reserved.</summary>
     public virtual ulong? ReservedLink => null;
 
+    /// <summary>The checksums of what was written, or null if the engine has checksums of its own.</summary>
+    public ContentChecksums? Checksums { get; init; }
+
     protected StoreFolders Folders => folders;
 
     /// <summary>The file in tmp, or null if the message is in memory.</summary>
@@ -53,6 +56,7 @@ internal class MessageDraft(StoreFolders folders, IMessageAnalyzer analyzer, lon
             throw Fault = new StoreFaultException(StoreFaultKind.Limit, $"A message can have {maxOctets} octets at most.");
         }
 
+        Checksums?.Add(octets);
         if (_buffered + octets.Length > memoryOctets)
         {
             FlushBuffer();

@@ -42,14 +42,15 @@ internal sealed class CopySource(StoreParts parts)
     }
 
     /// <summary>Opens a link's content. Returns null if the link has been released.</summary>
-    /// <exception cref="IOException">The content is missing, or cannot be read.</exception>
+    /// <exception cref="DamagedContentException">The content is missing or damaged.</exception>
     public Stream? Open(ulong link)
     {
         var content = parts.Readers.Open(link);
         if (parts.Database.Get(StoreTable.Structures, StoreKeys.Number(link)) is not null)
         {
-            return content ?? throw new IOException($"The content of link {link} is missing. Restore it from a backup, or expunge its message.");
+            return MessageContent.Checked(content ?? throw new DamagedContentException("Its content is missing."));
         }
+
 
         content?.Dispose();
         return null;
@@ -58,6 +59,12 @@ internal sealed class CopySource(StoreParts parts)
     /// <summary>Looks for a link that was already sent and has the same content. Returns that link, or null. Rewinds the stream to its start.</summary>
     public ulong? FindEqual(ulong link, Stream content)
     {
+        // Empty content may stand for a damaged message, of which the replica has a good copy.
+        if (content.Length == 0)
+        {
+            return null;
+        }
+
         var digest = SHA256.HashData(content);
         content.Position = 0;
         if (_sent.Count == RememberedContents)

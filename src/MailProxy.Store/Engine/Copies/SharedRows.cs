@@ -13,10 +13,14 @@ internal static class SharedRows
     public static readonly StoreTable[] Tables =
     [
         StoreTable.Default, StoreTable.Structures, StoreTable.Messages, StoreTable.Counters, StoreTable.Mailboxes, StoreTable.Subscriptions,
-        StoreTable.Garbage, StoreTable.Moves, StoreTable.Staged, StoreTable.Taken, StoreTable.Archive, StoreTable.Sieve,
+        StoreTable.Garbage, StoreTable.Moves, StoreTable.Staged, StoreTable.Taken, StoreTable.Archive, StoreTable.Sieve, StoreTable.Changed,
     ];
 
-    private static readonly byte[][] Numbers = [StoreKeys.NextLink, StoreKeys.OpenLink, StoreKeys.NextMailbox, StoreKeys.LastUidValidity, StoreKeys.StoreId];
+    private static readonly byte[][] Numbers =
+    [
+        StoreKeys.NextLink, StoreKeys.OpenLink, StoreKeys.NextMailbox, StoreKeys.LastUidValidity, StoreKeys.StoreId, StoreKeys.Terms, StoreKeys.Position,
+        StoreKeys.Skipped,
+    ];
 
     public static bool Has(StoreTable table, ReadOnlySpan<byte> key) => table switch
     {

@@ -17,7 +17,11 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
     private static readonly string[] Parts = ["db", "messages", "heap", "maildir"];
 
     private readonly StoreFolders _folders = new(options.Data);
+    private readonly HashSet<ulong> _damaged = [];
     private readonly StoreFolders _new = new(Path.Combine(options.Data, "converting"));
+
+    /// <summary>True to leave damaged messages out. Otherwise they stop the conversion. Either way, they are in <see cref="TransferCounts.Damaged"/>.</summary>
+    public bool SkipsDamaged { get; init; }
 
     /// <summary>After the conversion, this folder holds the original mail in the old engine's format.</summary>
     public string Before => Path.Combine(_folders.Data, "before-conversion");
@@ -64,6 +68,20 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
         sourceOptions.SingleInstance = SingleInstance.Delivery;
         await using var source = StoreEngine.Open(sourceOptions, analyzer, isCopy: false, logger, time);
         await source.DrainGarbageAsync();
+        foreach (var item in new StoreVerify(source.Parts, records: false).Messages())
+        {
+            stop.ThrowIfCancellationRequested();
+            counts.TryNote(item);
+        }
+
+        (counts.Messages, counts.Octets) = (0, 0);
+        _damaged.UnionWith(counts.Damaged.Select(message => message.Link));
+        if (_damaged.Count > 0 && !SkipsDamaged)
+        {
+            throw new StoreUnusableException(
+                "Nothing was converted, because messages are damaged. Put them back with mailproxy store repair BACKUP, or leave them out with --skip-damaged.");
+        }
+
         if (EngineChoice.Read(_new) is { } begun && begun != engine)
         {
             Directory.Delete(_new.Data, recursive: true);
@@ -74,6 +92,7 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
         {
             Copy(new CopySource(source.Parts), new StoreCopy(target.Parts), stop);
             Compare(source.Parts, target.Parts, stop);
+            LeaveDamagedOut(target.Parts);
         }
 
         // The new store is opened and closed again, because that makes the engine "maildir" write its Maildirs.
@@ -118,6 +137,12 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
 
     private void Read(CopySource source, StoreCopy copy, ulong link, List<NewLink> links)
     {
+        if (_damaged.Contains(link))
+        {
+            links.Add(new(link, copy.Receive(Stream.Null, 0), 0));
+            return;
+        }
+
         using var content = source.Open(link)!;
         counts.Add(content.Length);
         links.Add(source.FindEqual(link, content) is { } equal ? new(link, null, equal) : new(link, copy.Receive(content, content.Length), 0));
@@ -132,6 +157,11 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
             foreach (var row in rows)
             {
                 stop.ThrowIfCancellationRequested();
+                if (_damaged.Contains(StoreKeys.NumberOf(row.Key)))
+                {
+                    continue;
+                }
+
                 using var original = source.Readers.Open(StoreKeys.NumberOf(row.Key));
                 using var copied = target.Readers.Open(StoreKeys.NumberOf(row.Key));
                 if (original is null || copied is null || !SHA256.HashData(original).AsSpan().SequenceEqual(SHA256.HashData(copied)))
@@ -144,10 +174,25 @@ public sealed class StoreConversion(StoreOptions options, IMessageAnalyzer analy
         }
     }
 
+    // The archive keeps its entries, which say that there was a message.
+    private void LeaveDamagedOut(StoreParts target)
+    {
+        foreach (var message in counts.Damaged.Where(message => message.Row.Key is not null))
+        {
+            var (user, name) = (StoreKeys.UserOf(message.Row.Key), StoreKeys.NameOf(message.Row.Key));
+            target.Users.Read(user, state =>
+            {
+                target.Committer.Commit(group => TransferMessages.Expunge(group, state.PendingMailboxes[name].Mailbox!, [message.Uid]));
+                return true;
+            });
+        }
+    }
+
     // Swaps the old and new folders. Each step is idempotent, so the method can run again after a crash.
     private void ChangePlaces()
     {
         using var locked = StoreLock.Take(_folders);
+        _folders.Files.Remove(_folders.Reached);
         foreach (var part in Parts.Where(part => Directory.Exists(Path.Combine(_new.Data, part))))
         {
             if (Directory.Exists(Path.Combine(_folders.Data, part)))

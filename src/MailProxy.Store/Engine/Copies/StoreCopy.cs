@@ -41,9 +41,8 @@ internal sealed class StoreCopy(StoreParts parts)
         }
     }
 
-    /// <summary>Marks the store as incomplete, so that it serves no users until <see cref="TryEnd"/> succeeds.</summary>
     /// <exception cref="StoreUnusableException">This store already contains mail that did not come from the source.</exception>
-    public void Begin(ulong sourceId)
+    public void MustBeCopyOf(ulong sourceId)
     {
         if (parts.Database.GetNumber(StoreKeys.StoreId) != sourceId && parts.Database.ReadAll(StoreTable.Mailboxes, [], (_, _) => true, 1).Count > 0)
         {
@@ -51,17 +50,28 @@ internal sealed class StoreCopy(StoreParts parts)
                 $"{(parts.Base.Engine == EngineKind.Database ? $"The schema {parts.Options.Database.Schema}" : parts.Base.Folders.Data)} has the mail of "
                 + "another store. Nothing was changed. A copy needs an empty place.");
         }
+    }
 
-        // Pending removals must finish first, because the source may send a link that this store is still removing.
-        parts.Sweeper.Drain();
+    /// <summary>Marks the store as incomplete, so that it serves no users until <see cref="TryEnd"/> succeeds.</summary>
+    /// <param name="ownLinks">Links from this number on may stand for other content at the source. They are removed, so set them aside first.</param>
+    /// <inheritdoc cref="MustBeCopyOf"/>
+    public void Begin(ulong sourceId, ulong ownLinks = ulong.MaxValue)
+    {
+        MustBeCopyOf(sourceId);
+
         Commit(group =>
         {
-            var id = new byte[sizeof(ulong)];
-            BinaryPrimitives.WriteUInt64LittleEndian(id, sourceId);
-            group.SetRow(StoreTable.Default, StoreKeys.StoreId, id);
+            group.SetRow(StoreTable.Default, StoreKeys.StoreId, StoreKeys.ValueOf(sourceId));
             group.SetLocalRow(StoreTable.Default, StoreKeys.Incomplete, []);
             group.SetLocalRow(StoreTable.Default, StoreKeys.HasMaildirs, null);
         });
+        foreach (var page in parts.Database.Rows(StoreTable.Structures, from: StoreKeys.Number(ownLinks)).Chunk(1_000))
+        {
+            Commit(group => Array.ForEach(page, row => group.ReleaseLink(StoreKeys.NumberOf(row.Key))));
+        }
+
+        // Pending removals must finish first, because the source may send a link that this store is still removing.
+        parts.Sweeper.Drain();
     }
 
     /// <summary>Replaces a range of rows. Returns the links whose content the copy needs.</summary>
@@ -109,7 +119,8 @@ internal sealed class StoreCopy(StoreParts parts)
 
     /// <summary>
     /// Adds message content that the copy has asked for. Instead of content, the source may name another link that has the same content. If the copy no longer
-    /// has that other link, the content stays missing. Returns the links whose content stayed missing, so that it can be requested again.
+    /// has that other link, the content stays missing. Returns the links whose content stayed missing, so that it can be requested again. The source
+    /// sends empty content for a damaged message. The copy then keeps its own content, if it has any. Otherwise the message is damaged here too, by its size.
     /// </summary>
     public List<ulong> Add(IReadOnlyList<NewLink> links) => Commit(group =>
     {
@@ -121,7 +132,11 @@ internal sealed class StoreCopy(StoreParts parts)
                 continue;
             }
 
-            Add(group, link);
+            if (link.Draft is not { Size: 0 } || !HasOwnCopy(link.Number))
+            {
+                Add(group, link);
+            }
+
             group.SetStructure(link.Number, _missing[link.Number]);
             _missing.Remove(link.Number);
         }
@@ -132,7 +147,7 @@ internal sealed class StoreCopy(StoreParts parts)
     {
         if (_missing.Count == 0)
         {
-            Commit(group => group.SetLocalRow(StoreTable.Default, StoreKeys.Incomplete, null));
+            Commit(group => Array.ForEach([StoreKeys.Incomplete, StoreKeys.Setback], key => group.SetLocalRow(StoreTable.Default, key, null)));
         }
 
         return _missing.Count == 0;
@@ -146,12 +161,19 @@ internal sealed class StoreCopy(StoreParts parts)
         return _wanted;
     }
 
+    private bool HasOwnCopy(ulong link) => parts.Database.Get(StoreTable.Structures, StoreKeys.Number(link)) is not null;
+
     private void Add(CommitGroup group, NewLink link)
     {
         // Any old link with this number is removed first. The old link may have different content. It may also be a file that a crash left behind, unknown to
         // the database.
         parts.Contents.Remove(link.Number);
         group.Contents.Forget(link.Number);
+        if (_missing.ContainsKey(link.Number))
+        {
+            group.SetLocalRow(StoreTable.Digests, StoreKeys.Number(link.Number), null);
+        }
+
         group.AddLink(link);
         _added.Add(link.Number);
     }
@@ -161,6 +183,11 @@ internal sealed class StoreCopy(StoreParts parts)
         if (table != StoreTable.Structures)
         {
             group.SetRow(table, key, value);
+            if (table == StoreTable.Default && key.AsSpan().SequenceEqual(StoreKeys.Terms))
+            {
+                StoreLayout.RaiseForHistory(group);
+            }
+
             return;
         }
 

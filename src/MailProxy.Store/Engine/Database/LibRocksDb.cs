@@ -43,6 +43,9 @@ internal static unsafe partial class LibRocksDb
     public static partial nint OpenReadOnly(
         nint options, string folder, int count, string[] names, nint[] familyOptions, [Out] nint[] families, byte failIfLogExists, ref nint error);
 
+    [LibraryImport(Name, EntryPoint = "rocksdb_repair_db", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial void Repair(nint options, string folder, ref nint error);
+
     [LibraryImport(Name, EntryPoint = "rocksdb_close")]
     public static partial void Close(nint database);
 
@@ -81,6 +84,12 @@ internal static unsafe partial class LibRocksDb
 
     [LibraryImport(Name, EntryPoint = "rocksdb_iter_next")]
     public static partial void Next(nint iterator);
+
+    [LibraryImport(Name, EntryPoint = "rocksdb_iter_seek_to_last")]
+    public static partial void SeekToLast(nint iterator);
+
+    [LibraryImport(Name, EntryPoint = "rocksdb_iter_prev")]
+    public static partial void Previous(nint iterator);
 
     // SuppressGCTransition makes a call cheaper, but is only safe if the call never waits. So Next, which may wait for the disk, does not have it.
     [LibraryImport(Name, EntryPoint = "rocksdb_iter_valid")]
@@ -121,6 +130,12 @@ internal static unsafe partial class LibRocksDb
 
     [LibraryImport(Name, EntryPoint = "rocksdb_options_set_create_missing_column_families")]
     public static partial void SetCreateMissingFamilies(nint options, byte value);
+
+    [LibraryImport(Name, EntryPoint = "rocksdb_options_set_track_and_verify_wals")]
+    public static partial void SetChainLogs(nint options, byte value);
+
+    [LibraryImport(Name, EntryPoint = "rocksdb_options_set_track_and_verify_wals_in_manifest")]
+    public static partial void SetListLogs(nint options, byte value);
 
     [LibraryImport(Name, EntryPoint = "rocksdb_options_set_max_open_files")]
     public static partial void SetMaxOpenFiles(nint options, int count);

@@ -8,7 +8,7 @@ namespace MailProxy.Store.Engine.Database;
 /// </summary>
 internal static class MailboxRows
 {
-    /// <summary>A mailbox with at least this many UIDs is read by several threads.</summary>
+    /// <summary>A mailbox with at least this many messages is read by several threads.</summary>
     public const uint LargeMailbox = 100_000;
 
     private const int MostThreads = 4;
@@ -18,11 +18,12 @@ internal static class MailboxRows
     private const ulong ScanStride = 8;
 
     /// <summary>
-    /// Reads the messages whose UID is below <paramref name="uidNext"/>. Later messages may already be in the database, but must not be visible yet.
+    /// Reads the messages whose UID is below UIDNEXT. Later messages may already be in the database, but must not be visible yet.
     /// </summary>
-    public static MessageList ReadMessages(StoreDatabase database, ulong mailbox, uint uidNext)
+    public static MessageList ReadMessages(StoreDatabase database, ulong mailbox, MailboxCounters counters)
     {
-        var parts = uidNext < LargeMailbox ? 1 : Math.Min(Environment.ProcessorCount, MostThreads);
+        var (uidNext, modSeqFloor) = (counters.UidNext, counters.ModSeqFloor);
+        var parts = (counters.Usage?.Messages ?? uidNext) < LargeMailbox ? 1 : Math.Min(Environment.ProcessorCount, MostThreads);
         var read = new MessageList.Builder[parts];
         if (parts == 1)
         {
@@ -47,7 +48,7 @@ internal static class MailboxRows
             var messages = read[part] = new();
             database.Scan(StoreTable.Messages, KeyOf(part), KeyOf(part + 1), [MethodImpl(MethodImplOptions.AggressiveOptimization)] (key, value) =>
             {
-                messages.Add(StoreRecords.ReadMessage(StoreKeys.UidOf(key), value));
+                messages.Add(StoreRecords.ReadMessage(StoreKeys.UidOf(key), value, modSeqFloor));
                 return true;
             });
         }

@@ -23,9 +23,14 @@ internal sealed unsafe class RocksConnection
 
     /// <summary>Opens the database in the given folder, or creates a new one there.</summary>
     /// <exception cref="DatabaseException">The database cannot be opened.</exception>
-    public RocksConnection(string folder, bool isReadOnly)
+    /// <param name="needsLogs">False to open the table files although the logs that belong to them are gone.</param>
+    public RocksConnection(string folder, bool isReadOnly, bool needsLogs = true)
     {
         var options = DatabaseOptions();
+
+        // Without these options, RocksDB skips a log that is missing or short, and replays the later ones.
+        LibRocksDb.SetChainLogs(options, Convert.ToByte(needsLogs));
+        LibRocksDb.SetListLogs(options, Convert.ToByte(needsLogs));
 
         // RocksDB opens a database only if the caller names all its tables. The names are read from the disk, because a newer version of the store may have
         // added tables. This older version must still open such a database, to read the layout's number and report that the layout is too new.
@@ -45,6 +50,17 @@ internal sealed unsafe class RocksConnection
     }
 
     public nint Handle { get; }
+
+    /// <summary>Lets RocksDB make a new list of the table files that it can read. It moves the other files to the folder <c>lost</c>.</summary>
+    /// <exception cref="DatabaseException">The list cannot be made.</exception>
+    public static void Relist(string folder)
+    {
+        nint error = 0;
+        var options = DatabaseOptions();
+        LibRocksDb.Repair(options, folder, ref error);
+        LibRocksDb.DestroyOptions(options);
+        LibRocksDb.ThrowIfFailed(error);
+    }
 
     public nint FamilyOf(StoreTable table) => _families[(int)table];
 

@@ -21,12 +21,17 @@ internal sealed unsafe class RocksDatabase : StoreDatabase
     // Null if the database is closed.
     private RocksConnection? _connection;
 
-    private RocksDatabase(string folder, DiskFiles files) => (_folder, _files, _connection) = (folder, files, new(folder, isReadOnly: false));
+    private RocksDatabase(string folder, DiskFiles files, bool needsLogs = true) =>
+        (_folder, _files, _connection) = (folder, files, new(folder, isReadOnly: false, needsLogs));
 
     /// <summary>Opens the database in the given folder, or creates a new one there.</summary>
     /// <param name="files">Counts the writes.</param>
     /// <exception cref="DatabaseException">The database cannot be opened.</exception>
     public static RocksDatabase Open(string folder, DiskFiles? files = null) => new(folder, files ?? new());
+
+    /// <summary>Opens a copy of a damaged database, from which the logs were left out.</summary>
+    /// <exception cref="DatabaseException">The database cannot be opened.</exception>
+    public static RocksDatabase OpenWithoutLogs(string folder) => new(folder, new(), needsLogs: false);
 
     public static bool Exists(string folder) => File.Exists(Path.Combine(folder, "CURRENT"));
 
@@ -99,11 +104,35 @@ internal sealed unsafe class RocksDatabase : StoreDatabase
         }
     });
 
+    /// <summary>Calls a function for the rows of a table from the last one backwards, until the function returns false or a row cannot be read.</summary>
+    public void ScanBackwards(StoreTable table, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, bool> each) => Use(connection =>
+    {
+        nuint keyLength = 0, length = 0;
+        var iterator = LibRocksDb.CreateIterator(connection.Handle, Uncached, connection.FamilyOf(table));
+        try
+        {
+            LibRocksDb.SeekToLast(iterator);
+            while (LibRocksDb.IsValid(iterator) != 0
+                && each(new(LibRocksDb.Key(iterator, &keyLength), (int)keyLength), new(LibRocksDb.Value(iterator, &length), (int)length)))
+            {
+                LibRocksDb.Previous(iterator);
+            }
+
+            return true;
+        }
+        finally
+        {
+            LibRocksDb.DestroyIterator(iterator);
+        }
+    });
+
     public override void Dispose()
     {
         _gate.EnterWriteLock();
         try
         {
+            // RocksDB syncs its log once more when it closes.
+            _files.CountIndex(0, isSynced: _connection is not null);
             _connection?.Close();
             _connection = null;
         }

@@ -75,6 +75,35 @@ internal abstract class StoreDatabase : IDisposable
         return next;
     }
 
+    /// <summary>Reads the rows whose keys begin with a prefix, page by page. So the caller may use the database between two rows.</summary>
+    public IEnumerable<(byte[] Key, byte[] Value)> Rows(StoreTable table, byte[]? prefix = null, byte[]? from = null)
+    {
+        const int PageRows = 1_000;
+        for (var start = from ?? prefix ?? []; ;)
+        {
+            List<(byte[] Key, byte[] Value)> page = [];
+            Scan(table, start, StoreKeys.Behind(prefix), (key, value) =>
+            {
+                page.Add((key.ToArray(), value.ToArray()));
+                return page.Count < PageRows;
+            });
+            foreach (var row in page)
+            {
+                yield return row;
+            }
+
+            if (page.Count < PageRows)
+            {
+                yield break;
+            }
+
+            start = [.. page[^1].Key, 0];
+        }
+    }
+
+    public MailboxCounters ReadCounters(ulong mailbox) =>
+        Get(StoreTable.Counters, StoreKeys.Number(mailbox)) is { } value ? StoreRecords.ReadCounters(value) : MailboxCounters.First;
+
     /// <summary>Reads messages of a mailbox in UID order, beginning with the lowest UID.</summary>
     public List<StoredMessage> ReadMessages(ulong mailbox, int most = int.MaxValue) =>
         ReadAll(StoreTable.Messages, StoreKeys.Number(mailbox), (key, value) => StoreRecords.ReadMessage(StoreKeys.UidOf(key), value), most);

@@ -50,6 +50,26 @@ internal static class StoreKeys
     /// </summary>
     public static readonly byte[] Term = "term"u8.ToArray();
 
+    /// <summary>The key of the terms of a pair's <see cref="Copies.History"/>, as JSON.</summary>
+    public static readonly byte[] Terms = "terms"u8.ToArray();
+
+    /// <summary>The key of two numbers: the position of a pair's <see cref="Copies.History"/>, and the Unix time at which it was reached.</summary>
+    public static readonly byte[] Position = "position"u8.ToArray();
+
+    /// <summary>The key of a <see cref="Setback"/>, as JSON. It exists until the mailboxes have skipped the numbers that may have been used.</summary>
+    public static readonly byte[] Setback = "setback"u8.ToArray();
+
+    /// <summary>The key of the <see cref="SkippedNumbers"/>, as JSON.</summary>
+    public static readonly byte[] Skipped = "skipped"u8.ToArray();
+
+    /// <summary>Returns the value of a row that holds a number.</summary>
+    public static byte[] ValueOf(ulong number)
+    {
+        var value = new byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(value, number);
+        return value;
+    }
+
     /// <summary>
     /// Returns the key of a mailbox name: <c>user NUL name</c>. If <paramref name="name"/> is empty, returns the prefix that all keys of this user have in
     /// common.

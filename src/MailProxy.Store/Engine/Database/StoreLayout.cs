@@ -3,8 +3,13 @@ namespace MailProxy.Store.Engine.Database;
 /// <summary>The version of the store's on-disk layout, as described in docs/store-layout.md.</summary>
 internal static class StoreLayout
 {
-    /// <summary>The newest layout that this program knows.</summary>
-    public const uint Version = 5;
+    /// <summary>
+    /// The newest layout that this program knows. Only a folder with a pair's history has it: an older program would change the mail, but not the history.
+    /// </summary>
+    public const uint Version = 6;
+
+    /// <summary>The layout of a folder without a history.</summary>
+    public const uint WithoutHistory = 5;
 
     /// <summary>The layout of the engine <c>hashed</c>. Older versions of the store know only this engine, and can still open data in this layout.</summary>
     public const uint Hashed = 3;
@@ -16,21 +21,25 @@ internal static class StoreLayout
     // - A program for layout 4 cannot read blobs that are compressed with LZ4.
     private const uint Oldest = 1;
 
+    /// <summary>Call this in each change that gives a folder a history.</summary>
+    public static void RaiseForHistory(CommitGroup group) =>
+        group.SetLocalRow(StoreTable.Default, StoreKeys.Layout, StoreKeys.ValueOf(Version)[..sizeof(uint)]);
+
     /// <summary>Checks a database's layout version. If the database is new or has an older version, writes the current version for the engine.</summary>
     /// <exception cref="StoreUnusableException">The database has a newer layout.</exception>
     public static void Check(StoreDatabase database, EngineKind engine, string data)
     {
-        var wanted = engine == EngineKind.Hashed ? Hashed : Version;
+        var wanted = database.Get(StoreTable.Default, StoreKeys.Terms) is not null ? Version : engine == EngineKind.Hashed ? Hashed : WithoutHistory;
         if (database.Get(StoreTable.Default, StoreKeys.Layout) is { } value)
         {
             var version = BinaryPrimitives.ReadUInt32LittleEndian(value);
-            if (version < Oldest || version > wanted)
+            if (version < Oldest || (version > wanted && version != Version))
             {
                 throw new StoreUnusableException(
                     $"The mail folder {data} has layout {version} and this program knows layout {wanted}; use the program that wrote it or a newer one.");
             }
 
-            if (version == wanted)
+            if (version >= wanted)
             {
                 return;
             }

@@ -7,6 +7,7 @@ namespace MailProxy.Store.Engine.Database;
 internal static class StoreRecords
 {
     private const int MailboxLength = 13;
+    private const int CountersLengthWithFloors = 44;
     private const int CountersLength = 32;
     private const int CountersLengthWithoutUsage = 16;
     private const int CountersLengthWithoutRecent = 12;
@@ -29,7 +30,15 @@ internal static class StoreRecords
 
     public static byte[] Write(MailboxCounters counters)
     {
-        var value = new byte[counters.Usage is null ? CountersLengthWithoutUsage : CountersLength];
+        var hasFloors = counters.UidFloor > counters.UidNext || counters.ModSeqFloor > 0;
+        var value = new byte[hasFloors ? CountersLengthWithFloors : counters.Usage is null ? CountersLengthWithoutUsage : CountersLength];
+        if (hasFloors)
+        {
+            _ = counters.Usage ?? throw new InvalidOperationException("A mailbox with floors must have been counted.");
+            BinaryPrimitives.WriteUInt32LittleEndian(value.AsSpan(32), counters.UidFloor);
+            BinaryPrimitives.WriteUInt64LittleEndian(value.AsSpan(36), counters.ModSeqFloor);
+        }
+
         BinaryPrimitives.WriteUInt32LittleEndian(value, counters.UidNext);
         BinaryPrimitives.WriteUInt64LittleEndian(value.AsSpan(4), counters.HighestModSeq);
         BinaryPrimitives.WriteUInt32LittleEndian(value.AsSpan(12), counters.FirstRecent);
@@ -52,7 +61,9 @@ internal static class StoreRecords
             BinaryPrimitives.ReadUInt64LittleEndian(value[4..]),
             value.Length == CountersLengthWithoutRecent ? uidNext : BinaryPrimitives.ReadUInt32LittleEndian(value[12..]),
             value.Length < CountersLength
-                ? null : new(BinaryPrimitives.ReadInt64LittleEndian(value[16..]), BinaryPrimitives.ReadInt64LittleEndian(value[24..])));
+                ? null : new(BinaryPrimitives.ReadInt64LittleEndian(value[16..]), BinaryPrimitives.ReadInt64LittleEndian(value[24..])),
+            value.Length < CountersLengthWithFloors ? 0 : BinaryPrimitives.ReadUInt32LittleEndian(value[32..]),
+            value.Length < CountersLengthWithFloors ? 0 : BinaryPrimitives.ReadUInt64LittleEndian(value[36..]));
     }
 
     public static byte[] Write(in StoredMessage message)
@@ -85,7 +96,7 @@ internal static class StoreRecords
     public static long ReadSize(ReadOnlySpan<byte> value) => BinaryPrimitives.ReadInt64LittleEndian(value[16..]);
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static StoredMessage ReadMessage(uint uid, ReadOnlySpan<byte> value)
+    public static StoredMessage ReadMessage(uint uid, ReadOnlySpan<byte> value, ulong modSeqFloor = 0)
     {
         var offset = TimeSpan.FromMinutes(BinaryPrimitives.ReadInt16LittleEndian(value[32..]));
         var date = new DateTimeOffset(BinaryPrimitives.ReadInt64LittleEndian(value[24..]), TimeSpan.Zero).ToOffset(offset);
@@ -95,7 +106,7 @@ internal static class StoreRecords
         return new(
             new MessageEntry(
                 uid,
-                BinaryPrimitives.ReadUInt64LittleEndian(value[8..]),
+                Math.Max(modSeqFloor, BinaryPrimitives.ReadUInt64LittleEndian(value[8..])),
                 (MessageFlags)BinaryPrimitives.ReadUInt16LittleEndian(value[34..]),
                 keywords,
                 date,

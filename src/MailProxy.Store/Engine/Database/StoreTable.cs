@@ -66,4 +66,10 @@ internal enum StoreTable
 
     /// <summary>Users' Sieve scripts, and the senders who got a vacation reply (<see cref="Filters.FilterRows"/>).</summary>
     Sieve,
+
+    /// <summary>Maps a link number to its <see cref="ContentChecksums"/>. The engine <c>heap</c> has checksums in its records instead.</summary>
+    Checksums,
+
+    /// <summary>In a pair: the position in the store's history at which flags, names or scripts were last changed (<see cref="Copies.ChangedRows"/>).</summary>
+    Changed,
 }

@@ -113,6 +113,27 @@ internal static class NativeFiles
         return unlink(Utf8Of(path)) == 0 || (Marshal.GetLastPInvokeError() == NoSuchFile ? false : throw LastError($"Cannot remove {path}"));
     }
 
+    /// <summary>
+    /// Returns a number that a file keeps when it is renamed or given away, but that a copy of the file does not have: its time of birth, or else its inode.
+    /// Returns 0 if the system does not tell.
+    /// </summary>
+    public static long IdentityOf(string path)
+    {
+        // The constants of statx(2) are the same on all architectures.
+        const int CurrentFolder = -100, Inode = 0x100, Birth = 0x800, InodeAt = 32, BirthAt = 80;
+        var status = new byte[256];
+        try
+        {
+            return !OperatingSystem.IsLinux() || statx(CurrentFolder, Utf8Of(path), 0, Inode | Birth, status) != 0 ? 0
+                : (BitConverter.ToInt32(status) & Birth) == 0 ? BitConverter.ToInt64(status, InodeAt)
+                : (BitConverter.ToInt64(status, BirthAt) * 1_000_000_000) + BitConverter.ToUInt32(status, BirthAt + sizeof(long));
+        }
+        catch (EntryPointNotFoundException)
+        {
+            return 0;
+        }
+    }
+
     /// <summary>Opens a folder. This method works only on Linux and macOS.</summary>
     public static SafeFileHandle OpenFolder(string folder)
     {
@@ -171,6 +192,9 @@ internal static class NativeFiles
 
     [DllImport("libc", SetLastError = true)]
     private static extern int syncfs(SafeFileHandle descriptor);
+
+    [DllImport("libc")]
+    private static extern int statx(int folder, byte[] path, int flags, int mask, byte[] status);
 
     [DllImport("libc")]
     private static extern void sync();

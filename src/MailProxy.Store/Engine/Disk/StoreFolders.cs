@@ -26,6 +26,12 @@ internal sealed class StoreFolders(string data)
     /// <summary>The Unix socket on which a running store accepts operators' commands.</summary>
     public string Control => Path.Combine(Data, "control");
 
+    /// <summary>The file of the <see cref="ReachMark"/>.</summary>
+    public string Reached => Path.Combine(Data, "reached");
+
+    /// <summary>The file that exists while <see cref="FolderRepair"/> is at work.</summary>
+    public string Repairing => Path.Combine(Data, "repairing");
+
     public DiskFiles Files { get; } = new();
 
     public string LockFile => Path.Combine(Data, "lock");

@@ -32,6 +32,7 @@ internal sealed class FilterRows(StoreDatabase database)
     {
         var value = scripts is { Texts.IsEmpty: false } ? JsonSerializer.SerializeToUtf8Bytes(scripts, FilterJson.Default.UserScripts) : null;
         var isActive = scripts is { Active.Length: > 0 };
+        group.NoteChanged(Copies.ChangedRows.OfScripts(user));
         group.SetRow(StoreTable.Sieve, Key(ScriptsKind, user), value);
         group.SetRow(StoreTable.Sieve, Key(ActiveKind, user), isActive ? [] : null);
         if (isActive)

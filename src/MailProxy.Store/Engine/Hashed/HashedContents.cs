@@ -14,7 +14,7 @@ internal sealed class HashedContents : IMessageContents
         _fileSystem = FileSystemSync.TryOpen(store.Folders.Messages);
         try
         {
-            StartRecovery.RemoveUnrecordedLinks(store.Folders, store.Database, store.Sequences.Links.Bounds.Next, store.Logger);
+            StartRecovery.SetUnrecordedLinksAside(store);
             UnsyncedMessages.Restore(store.Folders, store.Database, _fileSystem, store.Logger);
         }
         catch
@@ -31,7 +31,8 @@ internal sealed class HashedContents : IMessageContents
 
     private StoreFolders Folders => _store.Folders;
 
-    public MessageDraft NewDraft() => new HashedDraft(Folders, _store.Sequences.Links, _store.Analyzer, _store.Options.MaxMessageOctets);
+    public MessageDraft NewDraft() =>
+        new HashedDraft(Folders, _store.Sequences.Links, _store.Analyzer, _store.Options.MaxMessageOctets) { Checksums = new() };
 
     // Preparing means writing and syncing the message's file before the commit. A small message, which is still in memory, needs no preparing if it goes to a
     // single mailbox and the database has room for its content. If this store is a copy of another store, small messages are never prepared, because the file's

@@ -4,42 +4,59 @@ namespace MailProxy.Store.Engine.Hashed;
 internal static class StartRecovery
 {
     /// <summary>
-    /// Removes hard links that the database has not recorded. This is safe, because their messages were never acknowledged. A link is unrecorded if its number
-    /// is <paramref name="next"/> or higher, or if the database has no message structure for it. This method reads only the folders that can have such links,
-    /// so it takes no longer in a large store.
+    /// Moves hard links that the database has not recorded out of the way. After a crash their messages were never acknowledged, but a log that has lost its
+    /// last records looks the same. A link is unrecorded if its number is the next one or higher, or if the database has no message structure for it. This
+    /// method reads only the folders that can have such links, so it takes no longer in a large store.
     /// </summary>
-    /// <param name="next">A number that is higher than those of all recorded links.</param>
-    public static void RemoveUnrecordedLinks(StoreFolders folders, StoreDatabase database, ulong next, ILogger logger)
+    public static void SetUnrecordedLinksAside(StoreBase store)
     {
-        var open = Math.Min(next, database.GetNumber(StoreKeys.OpenLink) ?? next);
-        var count = 0;
-        RemoveFrom(
-            folders.Messages, "", LinkName.Format(open), number => number >= next || database.Get(StoreTable.Structures, StoreKeys.Number(number)) is null,
-            ref count);
+        var (database, next, count) = (store.Database, store.Sequences.Links.Bounds.Next, 0);
+        foreach ((var path, var link) in LinksFrom(store.Folders, Math.Min(next, database.GetNumber(StoreKeys.OpenLink) ?? next)).ToList())
+        {
+            if (link < next && database.Get(StoreTable.Structures, StoreKeys.Number(link)) is not null)
+            {
+                continue;
+            }
+
+            if (new FileInfo(path).Length == 0 || database.Get(StoreTable.Garbage, StoreKeys.Garbage(new(GarbageKind.Link, link))) is not null)
+            {
+                File.Delete(path);
+                continue;
+            }
+
+            store.SetAside.Take(path, Path.GetFileName(path) + SetAside.Unrecorded);
+            count++;
+        }
+
         if (count > 0)
         {
-            logger.LogInformation("Removed {Count} messages of the last run that had not been acknowledged", count);
+            store.SetAside.Sync();
+            store.Logger.LogWarning(
+                "{Count} messages of the last run are not in the database, and are set aside in {Folder}. If a crash interrupted them, their senders repeat "
+                + "them. mailproxy store repair puts them back", count, store.SetAside.Folder);
         }
     }
 
-    private static void RemoveFrom(string folder, string prefix, string first, Predicate<ulong> isUnrecorded, ref int count)
+    /// <summary>Lists the hard links with the given number or a higher one.</summary>
+    public static IEnumerable<(string Path, ulong Link)> LinksFrom(StoreFolders folders, ulong first) => LinksIn(folders.Messages, "", LinkName.Format(first));
+
+    private static IEnumerable<(string Path, ulong Link)> LinksIn(string folder, string prefix, string first)
     {
-        foreach (var path in Directory.EnumerateFiles(folder))
+        foreach (var path in Directory.GetFiles(folder))
         {
             var name = Path.GetFileName(path);
-            if (LinkName.TryParse(name, out var number) && string.CompareOrdinal(name, first) >= 0 && isUnrecorded(number))
+            if (LinkName.TryParse(name, out var number) && string.CompareOrdinal(name, first) >= 0)
             {
-                File.Delete(path);
-                count++;
+                yield return (path, number);
             }
         }
 
-        foreach (var path in Directory.EnumerateDirectories(folder))
+        foreach (var path in Directory.GetDirectories(folder))
         {
             var digits = prefix + Path.GetFileName(path);
-            if (digits.Length < first.Length && string.CompareOrdinal(digits, first[..digits.Length]) >= 0)
+            foreach (var link in digits.Length < first.Length && string.CompareOrdinal(digits, first[..digits.Length]) >= 0 ? LinksIn(path, digits, first) : [])
             {
-                RemoveFrom(path, digits, first, isUnrecorded, ref count);
+                yield return link;
             }
         }
     }

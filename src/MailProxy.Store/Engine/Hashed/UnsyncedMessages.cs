@@ -38,7 +38,11 @@ internal static class UnsyncedMessages
     {
         Directory.CreateDirectory(folders.FoldersOf(link)[0]);
         using var file = File.OpenHandle(folders.LinkPath(link), FileMode.OpenOrCreate, FileAccess.Write);
+
+        // In a Maildir, the file's time is the message's date.
+        var date = File.GetLastWriteTimeUtc(file);
         RandomAccess.Write(file, content, 0);
         RandomAccess.SetLength(file, content.Length);
+        File.SetLastWriteTimeUtc(file, date);
     }
 }

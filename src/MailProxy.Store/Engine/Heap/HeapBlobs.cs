@@ -10,6 +10,9 @@ namespace MailProxy.Store.Engine.Heap;
 /// </summary>
 internal sealed class HeapBlobs : IBlobStore, IDisposable
 {
+    // The store counts as busy until this many commit groups in a row have had one message at most.
+    private const int QuietGroups = 8;
+
     private readonly HeapIndex _database;
     private readonly HeapOptions _options;
 
@@ -19,11 +22,15 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
     private RecordWriter _writer;
     private volatile uint _last;
     private long _committed;
+    private long _synced;
     private bool _mustEndSegment;
+    private int _quietGroups = QuietGroups;
 
-    private HeapBlobs(HeapFiles files, HeapIndex database, HeapOptions options, HeapPlace end)
+    /// <param name="end">The position that <see cref="HeapReplay"/> has returned.</param>
+    public HeapBlobs(HeapFiles files, HeapIndex database, HeapOptions options, HeapPlace end)
     {
         (Files, _database, _options, _last, _committed) = (files, database, options, end.Segment, end.Offset);
+        _synced = end.Offset;
         _deleted = new(database.ReadAll(
             StoreTable.Segments, [], (key, value) => KeyValuePair.Create((uint)StoreKeys.NumberOf(key), BinaryPrimitives.ReadInt64LittleEndian(value))));
         _writer = File.Exists(files.PathOf(end.Segment, HeapFiles.Segment)) ? files.OpenSegment(end) : files.CreateSegment(end.Segment);
@@ -31,18 +38,17 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
 
     public HeapFiles Files { get; }
 
+    /// <summary>The number of new messages in the current commit group.</summary>
+    public int Messages { get; set; }
+
     /// <summary>The segment to which records are appended.</summary>
     public uint LastSegment => _last;
 
     /// <summary>The total size of the deleted blobs in octets, for each segment that has deleted blobs.</summary>
     public IReadOnlyDictionary<uint, long> Deleted => _deleted;
 
-    /// <exception cref="StoreUnusableException">The heap is damaged.</exception>
-    public static HeapBlobs Open(StoreFolders folders, HeapIndex database, HeapOptions options, ILogger logger)
-    {
-        var files = new HeapFiles(folders);
-        return new(files, database, options, new HeapReplay(files, database, logger).Run());
-    }
+    /// <summary>The end of the last durable batch. Only the committer's thread may read this while the store runs.</summary>
+    public HeapPlace End => new(_last, _synced);
 
     /// <summary>Makes the next commit group begin a new segment. Only the committer's thread may call this method.</summary>
     public void EndSegment() => _mustEndSegment = true;
@@ -65,6 +71,7 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
             var next = Files.CreateSegment(_last + 1);
             _writer.Dispose();
             (_writer, _committed, _mustEndSegment) = (next, 0, false);
+            _synced = 0;
             _last++;
         }
         catch (IOException)
@@ -108,8 +115,12 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
             throw new DatabaseException($"A batch may be in the heap, but is not in its index: {error.Message}", error, DatabaseFault.Unknown);
         }
 
-        new HeapPlace(_last, _committed).WriteAsEnd(batch);
-        _database.WriteLater(batch);
+        _synced = _committed;
+        End.WriteAsEnd(batch);
+
+        // If the heap's end is lost after a kill, only the index can name the lost messages. So a store that is not busy writes it before it answers.
+        _quietGroups = Messages > 1 ? 0 : Math.Min(QuietGroups, _quietGroups + 1);
+        _database.WriteLater(batch, isUrgent: _quietGroups == QuietGroups);
 
         foreach ((var segment, var octets) in _pendingDeleted)
         {
@@ -133,8 +144,7 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
 
             if (read < record.Length || HeapRecord.Read(record) is not { } head || head.Blob != blob || !head.Matches(record[HeapRecord.HeadOctets..]))
             {
-                throw new IOException(
-                    $"{Files.PathOf(row.Place.Segment, HeapFiles.Segment)} is damaged at octet {row.Place.Offset}; restore it from a backup.");
+                throw new DamagedContentException($"{Files.PathOf(row.Place.Segment, HeapFiles.Segment)} is damaged at octet {row.Place.Offset}.");
             }
 
             record[HeapRecord.HeadOctets..].CopyTo(octets);

@@ -35,6 +35,26 @@ internal sealed class HeapFiles(StoreFolders folders) : IDisposable
             .Order(),
     ];
 
+    /// <summary>Returns the file that has the batches of a segment: the segment itself, or what its compaction has left.</summary>
+    public string BatchesOf(uint segment) =>
+        !File.Exists(PathOf(segment, Segment)) && File.Exists(PathOf(segment, Rows)) ? PathOf(segment, Rows) : PathOf(segment, Segment);
+
+    /// <summary>Writes all rows of the database as the checkpoint with the given number.</summary>
+    public void WriteCheckpoint(uint number, StoreDatabase database, CancellationToken stop) => WriteWhole(number, Checkpoint, writer =>
+    {
+        const int RowsPerScan = 10_000;
+        foreach (var table in Enum.GetValues<StoreTable>())
+        {
+            for (byte[]? start = []; start is not null;)
+            {
+                stop.ThrowIfCancellationRequested();
+                using var batch = new StoreBatch();
+                start = database.ReadPage(table, start, RowsPerScan, batch, except: table == StoreTable.Default ? StoreKeys.HeapEnd : null);
+                writer.Add(HeapRecordKind.Rows, 0, batch.Octets.Span);
+            }
+        }
+    });
+
     /// <summary>Creates a segment, and makes its name durable.</summary>
     public RecordWriter CreateSegment(uint number)
     {

@@ -50,7 +50,8 @@ internal sealed class HeapIndex : StoreDatabase
     }
 
     /// <summary>Queues a batch that is already safe in the heap. If writing it fails later, the next start reads it from the heap.</summary>
-    public void WriteLater(StoreBatch batch)
+    /// <param name="isUrgent">True to write it now.</param>
+    public void WriteLater(StoreBatch batch, bool isUrgent = false)
     {
         bool mustWrite;
         lock (_gate)
@@ -58,8 +59,8 @@ internal sealed class HeapIndex : StoreDatabase
             var before = _waiting.Length;
             _waiting.Append(batch.Octets.Span);
             _isBehind = true;
-            mustWrite = _waiting.Length > MaxOctets;
-            if (before == 0 || _waiting.Length >= EnoughOctets)
+            mustWrite = isUrgent || _waiting.Length > MaxOctets;
+            if (!mustWrite && (before == 0 || _waiting.Length >= EnoughOctets))
             {
                 Monitor.Pulse(_gate);
             }

@@ -10,6 +10,8 @@ internal readonly record struct HeapPlace(uint Segment, long Offset)
     public static HeapPlace Read(ReadOnlySpan<byte> value) =>
         new(BinaryPrimitives.ReadUInt32LittleEndian(value), BinaryPrimitives.ReadInt64LittleEndian(value[4..]));
 
+    public bool IsBefore(HeapPlace other) => Segment != other.Segment ? Segment < other.Segment : Offset < other.Offset;
+
     public void Write(Span<byte> value)
     {
         BinaryPrimitives.WriteUInt32LittleEndian(value, Segment);

@@ -15,7 +15,6 @@ internal sealed class HeapReclaimer : IDisposable
     // Compaction copies about this many octets at a time, so that other writes in the same commit do not wait long.
     private const int OctetsPerChange = 512 * 1024;
 
-    private const int RowsPerScan = 10_000;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
@@ -23,6 +22,7 @@ internal sealed class HeapReclaimer : IDisposable
     private readonly HeapBlobs _heap;
     private readonly HeapFiles _files;
     private readonly Worker _worker;
+    private volatile bool _isCheckpointDue;
 
     public HeapReclaimer(StoreParts parts, HeapBlobs heap)
     {
@@ -33,10 +33,23 @@ internal sealed class HeapReclaimer : IDisposable
     /// <summary>Compacts the segments that have enough deleted mail. The task completes when the work is done.</summary>
     public Task RunAsync() => _worker.RunAsync();
 
+    /// <summary>Writes a checkpoint, after which no earlier batch is needed to rebuild the index. A failure is logged.</summary>
+    public Task WriteCheckpointAsync()
+    {
+        _isCheckpointDue = true;
+        return RunAsync();
+    }
+
     public void Dispose() => _worker.Dispose();
 
     private void Run(CancellationToken stop)
     {
+        if (_isCheckpointDue)
+        {
+            _isCheckpointDue = false;
+            WriteCheckpoint(stop);
+        }
+
         var options = _parts.Options.Heap;
         var isEager = options.IsQuiet(_parts.Base.Time.GetLocalNow().TimeOfDay) || _parts.Base.Room.IsNearlyFull;
         var due = _heap.Deleted.Where(pair => isEager || pair.Key != _heap.LastSegment)
@@ -139,19 +152,7 @@ internal sealed class HeapReclaimer : IDisposable
         TryEndSegment();
         var first = _heap.LastSegment;
         SyncIndex();
-        _files.WriteWhole(first, HeapFiles.Checkpoint, writer =>
-        {
-            foreach (var table in Enum.GetValues<StoreTable>())
-            {
-                for (byte[]? start = []; start is not null;)
-                {
-                    stop.ThrowIfCancellationRequested();
-                    using var batch = new StoreBatch();
-                    start = _parts.Database.ReadPage(table, start, RowsPerScan, batch, except: table == StoreTable.Default ? StoreKeys.HeapEnd : null);
-                    writer.Add(HeapRecordKind.Rows, 0, batch.Octets.Span);
-                }
-            }
-        });
+        _files.WriteCheckpoint(first, _parts.Database, stop);
         foreach (var kind in (string[])[HeapFiles.Checkpoint, HeapFiles.Rows])
         {
             _files.Numbers(kind).FindAll(number => number < first).ForEach(number => _files.Disk.Remove(_files.PathOf(number, kind)));
@@ -198,5 +199,5 @@ internal sealed class HeapReclaimer : IDisposable
         reader.TryReadPayload(out var payload) ? payload : throw Damaged(path, reader.Offset);
 
     private static InvalidDataException Damaged(string path, long offset) =>
-        new($"{path} is damaged at octet {offset}, so its space cannot be won back. Restore this file from a backup");
+        new($"{path} is damaged at octet {offset}, so its space cannot be won back. Run mailproxy store repair");
 }

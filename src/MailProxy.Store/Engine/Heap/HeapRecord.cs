@@ -1,5 +1,3 @@
-using System.Numerics;
-
 namespace MailProxy.Store.Engine.Heap;
 
 /// <summary>
@@ -11,11 +9,11 @@ internal readonly record struct HeapRecord(HeapRecordKind Kind, int Length, ulon
 {
     public const int HeadOctets = 24;
 
-    public static HeapRecord Of(HeapRecordKind kind, ulong blob, ReadOnlySpan<byte> payload) => new(kind, payload.Length, blob, Crc(payload));
+    public static HeapRecord Of(HeapRecordKind kind, ulong blob, ReadOnlySpan<byte> payload) => new(kind, payload.Length, blob, Crc32C.Of(payload));
 
     /// <summary>Reads a record's header. Returns null if it is incomplete or damaged.</summary>
     public static HeapRecord? Read(ReadOnlySpan<byte> head) =>
-        head.Length >= HeadOctets && BinaryPrimitives.ReadUInt32LittleEndian(head[20..]) == Crc(head[..20])
+        head.Length >= HeadOctets && BinaryPrimitives.ReadUInt32LittleEndian(head[20..]) == Crc32C.Of(head[..20])
         && BinaryPrimitives.ReadInt32LittleEndian(head[4..]) is >= 0 and var length
             ? new((HeapRecordKind)BinaryPrimitives.ReadUInt32LittleEndian(head), length, BinaryPrimitives.ReadUInt64LittleEndian(head[8..]),
                 BinaryPrimitives.ReadUInt32LittleEndian(head[16..]))
@@ -27,26 +25,10 @@ internal readonly record struct HeapRecord(HeapRecordKind Kind, int Length, ulon
         BinaryPrimitives.WriteInt32LittleEndian(head[4..], Length);
         BinaryPrimitives.WriteUInt64LittleEndian(head[8..], Blob);
         BinaryPrimitives.WriteUInt32LittleEndian(head[16..], Checksum);
-        BinaryPrimitives.WriteUInt32LittleEndian(head[20..], Crc(head[..20]));
+        BinaryPrimitives.WriteUInt32LittleEndian(head[20..], Crc32C.Of(head[..20]));
     }
 
-    public bool Matches(ReadOnlySpan<byte> payload) => payload.Length == Length && Crc(payload) == Checksum;
-
-    private static uint Crc(ReadOnlySpan<byte> octets)
-    {
-        var crc = uint.MaxValue;
-        for (; octets.Length >= sizeof(ulong); octets = octets[sizeof(ulong)..])
-        {
-            crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(octets));
-        }
-
-        foreach (var octet in octets)
-        {
-            crc = BitOperations.Crc32C(crc, octet);
-        }
-
-        return ~crc;
-    }
+    public bool Matches(ReadOnlySpan<byte> payload) => payload.Length == Length && Crc32C.Of(payload) == Checksum;
 }
 
 /// <summary>The kinds of records. In a file, the values appear as the ASCII strings "BLOB" and "ROWS".</summary>

@@ -11,23 +11,27 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
 
     private int _batches;
 
+    /// <summary>True if the replay has taken an unfinished write off the heap's end.</summary>
+    public bool HasCutTail { get; private set; }
+
     /// <summary>Runs the replay, and returns the position at which the next record must be written.</summary>
-    /// <exception cref="StoreUnusableException">The heap is damaged, or does not belong to the database.</exception>
-    public HeapPlace Run()
+    /// <param name="reached">A position that the heap is known to have reached (<see cref="ReachMark"/>).</param>
+    /// <exception cref="StoreDamagedException">The heap is damaged, or does not belong to the database.</exception>
+    public HeapPlace Run(HeapPlace reached, LooseBlobs loose)
     {
         var segments = files.Numbers(HeapFiles.Segment);
         var known = database.Get(StoreTable.Default, StoreKeys.HeapEnd);
-        if (known is null && segments.Count == 0 && Directory.GetFiles(files.Folder).Length == 0)
+        if (known is null && reached == default && Directory.GetFiles(files.Folder).Length == 0)
         {
             return new(1, 0);
         }
 
         var checkpoint = files.Numbers(HeapFiles.Checkpoint).LastOrDefault();
         var end = known is null ? LoadCheckpoint(checkpoint) : HeapPlace.Read(known);
-        var last = Math.Max(segments.LastOrDefault(), end.Segment);
+        var last = Math.Max(segments.LastOrDefault(), Math.Max(end.Segment, reached.Segment));
         for (var number = end.Segment; number <= last; number++)
         {
-            end = Replay(new(number, number == end.Segment ? end.Offset : 0), isLast: number == last, isRebuilding: known is null);
+            end = Replay(new(number, number == end.Segment ? end.Offset : 0), isLast: number == last, reached, loose);
             if (number % FilesPerLine == 0)
             {
                 logger.LogInformation("The index has segment {Number} of {Last}", number, last);
@@ -63,17 +67,12 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
         return reader.IsAtEnd ? new(number, 0) : throw Damaged(path, reader.End);
     }
 
-    private HeapPlace Replay(HeapPlace from, bool isLast, bool isRebuilding)
+    private HeapPlace Replay(HeapPlace from, bool isLast, HeapPlace reached, LooseBlobs loose)
     {
-        var path = files.PathOf(from.Segment, HeapFiles.Segment);
-        if (!File.Exists(path) && from.Offset == 0 && !isLast && File.Exists(files.PathOf(from.Segment, HeapFiles.Rows)))
-        {
-            path = files.PathOf(from.Segment, HeapFiles.Rows);
-        }
-
+        var path = from.Offset == 0 && !isLast ? files.BatchesOf(from.Segment) : files.PathOf(from.Segment, HeapFiles.Segment);
         if (!File.Exists(path) || new FileInfo(path).Length < from.Offset)
         {
-            throw new StoreUnusableException($"{path} is missing or too short for its index. Restore the whole mail folder from one backup.");
+            throw new StoreDamagedException($"{path} is missing or too short for its index.");
         }
 
         using var reader = new RecordReader(files.Disk, path, from.Offset);
@@ -88,9 +87,9 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
                 continue;
             }
 
-            // A batch that is followed by more data must have been synced and acknowledged. Such a batch is applied even if one of its blobs is damaged. The
-            // damage is reported when the message is read.
-            if (!reader.TryReadPayload(out var rows) || (!hasAllBlobs && reader.IsAtEnd))
+            // A batch that is followed by more data, or by an orderly stop, must have been synced and acknowledged. Such a batch is applied even if one of
+            // its blobs is damaged. The damage is reported when the message is read.
+            if (!reader.TryReadPayload(out var rows) || (!hasAllBlobs && reader.IsAtEnd && !new HeapPlace(from.Segment, end).IsBefore(reached)))
             {
                 break;
             }
@@ -99,9 +98,14 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
             (end, hasAllBlobs) = (reader.End, true);
         }
 
+        if (from.Segment == reached.Segment && end < reached.Offset && path.EndsWith(HeapFiles.Segment, StringComparison.Ordinal))
+        {
+            throw Damaged(path, end);
+        }
+
         if (end < new FileInfo(path).Length)
         {
-            CutTail(isLast ? path : throw Damaged(path, end), end, isRebuilding);
+            CutTail(isLast ? path : throw Damaged(path, end), end, loose);
         }
 
         // The last segment is synced, because the previous process may have ended between a write and its sync.
@@ -113,18 +117,30 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
         return new(from.Segment, end);
     }
 
-    private void CutTail(string path, long end, bool isRebuilding)
+    // A crash leaves at most one unfinished batch. Even that may be an acknowledged one which was damaged later, so it is set aside before it is cut off.
+    private void CutTail(string path, long end, LooseBlobs loose)
     {
-        // While the database is rebuilt, an unfinished write looks the same as a damaged file. So a copy of the file is saved before its end is cut off.
-        if (isRebuilding)
+        var tail = HeapBatch.ReadAll(files.Disk, path, end).Take(2).ToList();
+        if (tail.Count > 1 || tail.Exists(batch => batch.IsBeyondCrash))
         {
-            File.Copy(path, path + ".whole", overwrite: true);
-            logger.LogWarning("{File} cannot be read from octet {Offset} on. That is normal after a crash. {File}.whole has all of it", path, end, path);
+            throw Damaged(path, tail[0].DamagedAt ?? end);
         }
 
+        var kept = loose.Aside.Write(loose.Aside.NewPath(Path.GetFileName(path) + "-end", isKept: true), copy =>
+        {
+            using var segment = File.OpenRead(path);
+            segment.Position = end;
+            segment.CopyTo(copy);
+        });
+        var messages = tail.SelectMany(batch => loose.Save(
+            files.Disk, path, batch.Blobs.Where(blob => database.Get(StoreTable.Blobs, StoreKeys.Number(blob.Record?.Blob ?? ulong.MaxValue)) is null),
+            isCut: batch.Rows is null)).ToList();
         using var file = files.Disk.Open(path, FileAccess.ReadWrite);
         files.Disk.Truncate(file, end);
-        logger.LogInformation("Removed the last run's unfinished write from the heap");
+        HasCutTail = true;
+        logger.LogWarning(
+            "The last write to {File} is unfinished or damaged. It is kept as {Copy}, and {Count} messages of it are set aside. If a crash interrupted them, "
+            + "their senders repeat them. mailproxy store repair puts them back", path, kept, messages.Count);
     }
 
     private void Apply(ReadOnlySpan<byte> rows)
@@ -135,5 +151,5 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
         _batches++;
     }
 
-    private static StoreUnusableException Damaged(string path, long offset) => new($"{path} is damaged at octet {offset}. Restore this file from a backup.");
+    private static StoreDamagedException Damaged(string path, long offset) => new($"{path} is damaged at octet {offset}.");
 }

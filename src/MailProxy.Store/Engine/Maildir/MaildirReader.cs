@@ -26,20 +26,40 @@ public static class MaildirReader
                 .OrderBy(one => one.Uid ?? uint.MaxValue).ThenBy(one => one.File.LastWriteTimeUtc).ThenBy(one => one.File.Name, StringComparer.Ordinal)
                 .ToList();
 
-            // Files that are not in the UID list get the next free UIDs, as they would in Dovecot.
-            var next = uids.UidNext;
-            yield return new MailboxItem(user, name, head?.SpecialUse ?? SpecialUse.None, uids.UidValidity, next + (uint)files.Count(one => one.Uid is null));
+            // Files that are not in the UID list get new UIDs. The old server may give its next UIDs to other messages.
+            yield return new MailboxItem(user, name, head?.SpecialUse ?? SpecialUse.None, uids.UidValidity, uids.UidNext) { MayGrow = true };
             foreach ((var file, var uid) in files)
             {
                 var (flags, words) = MaildirNames.FlagsOf(file.Name, keywords);
-                using var content = MaildirFile.Open(file);
-                yield return new MessageItem(uid ?? next++, flags, words, file.LastWriteTimeUtc, HasCrlf: MaildirNames.IsOurs(file.Name)) { Content = content };
+                using var content = TryOpen(file, out var problem);
+                yield return content is null ? new DamagedItem(user, name, uid ?? 0, problem)
+                    : new MessageItem(uid ?? 0, flags, words, DateOf(file), HasCrlf: MaildirNames.IsOurs(file.Name)) { Content = content };
             }
         }
 
         if (ReadSubscriptions(root) is { } subscriptions)
         {
             yield return new SubscriptionsItem(user, subscriptions);
+        }
+    }
+
+    // The store's own copies of a message share one file, and so one time. Their names have the date of each.
+    private static DateTimeOffset DateOf(FileInfo file) =>
+        MaildirNames.IsOurs(file.Name) && uint.TryParse(file.Name.Split('.')[0], CultureInfo.InvariantCulture, out var seconds) && seconds > 0
+        && seconds != new DateTimeOffset(file.LastWriteTimeUtc).ToUnixTimeSeconds() ? DateTimeOffset.FromUnixTimeSeconds(seconds) : file.LastWriteTimeUtc;
+
+    private static Stream? TryOpen(FileInfo file, out string problem)
+    {
+        try
+        {
+            problem = "";
+            return MaildirNames.IsOurs(file.Name) && !file.Name.Contains(string.Create(CultureInfo.InvariantCulture, $",S={file.Length},"), StringComparison.Ordinal)
+                ? throw new IOException($"{file.FullName} does not have the size that its name states.") : MessageContent.Checked(MaildirFile.Open(file));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            problem = error.Message;
+            return null;
         }
     }
 

@@ -44,6 +44,13 @@ internal sealed class UserMaildir(StoreParts parts, UserState user, bool isSuspe
         return true;
     }
 
+    /// <summary>Removes a message's file from the Maildir, so that the next update of its mailbox makes the file again.</summary>
+    public static void Unlink(StoreFolders folders, string user, string mailbox, MessageEntry message, uint uidValidity)
+    {
+        var folder = Path.Combine(folders.Maildirs, MaildirNames.OfUser(user), MaildirNames.OfMailbox(mailbox), "cur");
+        Array.ForEach(Directory.Exists(folder) ? Directory.GetFiles(folder, MaildirNames.BaseOf(message, uidValidity) + ":*") : [], folders.Files.Remove);
+    }
+
     private static bool IsOurs(string folder) => File.Exists(Path.Combine(folder, MaildirHead.FileName));
 
     private void Update(string folder, string name, MailboxNode node)
@@ -67,7 +74,9 @@ internal sealed class UserMaildir(StoreParts parts, UserState user, bool isSuspe
         try
         {
             var snapshot = mailbox.Snapshot;
-            var head = MaildirHead.Of(user.Name, name, node.SpecialUse, snapshot, before?.UidValidity == mailbox.UidValidity ? before.Keywords : []);
+            var head = MaildirHead.Of(
+                user.Name, name, node.SpecialUse, snapshot with { UidNext = Math.Max(snapshot.UidNext, mailbox.Counters.UidFloor) },
+                before?.UidValidity == mailbox.UidValidity ? before.Keywords : []);
             UpdateMessages(Path.Combine(folder, "cur"), mailbox, snapshot, head);
             foreach ((var file, var content) in head.FilesFor(snapshot.Messages))
             {
@@ -127,9 +136,9 @@ internal sealed class UserMaildir(StoreParts parts, UserState user, bool isSuspe
             // Dovecot and Courier take the internal date from the file's modification time.
             File.SetLastWriteTimeUtc(path, message.InternalDate.UtcDateTime);
         }
-        catch (IOException) when (mailbox.Find(message.Uid, parts.Database) is null)
+        catch (IOException) when (mailbox.Find(message.Uid, parts.Database) is null || !File.Exists(parts.Base.Folders.LinkPath(stored.Link)))
         {
-            // The message has just been expunged.
+            // The message has just been expunged, or has lost its file. The store names such a message when it is read, and the others must go on.
             return;
         }
     }

@@ -47,7 +47,7 @@ internal sealed class UserExport(StoreParts parts, string user)
             }
 
             cancellationToken.ThrowIfCancellationRequested();
-            if (digests.Of(state, entry.Uid) is { } digest)
+            if (DigestOf(digests, state, entry.Uid) is { } digest)
             {
                 messages.Add(new(entry.Uid, entry.ModSeq, (ushort)entry.Flags, entry.Keywords, entry.InternalDate, entry.Size, digest, entry.Saved));
             }
@@ -71,14 +71,27 @@ internal sealed class UserExport(StoreParts parts, string user)
     public ExportUids? Uids(ulong mailbox) => WithMailbox(mailbox, state => ExportUids.From(state.Snapshot.Messages.Select(entry => entry.Uid)));
 
     /// <summary>Opens a message's content. Returns null if the message is gone.</summary>
-    public Stream? OpenContent(ulong mailbox, uint uid)
-        => WithMailbox<Stream>(mailbox, state => parts.OpenContent(state, uid));
+    /// <exception cref="DamagedContentException">The message is damaged.</exception>
+    public Stream? OpenContent(ulong mailbox, uint uid) => WithMailbox(mailbox, state => parts.OpenWhole(state, uid));
+
+    // A damaged message is listed with a digest that nothing matches. The other store learns of the damage when it asks for the content.
+    private static byte[]? DigestOf(ContentDigests digests, MailboxState mailbox, uint uid)
+    {
+        try
+        {
+            return digests.Of(mailbox, uid);
+        }
+        catch (DamagedContentException)
+        {
+            return new byte[SHA256.HashSizeInBytes];
+        }
+    }
 
     private static ExportedName Describe(string name, MailboxNode node)
     {
         var counters = node.Mailbox?.Counters ?? default;
         return new(
-            name, (byte)node.SpecialUse, node.Mailbox?.Id ?? 0, node.Mailbox?.UidValidity ?? 0, counters.UidNext, counters.HighestModSeq, counters.FirstRecent);
+            name, (byte)node.SpecialUse, node.Mailbox?.Id ?? 0, node.Mailbox?.UidValidity ?? 0, counters.FreeUid, counters.HighestModSeq, counters.FirstRecent);
     }
 
     private T? WithMailbox<T>(ulong id, Func<MailboxState, T?> read)

@@ -11,7 +11,7 @@ internal sealed class GreatestKeys
     /// <param name="read">Returns a table's greatest key, or an empty array if the table is empty.</param>
     public void Read(Func<StoreTable, byte[]> read)
     {
-        foreach (var table in new[] { StoreTable.Structures, StoreTable.Pieces, StoreTable.Blobs })
+        foreach (var table in new[] { StoreTable.Structures, StoreTable.Pieces, StoreTable.Blobs, StoreTable.Checksums })
         {
             _keys[table] = read(table);
         }

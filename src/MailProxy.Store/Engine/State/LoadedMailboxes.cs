@@ -9,7 +9,7 @@ internal sealed class LoadedMailboxes(StoreDatabase database, int maxIdleEntries
     /// <summary>Loads a mailbox's messages and keeps them in memory until the mailbox is released.</summary>
     public void Load(MailboxState mailbox)
     {
-        if (!mailbox.IsLoaded && mailbox.Counters.UidNext >= MailboxRows.LargeMailbox)
+        if (!mailbox.IsLoaded && (mailbox.Counters.Usage?.Messages ?? mailbox.Counters.UidNext) >= MailboxRows.LargeMailbox)
         {
             LoadingLarge?.Invoke();
         }

@@ -116,7 +116,7 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
             MessageList? read = null;
             try
             {
-                read = MailboxRows.ReadMessages(database, Id, Counters.UidNext);
+                read = MailboxRows.ReadMessages(database, Id, Counters);
             }
             finally
             {
@@ -161,7 +161,7 @@ internal sealed class MailboxState(ulong id, uint uidValidity, MailboxCounters c
             }
         }
 
-        return database.Get(StoreTable.Messages, StoreKeys.Message(Id, uid)) is { } value ? StoreRecords.ReadMessage(uid, value) : null;
+        return database.Get(StoreTable.Messages, StoreKeys.Message(Id, uid)) is { } value ? StoreRecords.ReadMessage(uid, value, Counters.ModSeqFloor) : null;
     }
 
     /// <summary>Like <see cref="Find"/>, but includes changes that are not durable yet.</summary>

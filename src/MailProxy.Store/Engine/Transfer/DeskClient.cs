@@ -37,9 +37,17 @@ public sealed class DeskClient : IMailDesk
         }
     }
 
-    public async Task ImportAsync(IAsyncEnumerable<MailItem> items, TransferCounts counts, CancellationToken stop)
+    public Task ImportAsync(IAsyncEnumerable<MailItem> items, TransferCounts counts, CancellationToken stop) =>
+        SendAsync(MailRequestKind.Import, items, counts, stop);
+
+    public Task HealAsync(IAsyncEnumerable<MailItem> items, TransferCounts counts, CancellationToken stop) =>
+        SendAsync(MailRequestKind.Heal, items, counts, stop);
+
+    public ValueTask DisposeAsync() => _stream.DisposeAsync();
+
+    private async Task SendAsync(MailRequestKind kind, IAsyncEnumerable<MailItem> items, TransferCounts counts, CancellationToken stop)
     {
-        await AskAsync(new(MailRequestKind.Import), stop);
+        await AskAsync(new(kind), stop);
         try
         {
             var output = new BufferedStream(_stream, 64 * 1024);
@@ -51,13 +59,10 @@ public sealed class DeskClient : IMailDesk
             // The store has stopped reading. Its response, which is read below, gives the reason.
         }
 
-        await MailTar.ReadAsync(_stream, TakeCounts, maxOctets: 0, stop).CountAsync(stop);
+        await MailTar.ReadAsync(_stream, TakeCounts, maxOctets: 0, stop).CountAsync(counts.TryNote, stop);
 
-        void TakeCounts(TransferCounts own) =>
-            (counts.Messages, counts.Octets, counts.Skipped, counts.Renumbered) = (own.Messages, own.Octets, own.Skipped, own.Renumbered);
+        void TakeCounts(TransferCounts own) => counts.TryNote(new ProgressItem(own));
     }
-
-    public ValueTask DisposeAsync() => _stream.DisposeAsync();
 
     private ValueTask AskAsync(MailRequest request, CancellationToken stop) =>
         _stream.WriteAsync((byte[])[.. JsonSerializer.SerializeToUtf8Bytes(request, TransferJson.Default.MailRequest), (byte)'\n'], stop);

@@ -82,10 +82,10 @@ public sealed class DeskServer : IAsyncDisposable
     private async Task ServeAsync(Socket socket)
     {
         await using var stream = new NetworkStream(socket, ownsSocket: true);
+        List<byte> line = [];
         try
         {
             var input = new BufferedStream(stream, 64 * 1024);
-            List<byte> line = [];
             for (var octet = new byte[1]; octet[0] != '\n'; line.Add(octet[0]))
             {
                 await input.ReadExactlyAsync(octet, _stop.Token);
@@ -93,13 +93,16 @@ public sealed class DeskServer : IAsyncDisposable
 
             var request = JsonSerializer.Deserialize(line.ToArray(), TransferJson.Default.MailRequest)!;
             _logger.LogInformation("An operator's command asks for {Kind} of {User}", request.Kind, request.User?.ReplaceLineEndings(" ") ?? "any user");
-            var output = new BufferedStream(stream, 64 * 1024);
+
+            // Progress must not wait in a buffer.
+            var output = request.Kind is MailRequestKind.Verify or MailRequestKind.PutBack ? stream : (Stream)new BufferedStream(stream, 64 * 1024);
             await MailTar.WriteAsync(AnswerAsync(request, input), output, new(), _stop.Token);
             await output.FlushAsync(_stop.Token);
         }
         catch (Exception error)
         {
-            _logger.LogInformation("An operator's command has ended early: {Problem}", error.Message);
+            // A command that sends nothing has only looked whether the store runs.
+            _logger.Log(line.Count == 0 ? LogLevel.Debug : LogLevel.Information, "An operator's command has ended early: {Problem}", error.Message);
         }
     }
 
@@ -113,9 +116,10 @@ public sealed class DeskServer : IAsyncDisposable
             {
                 item = await items.MoveNextAsync() ? items.Current : new EndItem(new());
             }
-            catch (Exception error) when (error is IOException or StoreFaultException)
+            catch (Exception error) when (error is IOException or StoreFaultException or DatabaseException or UnauthorizedAccessException)
             {
-                item = new EndItem(new(), error.Message);
+                item = new EndItem(new(), error is DatabaseException { IsDamage: true }
+                    ? $"{error.Message}. Stop the store, and run mailproxy store repair." : error.Message);
             }
 
             yield return item;
@@ -124,11 +128,17 @@ public sealed class DeskServer : IAsyncDisposable
 
     private async IAsyncEnumerable<MailItem> ItemsAsync(MailRequest request, Stream input)
     {
-        if (request.Kind == MailRequestKind.Import)
+        if (request.Kind is MailRequestKind.Import or MailRequestKind.Heal)
         {
             var counts = new TransferCounts();
-            await _desk.ImportAsync(MailTar.ReadAsync(input, null, _desk.MaxMessageOctets, _stop.Token), counts, _stop.Token);
-            yield return new EndItem(counts);
+            var items = MailTar.ReadAsync(input, null, _desk.MaxMessageOctets, _stop.Token);
+            await (request.Kind == MailRequestKind.Heal ? _desk.HealAsync(items, counts, _stop.Token) : _desk.ImportAsync(items, counts, _stop.Token));
+            foreach (var item in counts.ToItems())
+            {
+                yield return item;
+            }
+
+            yield return new EndItem(counts.Totals());
             yield break;
         }
 

@@ -13,4 +13,8 @@ public interface IMailDesk : IAsyncDisposable
     /// <exception cref="IOException">The mail cannot be read.</exception>
     /// <exception cref="StoreFaultException">The store has refused an item.</exception>
     Task ImportAsync(IAsyncEnumerable<MailItem> items, TransferCounts counts, CancellationToken stop);
+
+    /// <summary>Takes from a backup only the messages that are damaged here, or that are set aside without a mailbox.</summary>
+    /// <inheritdoc cref="ImportAsync"/>
+    Task HealAsync(IAsyncEnumerable<MailItem> items, TransferCounts counts, CancellationToken stop);
 }

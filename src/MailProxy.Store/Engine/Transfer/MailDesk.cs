@@ -11,12 +11,20 @@ public sealed class MailDesk(StoreEngine engine, bool ownsEngine) : IMailDesk
     public IAsyncEnumerable<MailItem> ReadAsync(MailRequest request, CancellationToken stop)
     {
         var (export, user) = (new MailExport(engine.Parts), request.User is null ? null : CanonicalUser.Require(request.User));
-        return request.Kind == MailRequestKind.Backup
-            ? (user is null ? export.OfAll() : export.Of(user)).ToAsyncEnumerable() : SearchAsync(user!, request, stop);
+        return request.Kind switch
+        {
+            MailRequestKind.Backup => (user is null ? export.OfAll() : export.Of(user)).ToAsyncEnumerable(),
+            MailRequestKind.Verify => new StoreVerify(engine.Parts, records: true).Run().ToAsyncEnumerable(),
+            MailRequestKind.PutBack => new PutBack(engine).RunAsync(user, stop),
+            _ => SearchAsync(user!, request, stop),
+        };
     }
 
     public Task ImportAsync(IAsyncEnumerable<MailItem> items, TransferCounts counts, CancellationToken stop) =>
         new MailImport(engine, counts).RunAsync(items, stop);
+
+    public Task HealAsync(IAsyncEnumerable<MailItem> items, TransferCounts counts, CancellationToken stop) =>
+        new PutBack(engine).HealAsync(items, counts, stop);
 
     public ValueTask DisposeAsync() => ownsEngine ? engine.DisposeAsync() : ValueTask.CompletedTask;
 
@@ -25,15 +33,20 @@ public sealed class MailDesk(StoreEngine engine, bool ownsEngine) : IMailDesk
         var archivist = engine.Archivist ?? throw new StoreFaultException("This store has no archive. Set Store:Archive:Target.");
         foreach (var entry in engine.Parts.Archive.Search(user, request.Since, request.Until))
         {
-            var time = DateTimeOffset.FromUnixTimeMilliseconds(entry.Time);
-            await using var content = request.Kind == MailRequestKind.ReadArchive ? await archivist.OpenAsync(entry, stop) : null;
-            if (content is not null || request.Kind == MailRequestKind.ListArchive)
+            MailItem? item = new ArchivedItem(entry.Id, DateTimeOffset.FromUnixTimeMilliseconds(entry.Time), entry.Size, entry.Object);
+            try
             {
-                yield return new ArchivedItem(
-                    string.Create(CultureInfo.InvariantCulture, $"{time:yyyyMMdd-HHmmss}-{entry.Link:x}"), time, entry.Size, entry.Object)
-                {
-                    Content = content,
-                };
+                item = request.Kind == MailRequestKind.ListArchive || (item.Content = await archivist.OpenAsync(entry, stop)) is not null ? item : null;
+            }
+            catch (DamagedContentException damage)
+            {
+                item = new DamagedItem(user, $"{StoreVerify.ArchiveName} {entry.Id}", 0, damage.Message);
+            }
+
+            await using var content = item?.Content;
+            if (item is not null)
+            {
+                yield return item;
             }
         }
     }
@@ -50,4 +63,9 @@ public enum MailRequestKind
     Backup,
     ListArchive,
     ReadArchive,
+    Verify,
+
+    /// <summary>Puts back what is set aside. The request's user, if any, gets the messages that name no recipient.</summary>
+    PutBack,
+    Heal,
 }

@@ -55,6 +55,28 @@ internal sealed class MailExport(StoreParts parts)
         }
     }
 
+    /// <summary>Returns a message with its content, which the caller must dispose, or an item that names it as damaged. Returns null if it is gone.</summary>
+    public static MailItem? ItemOf(string user, string mailbox, MessageEntry message, Func<Stream?> open)
+    {
+        Stream? content = null;
+        try
+        {
+            if ((content = open()) is null)
+            {
+                return null;
+            }
+
+            var digest = Convert.ToHexStringLower(SHA256.HashData(content));
+            content.Position = 0;
+            return new MessageItem(message.Uid, message.Flags, message.Keywords, message.InternalDate) { Content = content, Sha256 = digest };
+        }
+        catch (DamagedContentException damage)
+        {
+            content?.Dispose();
+            return new DamagedItem(user, mailbox, message.Uid, damage.Message);
+        }
+    }
+
     private IEnumerable<MailItem> Of(string user, string name, MailboxNode node, Dictionary<ulong, uint> readUntil)
     {
         var mailbox = node.Mailbox!;
@@ -63,13 +85,17 @@ internal sealed class MailExport(StoreParts parts)
         {
             var (snapshot, first) = (mailbox.Snapshot, readUntil.GetValueOrDefault(mailbox.Id));
             readUntil[mailbox.Id] = snapshot.UidNext;
-            yield return new MailboxItem(user, name, node.SpecialUse, snapshot.UidValidity, snapshot.UidNext);
+            yield return new MailboxItem(user, name, node.SpecialUse, snapshot.UidValidity, Math.Max(snapshot.UidNext, mailbox.Counters.UidFloor))
+            {
+                Time = parts.Base.Time.GetUtcNow(),
+                HighestModSeq = snapshot.HighestModSeq,
+            };
             foreach (var message in snapshot.Messages.Where(message => message.Uid >= first))
             {
-                using var content = parts.OpenContent(mailbox, message.Uid);
-                if (content is not null)
+                if (ItemOf(user, name, message, () => parts.OpenContent(mailbox, message.Uid)) is { } item)
                 {
-                    yield return new MessageItem(message.Uid, message.Flags, message.Keywords, message.InternalDate) { Content = content };
+                    using var content = item.Content;
+                    yield return item;
                 }
             }
         }

@@ -6,14 +6,15 @@ namespace MailProxy.Store.Engine.Transfer;
 
 /// <summary>
 /// Imports mail into a store, and deletes nothing. If the target mailbox has never had a message, it adopts the imported UIDVALIDITY and UIDs. A message is
-/// skipped if its mailbox already has one with the same date and content, so an import is idempotent.
+/// skipped if its mailbox already has one with the same date and content, so an import is idempotent. A damaged message gets the content of
+/// its imported copy.
 /// </summary>
 internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
 {
     // The maximum number of messages that are written with one sync.
     private const int Together = 64;
 
-    private const uint MaxNumber = int.MaxValue;
+    private const uint MaxNumber = Setback.MaxUid;
 
     private readonly StoreParts _parts = engine.Parts;
     private readonly List<(MessageDraft Draft, MessageEntry Entry)> _waiting = [];
@@ -22,6 +23,39 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
     private OpenMailbox? _target;
     private uint _wantedUidValidity;
     private long _messagesBefore;
+    private MessageHealing? _healing;
+
+    // The current user's mailboxes whose UIDNEXT goes up to their floor when all their messages have come.
+    private readonly HashSet<MailboxState> _closing = [];
+
+    /// <summary>True to keep a script that differs from the user's script of the same name, under another name.</summary>
+    public bool KeepsOtherScripts { get; init; }
+
+    /// <summary>True to skip a message if any mailbox of the user has its content.</summary>
+    public bool LooksEverywhere { get; init; }
+
+    /// <summary>Reads a message into a draft, which the caller must dispose.</summary>
+    public static async Task<MessageDraft> ReceiveAsync(StoreEngine engine, MailItem message, CancellationToken stop)
+    {
+        var draft = (MessageDraft)await engine.BeginMessageAsync(stop);
+        try
+        {
+            var lines = message is MessageItem { HasCrlf: false } ? new CrlfWriter(draft) : null;
+            using var buffer = MemoryPool<byte>.Shared.Rent(64 * 1024);
+            while (await message.Content!.ReadAsync(buffer.Memory, stop) is > 0 and var read)
+            {
+                await (lines?.WriteAsync(buffer.Memory[..read], stop) ?? draft.WriteAsync(buffer.Memory[..read], stop));
+            }
+
+            await draft.CompleteAsync(stop);
+            return draft;
+        }
+        catch
+        {
+            draft.Dispose();
+            throw;
+        }
+    }
 
     /// <exception cref="StoreFaultException">The store has refused an item. All earlier items are imported.</exception>
     public async Task RunAsync(IAsyncEnumerable<MailItem> items, CancellationToken stop)
@@ -36,16 +70,20 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
                     MessageItem message when _target is not null => AddAsync(message, stop),
                     SubscriptionsItem names => SubscribeAsync(names with { User = CanonicalUser.Require(names.User) }, stop),
                     ScriptsItem { Scripts.IsValid: true } scripts => AddScriptsAsync(CanonicalUser.Require(scripts.User), scripts.Scripts, stop),
-                    _ => throw new IOException("This is no backup of users' mail."),
+                    FlagsItem flags => PutBackRows.FlagsAsync(_parts, flags with { User = CanonicalUser.Require(flags.User) }, stop),
+                    ArchivedItem { User: not null, Content: not null } archived => PutBackRows.ArchivedAsync(engine, archived, stop),
+                    _ => counts.TryNote(item) ? Task.CompletedTask : throw new IOException("This is no backup of users' mail."),
                 });
             }
 
             await EndAsync(stop);
+            await EndUserAsync(stop);
         }
         finally
         {
             _waiting.ForEach(one => one.Draft.Dispose());
             await (_target?.DisposeAsync() ?? ValueTask.CompletedTask);
+            _healing?.Dispose();
         }
     }
 
@@ -53,6 +91,12 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
     {
         await EndAsync(stop);
         var mail = await engine.OpenUserAsync(source.User, stop);
+        if (_healing?.User != source.User)
+        {
+            await EndUserAsync(stop);
+            _healing = MessageHealing.For(_parts, source.User);
+        }
+
         if (!MailboxName.TryNormalize(source.Name, out var name))
         {
             throw new StoreFaultException(StoreFaultKind.Limit, $"{source.User} has a mailbox whose name this store cannot use; rename it.");
@@ -61,18 +105,73 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
         (_wantedUidValidity, _messagesBefore) = (source.UidValidity, counts.Messages);
 
         // A UIDNEXT or UIDVALIDITY near its maximum would leave no values for new messages and mailboxes. Such a mailbox gets a new UIDVALIDITY and new UIDs.
-        if (source.UidNext > MaxNumber || source.UidValidity > Math.Max(MaxNumber, _parts.Base.Time.GetUtcNow().ToUnixTimeSeconds()))
+        var now = _parts.Base.Time.GetUtcNow();
+        var floor = source.UidNext + Setback.UidsIn(now - (source.Time ?? Setback.LongAgo));
+        if (floor > MaxNumber || source.UidValidity > Math.Max(MaxNumber, now.ToUnixTimeSeconds()))
         {
             source = source with { UidValidity = 0 };
         }
 
         await mail.CreateAsync(name, source.SpecialUse, stop);
-        await _parts.ChangeUserAsync(source.User, (group, user) => TakeUidValidity(group, user, name, source.UidValidity), stop);
+        await _parts.ChangeUserAsync(
+            source.User,
+            (group, user) =>
+            {
+                TakeUidValidity(group, user, name, source.UidValidity);
+                return SkipNumbers(group, user.PendingMailboxes.GetValueOrDefault(name)?.Mailbox, source, (uint)floor, Setback.ModSeqAt(now));
+            },
+            stop);
         _target = (OpenMailbox?)await mail.OpenAsync(name, stop)
             ?? throw new StoreFaultException(StoreFaultKind.MailboxGone, "A mailbox was deleted meanwhile.");
         _present = _target.Snapshot.Messages.GroupBy(KeyOf, message => message.Uid).ToDictionary(same => same.Key, same => same.ToList());
         _source = source;
+        _ = source.MayGrow != true && _target.State.Counters.FreeUid > _target.State.Counters.UidNext && _target.UidValidity == source.UidValidity
+            && _closing.Add(_target.State);
         counts.Mailboxes++;
+    }
+
+    // The source's mailbox has lived on after it was copied, so clients may know later numbers. The floor is set before the first message comes, because new
+    // mail may arrive at any moment.
+    private static bool SkipNumbers(CommitGroup group, MailboxState? mailbox, MailboxItem source, uint floor, ulong modSeq)
+    {
+        if (mailbox?.UidValidity != source.UidValidity || mailbox.PendingCounters is var own && own.UidNext > 1 && own.UidNext >= source.UidNext
+            && own.HighestModSeq >= (source.HighestModSeq ?? 0))
+        {
+            return false;
+        }
+
+        mailbox.CountPending(group);
+        group.Touch(mailbox);
+        own = mailbox.PendingCounters;
+        mailbox.PendingCounters = own with { UidFloor = Math.Max(own.UidFloor, floor), HighestModSeq = Math.Max(own.HighestModSeq + 1, modSeq) };
+        return true;
+    }
+
+    private async Task EndUserAsync(CancellationToken stop)
+    {
+        if (_closing.Count > 0)
+        {
+            await _parts.Committer.SubmitAsync(
+                group =>
+                {
+                    group.MustServe(_healing!.User);
+
+                    // A mailbox that has never had a message can still take the UIDs of a later backup.
+                    foreach (var mailbox in _closing.Where(mailbox => mailbox.PendingCounters.UidNext > 1))
+                    {
+                        group.Touch(mailbox);
+                        mailbox.PendingCounters = mailbox.PendingCounters with { UidNext = mailbox.PendingCounters.FreeUid };
+                        mailbox.NextModSeq();
+                    }
+
+                    return true;
+                },
+                stop);
+        }
+
+        _closing.Clear();
+        _healing?.Dispose();
+        _healing = null;
     }
 
     private static bool TakeUidValidity(CommitGroup group, UserState user, string name, uint uidValidity)
@@ -105,24 +204,29 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
 
     private async Task AddAsync(MessageItem message, CancellationToken stop)
     {
-        var draft = (MessageDraft)await engine.BeginMessageAsync(stop);
-        _waiting.Add((draft, new(message.Uid, 0, message.Flags, Keywords.From(message.Keywords, ushort.MaxValue), message.InternalDate, 0)));
-        var lines = new CrlfWriter(draft);
-        using var buffer = MemoryPool<byte>.Shared.Rent(64 * 1024);
-        while (await message.Content!.ReadAsync(buffer.Memory, stop) is > 0 and var read)
+        MessageEntry entry;
+        MessageDraft draft;
+        try
         {
-            await (message.HasCrlf ? draft.WriteAsync(buffer.Memory[..read], stop) : lines.WriteAsync(buffer.Memory[..read], stop));
+            entry = new(message.Uid, 0, message.Flags, Keywords.From(message.Keywords, ushort.MaxValue), message.InternalDate, 0);
+            draft = await ReceiveAsync(engine, message, stop);
+        }
+        catch (StoreFaultException error) when (error.Kind == StoreFaultKind.Limit)
+        {
+            counts.Damaged.Add(new(_source!.User, _source.Name, message.Uid, error.Message));
+            return;
         }
 
-        var entry = _waiting[^1].Entry with { Size = draft.Size };
-        _waiting[^1] = (draft, entry);
-        await draft.CompleteAsync(stop);
-        if (_present.TryGetValue(KeyOf(entry), out var uids) && FindEqual(uids, draft, entry.Uid) is { } equal)
+        _waiting.Add((draft, entry = entry with { Size = draft.Size }));
+        var healed = await _healing!.HealAsync(draft, message, _wantedUidValidity, stop);
+        counts.Healed += healed;
+        var equal = _present.TryGetValue(KeyOf(entry), out var uids) ? FindEqual(uids, draft, entry.Uid) : null;
+        if (equal is not null || healed > 0 || (LooksEverywhere && _healing.Has(draft.Size, MessageHealing.DigestOf(draft))))
         {
-            uids.Remove(equal);
+            uids?.Remove(equal ?? 0);
             _waiting.RemoveAt(_waiting.Count - 1);
             draft.Dispose();
-            counts.Skipped++;
+            counts.Skipped += healed > 0 ? 0 : 1;
             return;
         }
 
@@ -136,12 +240,10 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
     // UID.
     private uint? FindEqual(List<uint> uids, MessageDraft draft, uint likely)
     {
-        using var content = draft.OpenContent();
-        var digest = SHA256.HashData(content);
+        var digest = MessageHealing.DigestOf(draft);
         foreach (var uid in uids.Contains(likely) ? uids.Prepend(likely) : uids)
         {
-            using var other = _parts.OpenContent(_target!.State, uid);
-            if (other is not null && SHA256.HashData(other).AsSpan().SequenceEqual(digest))
+            if (MessageHealing.DigestOf(_parts, _target!.State, uid).AsSpan().SequenceEqual(digest))
             {
                 return uid;
             }
@@ -173,23 +275,20 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
                 var links = _waiting.ConvertAll(one => group.AddLink(one.Draft));
                 foreach ((var link, (var draft, var entry)) in links.Zip(_waiting))
                 {
-                    SkipTo(entry.Uid);
                     group.SetStructure(link, draft.StructureRecord);
-                    AddMessages.Add(group, mailbox, link, entry, mailbox.NextModSeq());
+                    AddMessages.Add(group, mailbox, link, entry, mailbox.NextModSeq(), IsFree(entry.Uid) && entry.Uid < _source.UidNext ? entry.Uid : null);
                 }
 
-                SkipTo(uidNext);
+                if (IsFree(uidNext) && uidNext > mailbox.PendingCounters.UidNext)
+                {
+                    group.Touch(mailbox);
+                    mailbox.PendingCounters = mailbox.PendingCounters with { UidNext = uidNext };
+                    mailbox.NextModSeq();
+                }
+
                 return true;
 
-                void SkipTo(uint uid)
-                {
-                    if (mailbox.UidValidity == _source.UidValidity && uid > mailbox.PendingCounters.UidNext && uid <= MaxNumber)
-                    {
-                        group.Touch(mailbox);
-                        mailbox.PendingCounters = mailbox.PendingCounters with { UidNext = uid };
-                        mailbox.NextModSeq();
-                    }
-                }
+                bool IsFree(uint uid) => mailbox.UidValidity == _source.UidValidity && uid >= mailbox.PendingCounters.UidNext;
             },
             stop);
         _waiting.ForEach(one => one.Draft.Dispose());
@@ -213,7 +312,10 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
         await engine.OpenUserAsync(user, stop);
         await _parts.FilterChanges.ChangeScriptsAsync(user, own => own.Texts.IsEmpty ? saved : own with
         {
-            Texts = own.Texts.AddRange(saved.Texts.Where(script => !own.Texts.ContainsKey(script.Key)).Take(UserScripts.MaxCount - own.Texts.Count)),
+            Texts = own.Texts.AddRange(saved.Texts
+                .Select(script => KeepsOtherScripts && own.Texts.ContainsKey(script.Key) && !own.Texts.ContainsValue(script.Value)
+                    ? new($"set aside {Crc32C.Of(Encoding.UTF8.GetBytes(script.Value)):x8}", script.Value) : script)
+                .Where(script => !own.Texts.ContainsKey(script.Key)).DistinctBy(script => script.Key).Take(UserScripts.MaxCount - own.Texts.Count)),
         });
     }
 

@@ -16,7 +16,7 @@ public static class MailTar
     public static async Task WriteAsync(IAsyncEnumerable<MailItem> items, Stream output, TransferCounts counts, CancellationToken stop)
     {
         await using var tar = new TarWriter(output, leaveOpen: true);
-        var folder = "archive";
+        var (folder, mark) = ("archive", TarScanner.NewMark());
         await foreach (var item in items.WithCancellation(stop))
         {
             folder = item is MailboxItem mailbox ? FolderOf(mailbox) : folder;
@@ -32,27 +32,46 @@ public static class MailTar
                 counts.Add(item.Content?.Length ?? ((ArchivedItem)item).Size);
             }
 
-            await tar.WriteEntryAsync(EntryOf(item, folder), stop);
+            await tar.WriteEntryAsync(EntryOf(item, folder, mark), stop);
             if (item is EndItem)
             {
                 return;
             }
         }
 
-        await tar.WriteEntryAsync(EntryOf(new EndItem(counts), folder), stop);
+        await tar.WriteEntryAsync(EntryOf(new EndItem(counts.Totals()), folder, mark), stop);
     }
 
-    /// <summary>Reads all items except the final <see cref="EndItem"/>.</summary>
+    /// <summary>Reads all items except the final <see cref="EndItem"/>. An entry that is damaged or too large gives an item that says so.</summary>
     /// <param name="ended">Called with the totals from the final item.</param>
     /// <param name="maxOctets">The maximum size of a message. A larger message is refused before it is read into memory.</param>
-    /// <exception cref="IOException">The stream is damaged or incomplete, or its writer has reported an error.</exception>
+    /// <exception cref="IOException">The next entry cannot be found, the stream is incomplete, or its writer has reported an error.</exception>
     public static async IAsyncEnumerable<MailItem> ReadAsync(
         Stream input, Action<TransferCounts>? ended, long maxOctets, [EnumeratorCancellation] CancellationToken stop)
     {
-        await using var tar = new TarReader(input, leaveOpen: true);
-        while (true)
+        var tar = new TarScanner(input);
+        MailboxItem? mailbox = null;
+        for (var isFirst = true; ; isFirst = false)
         {
-            var item = await NextAsync(tar, maxOctets, stop);
+            var (name, item, problem) = await NextAsync(tar, maxOctets, isFirst, stop);
+            if (tar.Skipped > 0)
+            {
+                yield return new ProblemItem($"The {tar.Skipped} octets before {name.ReplaceLineEndings(" ")} in the backup are damaged. The entries there are lost.");
+            }
+
+            // An entry's name repeats user, mailbox and UID. So damage cannot put a message into the mailbox of another user.
+            problem ??= item is MailboxItem or MessageItem && name != EntryOf(item, (item as MailboxItem ?? mailbox) is { } own ? FolderOf(own) : "").Name
+                ? item is MailboxItem ? "Its name does not fit its description." : "Its name does not fit its description, or its mailbox's entry is damaged." : null;
+            if (problem is not null)
+            {
+                var text = $"{name.ReplaceLineEndings(" ")} in the backup: {problem}";
+                var isInMailbox = mailbox is not null && name.StartsWith(FolderOf(mailbox) + "/", StringComparison.Ordinal);
+                _ = uint.TryParse(Path.GetFileNameWithoutExtension(name), CultureInfo.InvariantCulture, out var uid);
+                yield return name == "end" ? throw new IOException(text) : isInMailbox && uid > 0 ? new DamagedItem(mailbox!.User, mailbox.Name, uid, text) : new ProblemItem(text);
+                continue;
+            }
+
+            mailbox = item as MailboxItem ?? mailbox;
             if (item is EndItem end)
             {
                 var counts = end.Error is null ? end.Counts : throw new IOException(end.Error);
@@ -60,14 +79,14 @@ public static class MailTar
                 yield break;
             }
 
-            yield return item;
+            yield return item!;
         }
     }
 
     // A mailbox's folder never begins with a dot, so it cannot collide with the file ".scripts".
     private static string FolderOf(MailboxItem mailbox) => $"{MaildirNames.OfUser(mailbox.User)}/{MaildirNames.Shorten(MaildirNames.Dotted(mailbox.Name))}";
 
-    private static PaxTarEntry EntryOf(MailItem item, string folder)
+    private static PaxTarEntry EntryOf(MailItem item, string folder, string mark = "")
     {
         var (name, time) = item switch
         {
@@ -75,46 +94,58 @@ public static class MailTar
             ArchivedItem archived => ($"{folder}/{archived.Id}.eml", archived.Time),
             ScriptsItem scripts => ($"{MaildirNames.OfUser(scripts.User)}/.scripts", DateTimeOffset.UnixEpoch),
             EndItem => ("end", DateTimeOffset.UnixEpoch),
-            _ => (folder + (item is MailboxItem ? "/mailbox" : "/subscriptions"), DateTimeOffset.UnixEpoch),
+            MailboxItem or SubscriptionsItem => (folder + (item is MailboxItem ? "/mailbox" : "/subscriptions"), DateTimeOffset.UnixEpoch),
+            _ => ("note", DateTimeOffset.UnixEpoch),
         };
         return new(TarEntryType.RegularFile, name, [KeyValuePair.Create(Comment, JsonSerializer.Serialize(item, TransferJson.Default.MailItem))])
         {
             DataStream = item.Content,
+            GroupName = mark,
             Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
             ModificationTime = time > DateTimeOffset.UnixEpoch ? time : DateTimeOffset.UnixEpoch,
         };
     }
 
-    // Reads the next item. A message is read into memory completely, so that damage is detected before the message is used.
-    private static async Task<MailItem> NextAsync(TarReader tar, long maxOctets, CancellationToken stop)
+    private static MailItem? TryParse(string json)
     {
         try
         {
-            if (await tar.GetNextEntryAsync(copyData: false, stop) is not { } entry)
-            {
-                throw new EndOfStreamException();
-            }
-
-            var item = entry is PaxTarEntry pax && pax.ExtendedAttributes.TryGetValue(Comment, out var json)
-                ? JsonSerializer.Deserialize(json, TransferJson.Default.MailItem) : null;
-            if ((item ?? throw new InvalidDataException("An entry was not written by MailProxy.")).Sha256 is not null || item is MessageItem)
-            {
-                var content = entry.Length <= Math.Min(maxOctets, Array.MaxLength)
-                    ? new byte[entry.Length] : throw new IOException($"{entry.Name.ReplaceLineEndings(" ")} is larger than Store:MaxMessageOctets.");
-                await (entry.DataStream ?? Stream.Null).ReadExactlyAsync(content, stop);
-                item.Content = new MemoryStream(content);
-                if (Convert.ToHexStringLower(await SHA256.HashDataAsync(item.Content, stop)) != item.Sha256)
-                {
-                    throw new InvalidDataException($"{entry.Name.ReplaceLineEndings(" ")} does not match its digest.");
-                }
-
-                item.Content.Position = 0;
-            }
-
-            return item;
+            return JsonSerializer.Deserialize(json, TransferJson.Default.MailItem) is var item
+                && item is not (MailboxItem { User: null } or MailboxItem { Name: null } or MessageItem { Keywords: null }) ? item : null;
         }
-        catch (Exception error)
-            when (error is InvalidDataException or JsonException or FormatException or NotSupportedException or OverflowException or EndOfStreamException)
+        catch (Exception error) when (error is JsonException or NotSupportedException)
+        {
+            return null;
+        }
+    }
+
+    // Reads the next item. A message is read into memory completely, so that damage is detected before the message is used.
+    private static async Task<(string Name, MailItem? Item, string? Problem)> NextAsync(TarScanner tar, long maxOctets, bool isFirst, CancellationToken stop)
+    {
+        try
+        {
+            var entry = await tar.NextAsync(stop);
+            var json = entry.ExtendedAttributes.GetValueOrDefault(Comment);
+            if (TryParse(json ?? (isFirst ? throw new InvalidDataException("An entry was not written by MailProxy.") : "")) is not { } item)
+            {
+                return (entry.Name, null, "Its description is damaged.");
+            }
+
+            if (item.Sha256 is null && item is not MessageItem)
+            {
+                return (entry.Name, item, null);
+            }
+
+            if (entry.Length > Math.Min(maxOctets, Array.MaxLength))
+            {
+                return (entry.Name, null, "It is larger than Store:MaxMessageOctets.");
+            }
+
+            var content = await tar.ReadAsync((int)entry.Length, stop);
+            item.Content = new MemoryStream(content);
+            return (entry.Name, item, Convert.ToHexStringLower(SHA256.HashData(content)) == item.Sha256 ? null : "It does not match its digest.");
+        }
+        catch (Exception error) when (error is InvalidDataException or EndOfStreamException)
         {
             throw new IOException(
                 error is EndOfStreamException

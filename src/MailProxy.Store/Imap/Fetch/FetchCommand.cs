@@ -54,7 +54,8 @@ internal static class FetchCommand
             }
         }
 
-        return writer.HasUnknownEncoding ? ImapReply.No("[UNKNOWN-CTE] A part has an unknown transfer encoding.")
+        return writer.Damaged.Count > 0 ? ImapReply.No(ImapReply.Corruption(writer.Damaged))
+            : writer.HasUnknownEncoding ? ImapReply.No("[UNKNOWN-CTE] A part has an unknown transfer encoding.")
             : ImapReply.Done(command.Verb, isGone && !byUid);
     }
 

@@ -12,11 +12,29 @@ internal sealed class FetchWriter(ImapSession session, IReadOnlyList<FetchItem> 
     /// <summary>True if a message was left out, because BINARY could not decode one of its parts.</summary>
     public bool HasUnknownEncoding { get; private set; }
 
+    /// <summary>The UIDs of the messages that were left out, because they are damaged.</summary>
+    public List<uint> Damaged { get; } = [];
+
     /// <summary>
     /// Writes the response for one message. If <paramref name="changed"/> is true, the message's flags have just changed, and the response includes them. If
     /// the message is gone, writes nothing and returns false.
     /// </summary>
     public async ValueTask<bool> WriteAsync(int index, bool changed)
+    {
+        try
+        {
+            return await WriteCheckedAsync(index, changed);
+        }
+        catch (DamagedContentException damage) when (!session.Client.IsMidResponse)
+        {
+            var uid = session.Selected![index].Uid;
+            damage.Report(session.Logger, session.Mail!.User, session.Selected.Mailbox.Name, uid);
+            Damaged.Add(uid);
+            return !changed || await new FetchWriter(session, [FetchParser.Uid]).WriteAsync(index, changed);
+        }
+    }
+
+    private async ValueTask<bool> WriteCheckedAsync(int index, bool changed)
     {
         var client = session.Client;
         var mailbox = session.Selected!.Mailbox;
@@ -42,20 +60,47 @@ internal sealed class FetchWriter(ImapSession session, IReadOnlyList<FetchItem> 
             return true;
         }
 
+        // A response cannot be taken back. So all that it needs is read once before its first octet is written.
+        var ranges = content is null ? null : written.Select(item => ReadAhead(item, content, sections!)).ToList();
+        client.IsMidResponse = true;
         client.Write(string.Create(CultureInfo.InvariantCulture, $"* {index + 1} FETCH ("));
         for (var i = 0; i < written.Count; i++)
         {
             client.Write(i == 0 ? "" : " ");
-            await WriteItemAsync(written[i], message, structure, content, sections);
+            await WriteItemAsync(written[i], message, structure, content, sections, ranges?[i]);
         }
 
         session.KeepTree(message.Uid, sections?.Tree);
         client.Write(")\r\n");
+        client.IsMidResponse = false;
         await client.FlushIfFullAsync();
         return true;
     }
 
-    private async ValueTask WriteItemAsync(FetchItem item, MessageEntry message, MessageStructure? structure, Stream? content, MessageSections? sections)
+    // Returns the ranges of a section, or null if the item is no section or the message does not have it.
+    private List<OctetRange>? ReadAhead(FetchItem item, Stream content, MessageSections sections)
+    {
+        if (item.Kind is FetchItemKind.Preview or FetchItemKind.Binary or FetchItemKind.BinarySize)
+        {
+            MessageContent.Check(content);
+        }
+
+        if (item.Kind != FetchItemKind.Section || sections.Find(item.Section, session.Client.Disconnected) is not { } whole)
+        {
+            return null;
+        }
+
+        List<OctetRange> ranges = [.. OctetRange.Slice(whole, item.First, item.Count)];
+        foreach (var range in ranges.Where(range => !range.IsBlankLine))
+        {
+            MessageContent.Check(content, range.Offset, range.Length);
+        }
+
+        return ranges;
+    }
+
+    private async ValueTask WriteItemAsync(
+        FetchItem item, MessageEntry message, MessageStructure? structure, Stream? content, MessageSections? sections, List<OctetRange>? ranges)
     {
         var client = session.Client;
         client.Write(item.Label + " ");
@@ -91,17 +136,17 @@ internal sealed class FetchWriter(ImapSession session, IReadOnlyList<FetchItem> 
             case FetchItemKind.EmailId:
                 client.Write($"({_emailId})");
                 break;
-            case FetchItemKind.ThreadId:
-                client.Write("NIL");
-                break;
             case FetchItemKind.Preview:
                 ImapStringWriter.WriteServerString(client.Output, Encoding.UTF8.GetBytes(MessagePreview.Of(content!, sections!.ReadTree(client.Disconnected))));
                 break;
             case FetchItemKind.Binary or FetchItemKind.BinarySize:
                 await WriteBinaryAsync(item, content!, sections!.FindPart(item.Section, client.Disconnected));
                 break;
+            case FetchItemKind.Section when ranges is not null:
+                await client.WriteLiteralAsync(content!, ranges);
+                break;
             default:
-                await WriteSectionAsync(item, content!, sections!);
+                client.Write("NIL");
                 break;
         }
     }
@@ -121,16 +166,5 @@ internal sealed class FetchWriter(ImapSession session, IReadOnlyList<FetchItem> 
         await using var sent = DecodedPart.Open(content, part);
         DecodedPart.Skip(sent, item.First);
         await session.Client.WriteBinaryAsync(sent, length, hasNul);
-    }
-
-    private async ValueTask WriteSectionAsync(FetchItem item, Stream content, MessageSections sections)
-    {
-        if (sections.Find(item.Section, session.Client.Disconnected) is not { } ranges)
-        {
-            session.Client.Write("NIL");
-            return;
-        }
-
-        await session.Client.WriteLiteralAsync(content, [.. OctetRange.Slice(ranges, item.First, item.Count)]);
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Concurrent;
 
 namespace MailProxy.Store.Imap.Search;
 
@@ -30,13 +31,27 @@ internal sealed class SearchWindow(SelectedMailbox selected, int[] indexes)
 
         var threads = Math.Min(Environment.ProcessorCount, MostThreads);
         var share = (count / threads) + 1;
+        ConcurrentBag<uint> damaged = [];
         var found = await Task.WhenAll(Enumerable.Range(0, threads).Select(thread =>
-            Task.Run(() => FindAsync(session, key, Enumerable.Range(thread * share, Math.Min(share, count - (thread * share)))).AsTask())));
-        return [.. found.SelectMany(part => part)];
+            Task.Run(() => FindAsync(session, key, Enumerable.Range(thread * share, Math.Min(share, count - (thread * share))), damaged).AsTask())));
+        return Finish(session, [.. found.SelectMany(part => part)], damaged);
     }
 
     /// <summary>Tests only the messages at the given indexes. Returns the indexes of the messages that match.</summary>
     public static async ValueTask<List<int>> FindAsync(ImapSession session, SearchKey key, IEnumerable<int> indexes)
+    {
+        ConcurrentBag<uint> damaged = [];
+        return Finish(session, await FindAsync(session, key, indexes, damaged), damaged);
+    }
+
+    /// <summary>Names the messages that could not be read, in an untagged warning (RFC 9051 7.1.2). The command still succeeds with the others.</summary>
+    private static List<int> Finish(ImapSession session, List<int> found, ConcurrentBag<uint> damaged)
+    {
+        session.Client.Write(damaged.IsEmpty ? "" : $"* NO {ImapReply.Corruption(damaged)}\r\n");
+        return found;
+    }
+
+    private static async ValueTask<List<int>> FindAsync(ImapSession session, SearchKey key, IEnumerable<int> indexes, ConcurrentBag<uint> damaged)
     {
         List<int> found = [];
         foreach (var window in Split(session, indexes))
@@ -45,9 +60,18 @@ internal sealed class SearchWindow(SelectedMailbox selected, int[] indexes)
             for (var position = 0; position < window.Indexes.Length; position++)
             {
                 await target.MoveToAsync(position);
-                if (await key.TestAsync(target))
+                try
                 {
-                    found.Add(window.Indexes[position]);
+                    if (await key.TestAsync(target))
+                    {
+                        found.Add(window.Indexes[position]);
+                    }
+                }
+                catch (DamagedContentException damage)
+                {
+                    // The message matches nothing, not even a negated condition: clients delete what a search finds.
+                    damage.Report(session.Logger, session.Mail!.User, window.Selected.Mailbox.Name, target.Entry.Uid);
+                    damaged.Add(target.Entry.Uid);
                 }
             }
         }

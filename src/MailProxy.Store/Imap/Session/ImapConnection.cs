@@ -45,8 +45,8 @@ internal sealed class ImapConnection : IDisposable
     /// <summary>A token that is cancelled when the client is gone.</summary>
     public CancellationToken Disconnected => _write.Token;
 
-    /// <summary>True while a literal is only partly sent. Nothing else may be sent during this time.</summary>
-    public bool IsMidLiteral { get; private set; }
+    /// <summary>True while a FETCH response is only partly sent. Nothing else may be sent during this time.</summary>
+    public bool IsMidResponse { get; set; }
 
     private PipeReader Input => (_deflate ?? _connection.Transport).Input;
 
@@ -118,7 +118,6 @@ internal sealed class ImapConnection : IDisposable
     public async ValueTask WriteLiteralAsync(Stream content, IReadOnlyList<OctetRange> ranges)
     {
         Write(string.Create(CultureInfo.InvariantCulture, $"{{{ranges.Sum(range => range.Length)}}}\r\n"));
-        IsMidLiteral = true;
         foreach (var range in ranges)
         {
             if (range.IsBlankLine)
@@ -131,17 +130,13 @@ internal sealed class ImapConnection : IDisposable
                 await CopyAsync(content, range.Length, isBinary: false);
             }
         }
-
-        IsMidLiteral = false;
     }
 
     /// <summary>Writes a literal with the next octets of a stream. A literal that has NUL is marked as binary (RFC 3516 4.3).</summary>
     public async ValueTask WriteBinaryAsync(Stream content, long length, bool hasNul)
     {
         Write(string.Create(CultureInfo.InvariantCulture, $"{(hasNul ? "~" : "")}{{{length}}}\r\n"));
-        IsMidLiteral = true;
         await CopyAsync(content, length, isBinary: true);
-        IsMidLiteral = false;
     }
 
     /// <summary>Sends the buffered output if there is much of it. Call this after each part of a long response.</summary>

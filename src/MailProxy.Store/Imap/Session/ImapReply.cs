@@ -16,6 +16,10 @@ internal readonly record struct ImapReply(string Status, string Text)
     /// <summary>The mailbox was opened with EXAMINE.</summary>
     public static ImapReply ReadOnly { get; } = No("[NOPERM] The mailbox is open for reading only.");
 
+    /// <summary>Returns a text that names damaged messages, with the code CORRUPTION (RFC 5530).</summary>
+    public static string Corruption(IReadOnlyCollection<uint> uids) =>
+        $"[CORRUPTION] Damaged on the server, and left out: UID {ImapSequenceSet.Format([.. uids.Order().Take(100)])}{(uids.Count > 100 ? " and more" : "")}.";
+
     public static ImapReply Ok(string text) => new("OK", text);
 
     /// <summary>

@@ -82,11 +82,17 @@ internal sealed class ImapSessionLoop(ImapSession session)
         {
             return await entry.Run(session, command);
         }
-        catch (StoreFaultException fault) when (!session.Client.IsMidLiteral)
+        catch (DamagedContentException damage) when (!session.Client.IsMidResponse)
+        {
+            session.Logger.LogError(
+                "IMAP {Verb} of {User} met a damaged message: {Problem} mailproxy store verify names it", entry.Name, session.Mail?.User ?? "", damage.Message);
+            return ImapReply.No("[CORRUPTION] A message is damaged on the server.");
+        }
+        catch (StoreFaultException fault) when (!session.Client.IsMidResponse)
         {
             return Explain(entry, fault);
         }
-        catch (Exception exception) when (!session.Client.IsMidLiteral && exception is not OperationCanceledException)
+        catch (Exception exception) when (!session.Client.IsMidResponse && exception is not OperationCanceledException)
         {
             session.Logger.LogError(exception, "IMAP {Verb} of {User} failed", entry.Name, session.Mail?.User ?? "");
             return ImapReply.No("[SERVERBUG] Internal error.");

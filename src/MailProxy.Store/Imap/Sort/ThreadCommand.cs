@@ -51,7 +51,7 @@ internal static class ThreadCommand
             for (var position = 0; position < window.Indexes.Length; position++)
             {
                 await target.MoveToAsync(position);
-                var header = await target.HeaderAsync();
+                var header = await HeaderAsync(session, target);
                 var references = Ids(header, HeaderId.References).TakeLast(ReferenceLimit).ToList();
                 threads.Add(
                     messages[done++], Ids(header, HeaderId.MessageId).FirstOrDefault(), references.Count > 0
@@ -60,6 +60,20 @@ internal static class ThreadCommand
         }
 
         return threads.Finish();
+    }
+
+    // A damaged message stays in the result, as one that refers to no other.
+    private static async ValueTask<HeaderList> HeaderAsync(ImapSession session, SearchTarget target)
+    {
+        try
+        {
+            return await target.HeaderAsync();
+        }
+        catch (DamagedContentException damage)
+        {
+            damage.Report(session.Logger, session.Mail!.User, session.Selected!.Mailbox.Name, target.Entry.Uid);
+            return [];
+        }
     }
 
     private static IEnumerable<string> Ids(HeaderList header, HeaderId id) => MimeUtils.EnumerateReferences(header[id] ?? "");

@@ -15,6 +15,7 @@ namespace MailProxy.Store.Moves.Api;
 /// <param name="Removed">The number of messages that were removed from the copy, because the source store had expunged them.</param>
 /// <param name="Seconds">The duration of the pull in seconds, so far or until its end.</param>
 /// <param name="Error">A text that says why the pull failed and what to do, or null if it has not failed.</param>
+/// <param name="Damaged">At the end of a pull: a line for each damaged message, which the copy lacks. Null if there is none.</param>
 public sealed record PullProgress(
     string Move,
     PullPhase Phase,
@@ -27,7 +28,8 @@ public sealed record PullProgress(
     long Changed,
     long Removed,
     double Seconds,
-    string? Error);
+    string? Error,
+    IReadOnlyList<string>? Damaged = null);
 
 public enum PullPhase
 {

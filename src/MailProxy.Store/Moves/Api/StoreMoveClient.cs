@@ -142,7 +142,8 @@ public sealed record HoldRequest(string Move, int LeaseSeconds);
 
 /// <summary>The body of <c>POST /moves/users/{user}/pull</c>, which begins to copy the user's mail.</summary>
 /// <param name="From">The base address of the source store's HTTP listener, such as <c>https://store-1.example.org:8443</c>.</param>
-public sealed record PullRequest(string Move, string From);
+/// <param name="SkipDamaged">True to leave damaged messages out. Otherwise they make the pull fail.</param>
+public sealed record PullRequest(string Move, string From, bool SkipDamaged = false);
 
 /// <summary>The body of <c>PUT /moves/users/{user}/fence</c>, which makes the source store refuse the user.</summary>
 /// <param name="Hold">The id of the hold (a pause in serving the user) during which the copy was completed. If this hold has expired, the store refuses the

@@ -1,0 +1,20 @@
+namespace MailProxy.Store.Pairs;
+
+/// <summary>What a node tells the other one about itself.</summary>
+internal sealed record PairHello(string Name, NodeState State, NodeData Data);
+
+internal enum NodeState
+{
+    Waiting,
+    Serving,
+
+    /// <summary>The node serves, and cannot take a standby now.</summary>
+    Busy,
+
+    /// <summary>The node was serving, and has stopped, because the other node's data are newer.</summary>
+    Yielding,
+}
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true, RespectNullableAnnotations = true)]
+[JsonSerializable(typeof(PairHello))]
+internal sealed partial class HelloJson : JsonSerializerContext;
