@@ -17,4 +17,5 @@ internal enum MoveRequestKind
 /// <param name="Purge">True if the old store deletes its copy of the mail at the end of the move.</param>
 /// <param name="Hold">The longest time that the move is allowed to make the user's logins wait. If the move needs longer, it is undone.</param>
 /// <param name="Server">The user's new server, if the user moves between two servers of one store. Null if the user moves to another store.</param>
-internal sealed record MoveSettings(string? Via, bool Purge, TimeSpan Hold, string? Server = null);
+/// <param name="SkipDamaged">True to leave behind the messages that are damaged at the old store. Otherwise they make the move fail.</param>
+internal sealed record MoveSettings(string? Via, bool Purge, TimeSpan Hold, string? Server = null, bool SkipDamaged = false);

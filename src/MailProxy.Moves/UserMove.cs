@@ -8,7 +8,7 @@ namespace MailProxy.Moves;
 /// Begins, resumes or undoes the move of one user. <see cref="RunAsync"/> is the command <c>mailproxy user move</c>. Bulk moves call
 /// <see cref="BeginAsync"/> and <see cref="ResumeAsync"/> for each of their users.
 /// </summary>
-/// <param name="copierOutput">Receives the output of the operator's <c>--via</c> command.</param>
+/// <param name="copierOutput">Receives the output of the operator's <c>--via</c> command, and the names of damaged messages.</param>
 internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
 {
     /// <returns>The exit code.</returns>
@@ -48,7 +48,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
             Purge = settings.Purge,
             Server = settings.Server,
         };
-        var stores = MoverFor(settings.Via, settings.Server);
+        var stores = MoverFor(settings.Via, settings.Server, settings.SkipDamaged, settings.Purge);
         await stores.CheckAsync(move, stop);
         await using var handle = await context.Moves.BeginAsync(move, stop);
         return await DriveAsync(handle, stores, settings, progress, stop);
@@ -68,7 +68,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         }
 
         // Undoing a move copies nothing, so the command may then be empty.
-        var stores = MoverFor(unfinished.Via is null ? null : settings.Via ?? "", unfinished.Server);
+        var stores = MoverFor(unfinished.Via is null ? null : settings.Via ?? "", unfinished.Server, settings.SkipDamaged, unfinished.Purge);
         await using var handle = await context.Moves.TakeOverAsync(unfinished.Id, Terminal.Operator, stop);
         if (unfinished.Via is not null)
         {
@@ -178,9 +178,11 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
     private Task<MoveResult> DriveAsync(IMoveHandle handle, IStoreMover stores, MoveSettings settings, Action<MoveProgress> progress, CancellationToken stop) =>
         new MoveDriver(handle, stores, new MoveTimes { Hold = settings.Hold }, context.Time, progress).RunAsync(stop);
 
-    private IStoreMover MoverFor(string? via, string? server) =>
-        server is not null ? new NoMover()
-        : via is null ? new StoreApiMover(context.Clients, context.NodeOf)
+    private IStoreMover MoverFor(string? via, string? server, bool skipsDamaged, bool purges) =>
+        skipsDamaged && (purges || via is not null)
+            ? throw new MoveException("--skip-damaged goes neither with --via, nor with --purge, which would delete what is left of the damaged messages.")
+        : server is not null ? new NoMover()
+        : via is null ? new StoreApiMover(context.Clients, context.NodeOf, skipsDamaged, copierOutput)
         : new CommandMover(via, context, copierOutput);
 
     // The user's pin (per-user route) normally contains the id of the move. If somebody has changed the pin, the move is looked up in the list of all moves.

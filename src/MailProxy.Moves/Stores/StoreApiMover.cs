@@ -1,7 +1,8 @@
 namespace MailProxy.Moves.Stores;
 
 /// <summary>Moves mail between two of MailProxy's own stores (reference stores), through their HTTPS API.</summary>
-internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreNode?> nodeOf) : IStoreMover
+/// <param name="damaged">Gets a line for each message that is damaged at the old store.</param>
+internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreNode?> nodeOf, bool skipsDamaged, TextWriter damaged) : IStoreMover
 {
     // The number of seconds between two progress reports of a store that is copying.
     private const int PollSeconds = 1;
@@ -32,7 +33,8 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         }
 
         await CleanUpAsync(move, cancellationToken);
-        var pull = await AskAsync(move.To, client => client.PullAsync(move.User, new PullRequest(move.Id, BaseOf(move.From).AbsoluteUri), cancellationToken));
+        var request = new PullRequest(move.Id, BaseOf(move.From).AbsoluteUri, skipsDamaged);
+        var pull = await AskAsync(move.To, client => client.PullAsync(move.User, request, cancellationToken));
         while (pull.Phase is PullPhase.Running or PullPhase.None)
         {
             progress(ProgressOf(pull));
@@ -44,6 +46,11 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         }
 
         progress(ProgressOf(pull));
+        foreach (var message in pull.Damaged ?? [])
+        {
+            await damaged.WriteLineAsync($"Damaged at {move.From}, and not copied: {move.User}, {message}");
+        }
+
         if (pull.Phase == PullPhase.Failed)
         {
             throw new MoveException($"{move.To} could not copy: {pull.Error}");

@@ -22,6 +22,8 @@ internal sealed class BulkMoveArguments
         new("--purge") { Description = "At the end of each move, delete the old copy at the old store. Does nothing with --via." };
     private readonly Option<int> _timeout =
         new("--timeout") { Description = "Seconds that a user may wait on hold before their move is undone.", DefaultValueFactory = _ => 60 };
+    private readonly Option<bool> _skip =
+        new("--skip-damaged") { Description = "Leave messages behind that are damaged at the old store, instead of undoing the move." };
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Show the plan and change nothing." };
     private readonly Option<bool> _resume = new("--resume") { Description = "Continue an interrupted command." };
     private readonly Option<bool> _status = new("--status") { Description = "Show how far an earlier command is." };
@@ -42,7 +44,7 @@ internal sealed class BulkMoveArguments
         CommandChecks.RequireNumber(_parallel, 1, 64);
         CommandChecks.RequireNumber(_rate, 0, 100_000);
         CommandChecks.RequireNumber(_timeout, 1, 3_600);
-        foreach (var option in (Option[])[_parallel, _rate, _via, _users, _purge, _timeout, _dryRun, _resume, _status, _json])
+        foreach (var option in (Option[])[_parallel, _rate, _via, _users, _purge, _skip, _timeout, _dryRun, _resume, _status, _json])
         {
             command.Options.Add(option);
         }
@@ -53,6 +55,11 @@ internal sealed class BulkMoveArguments
             if (new[] { _dryRun, _resume, _status }.Count(result.GetValue) > 1)
             {
                 result.AddError("Give only one of --dry-run, --resume and --status.");
+            }
+
+            if (result.GetValue(_skip) && (result.GetValue(_purge) || result.GetValue(_via) is not null))
+            {
+                result.AddError("--skip-damaged goes neither with --purge nor with --via.");
             }
 
             if (result.GetValue(_via) is null != (result.GetValue(_users) is null) && !result.GetValue(_status))
@@ -71,7 +78,8 @@ internal sealed class BulkMoveArguments
         Parallel = parsed.GetValue(_parallel),
         Rate = parsed.GetValue(_rate),
         Users = parsed.GetValue(_users)?.FullName,
-        Settings = new MoveSettings(parsed.GetValue(_via), parsed.GetValue(_purge), TimeSpan.FromSeconds(parsed.GetValue(_timeout))),
+        Settings = new MoveSettings(
+            parsed.GetValue(_via), parsed.GetValue(_purge), TimeSpan.FromSeconds(parsed.GetValue(_timeout)), SkipDamaged: parsed.GetValue(_skip)),
     };
 
     /// <summary>Creates an option that takes store ids: one or more, separated by commas. The option can also be repeated.</summary>

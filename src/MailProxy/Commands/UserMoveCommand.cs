@@ -27,11 +27,12 @@ internal static class UserMoveCommand
             Description = "Seconds that the user may wait on hold before the move is undone.",
             DefaultValueFactory = _ => 60,
         };
+        var skip = new Option<bool>("--skip-damaged") { Description = "Leave messages behind that are damaged at the old store, instead of undoing the move." };
         var json = new Option<bool>("--json") { Description = "One JSON object a line instead of text." };
         CommandChecks.RequireNumber(timeout, 1, 3_600);
         var command = new Command("move", "Move a user and their mail to another store. May be interrupted at any time.")
         {
-            user, to, resume, abort, status, via, purge, server, timeout, json,
+            user, to, resume, abort, status, via, purge, server, timeout, skip, json,
         };
         arguments.AddTo(command);
         command.Validators.Add(result =>
@@ -64,7 +65,9 @@ internal static class UserMoveCommand
                     : parsed.GetValue(abort) ? MoveRequestKind.Abort
                     : parsed.GetValue(status) ? MoveRequestKind.Status
                     : MoveRequestKind.Begin,
-                new MoveSettings(parsed.GetValue(via), parsed.GetValue(purge), TimeSpan.FromSeconds(parsed.GetValue(timeout)), parsed.GetValue(server))),
+                new MoveSettings(
+                    parsed.GetValue(via), parsed.GetValue(purge), TimeSpan.FromSeconds(parsed.GetValue(timeout)), parsed.GetValue(server),
+                    parsed.GetValue(skip))),
             new MoveReport(Terminal.Out, parsed.GetValue(json)),
             hangUp));
         return command;
