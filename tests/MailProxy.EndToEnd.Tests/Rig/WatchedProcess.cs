@@ -38,6 +38,8 @@ internal class WatchedProcess : IAsyncDisposable
     /// <summary>The process id.</summary>
     public int Id => _process.Id;
 
+    public bool HasExited => _process.HasExited;
+
     /// <summary>All lines that the process has written so far. Standard output and standard error are mixed in any order.</summary>
     public string Output => string.Join('\n', _lines);
 

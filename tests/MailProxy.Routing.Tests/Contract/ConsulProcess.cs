@@ -16,12 +16,15 @@ internal sealed class ConsulProcess : IAsyncDisposable
 
     private readonly TempDirectory _folder = new();
     private readonly string _config;
+    private readonly string _binary;
     private Process? _process;
 
     /// <param name="token">A token with all rights.</param>
     /// <param name="join">The port of the server to join, or null if this agent is the server.</param>
-    public ConsulProcess(string token, int? join)
+    /// <param name="binary">The program to run instead of <see cref="Binary"/>.</param>
+    public ConsulProcess(string token, int? join, string? binary = null)
     {
+        _binary = binary ?? Binary!;
         Http = HeldPort.Take();
         Serf = HeldPort.Take();
         _config = Path.Combine(_folder.Path, "agent.json");
@@ -38,19 +41,19 @@ internal sealed class ConsulProcess : IAsyncDisposable
     /// <summary>Starts the agent, and waits until it answers and there is a leader.</summary>
     public async Task StartAsync()
     {
-        var start = new ProcessStartInfo(Binary!, ["agent", "-config-file", _config]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo(_binary, ["agent", "-config-file", _config]) { RedirectStandardOutput = true, RedirectStandardError = true };
         _process = Process.Start(start)!;
         var said = new List<string>();
         _process.OutputDataReceived += (_, line) => said.Add(line.Data ?? "");
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
-        using var consul = new ConsulClient(Options, null, TimeProvider.System);
+        using var consul = new ConsulClient(Options, TimeProvider.System);
         var since = Stopwatch.GetTimestamp();
         while (!await IsReadyAsync(consul))
         {
             if (_process.HasExited || Stopwatch.GetElapsedTime(since) > Patience)
             {
-                throw new InvalidOperationException($"{Binary} did not start:\n{string.Join('\n', said.TakeLast(20))}");
+                throw new InvalidOperationException($"{_binary} did not start:\n{string.Join('\n', said.TakeLast(20))}");
             }
 
             await Beat.WaitAsync(50, CancellationToken.None);
@@ -109,7 +112,7 @@ internal sealed class ConsulProcess : IAsyncDisposable
 
     private Dictionary<string, object> Settings(string token, int? join)
     {
-        var version = VersionOf(Binary!);
+        var version = VersionOf(_binary);
         var ports = new Dictionary<string, int>
         {
             ["http"] = Http,
