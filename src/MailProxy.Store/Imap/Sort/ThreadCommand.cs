@@ -1,6 +1,6 @@
 using MailProxy.Store.Imap.Commands;
 using MailProxy.Store.Imap.Search;
-using MimeKit.Utils;
+using static MailProxy.Store.Mime.MessageIds;
 
 namespace MailProxy.Store.Imap.Sort;
 
@@ -75,8 +75,6 @@ internal static class ThreadCommand
             return [];
         }
     }
-
-    private static IEnumerable<string> Ids(HeaderList header, HeaderId id) => MimeUtils.EnumerateReferences(header[id] ?? "");
 
     private static SearchRequest? TryRead(SearchParser parser, ImapCommand command, out bool byReferences)
     {

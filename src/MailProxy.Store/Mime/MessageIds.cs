@@ -1,0 +1,9 @@
+using MimeKit.Utils;
+
+namespace MailProxy.Store.Mime;
+
+/// <summary>Reads the message ids in fields such as References (RFC 5322 3.6.4).</summary>
+internal static class MessageIds
+{
+    public static IEnumerable<string> Ids(HeaderList header, HeaderId id) => MimeUtils.EnumerateReferences(header[id] ?? "");
+}
