@@ -62,6 +62,17 @@ public sealed class AutoconfigTests : HttpTierFixture
     public async Task Outlooks_bad_questions_get_its_error_codes(string question, string code) =>
         Assert.Equal(code, (await AskOutlookAsync(question)).Descendants().Single(element => element.Name.LocalName == "ErrorCode").Value);
 
+    [Theory]
+    [InlineData(15, false)]
+    [InlineData(16, true)]
+    [InlineData(9_000, true)]
+    public async Task A_question_that_is_nested_too_deeply_is_refused(int levels, bool isRefused)
+    {
+        var (begin, end) = (string.Concat(Enumerable.Repeat("<a>", levels)), string.Concat(Enumerable.Repeat("</a>", levels)));
+        var answer = await AskOutlookAsync($"{begin}<EMailAddress>alice@example.org</EMailAddress>{end}");
+        Assert.Equal(isRefused, answer.Descendants().Any(element => element.Name.LocalName == "ErrorCode"));
+    }
+
     [Fact]
     public async Task A_question_that_is_too_long_is_refused()
     {

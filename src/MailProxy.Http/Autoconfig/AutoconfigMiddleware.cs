@@ -13,6 +13,9 @@ internal sealed class AutoconfigMiddleware(RequestDelegate next, SettingsDocumen
     // The maximum size of a request in octets. Outlook's requests have less than 1 kB.
     private const int LongestQuestion = 64 * 1024;
 
+    // The maximum depth of elements in a request. Outlook's have three levels. The time to load a document grows with the square of its depth.
+    private const int DeepestQuestion = 16;
+
     private static readonly XmlReaderSettings Reading =
         new() { Async = true, DtdProcessing = DtdProcessing.Prohibit, XmlResolver = null, MaxCharactersInDocument = LongestQuestion };
 
@@ -55,7 +58,11 @@ internal sealed class AutoconfigMiddleware(RequestDelegate next, SettingsDocumen
         XDocument question;
         try
         {
-            using var reader = XmlReader.Create(context.Request.Body, Reading);
+            using var body = new MemoryStream();
+            await context.Request.Body.CopyToAsync(body, context.RequestAborted);
+            await CheckDepthAsync(body);
+            body.Position = 0;
+            using var reader = XmlReader.Create(body, Reading);
             question = await XDocument.LoadAsync(reader, LoadOptions.None, context.RequestAborted);
         }
         catch (XmlException)
@@ -72,6 +79,19 @@ internal sealed class AutoconfigMiddleware(RequestDelegate next, SettingsDocumen
             ? documents.Outlook(address) : SettingsDocuments.OutlookError(601, "Requested schema version not supported");
 
         string? Value(string element) => question.Descendants().FirstOrDefault(found => found.Name.LocalName == element)?.Value.Trim();
+    }
+
+    private static async Task CheckDepthAsync(MemoryStream body)
+    {
+        body.Position = 0;
+        using var reader = XmlReader.Create(body, Reading);
+        while (await reader.ReadAsync())
+        {
+            if (reader.Depth > DeepestQuestion)
+            {
+                throw new XmlException("The elements are nested too deeply.");
+            }
+        }
     }
 
     private static async Task AnswerAsync(HttpContext context, XDocument document, string type)
