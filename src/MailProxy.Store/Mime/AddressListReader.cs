@@ -43,10 +43,11 @@ internal sealed class AddressListReader
     }
 
     /// <summary>Reads the addresses of an unfolded field value. Each char of the text stands for one octet.</summary>
-    public static List<HeaderAddress> Read(string text)
+    /// <param name="enough">The reader stops after the element with which it has this many entries.</param>
+    public static List<HeaderAddress> Read(string text, int enough = int.MaxValue)
     {
         var reader = new AddressListReader(text);
-        while (reader._at < text.Length)
+        while (reader._at < text.Length && reader._found.Count < enough)
         {
             reader.ReadElement();
         }
@@ -136,6 +137,9 @@ internal sealed class AddressListReader
             {
                 var name = string.Join(' ', words[begin..i].Select(word => word.Text));
                 Add(name.Length > 0 ? name : _comment, null, words[i]);
+
+                // The comment names only one address. If it were repeated, the list could be far longer than the field.
+                _comment = name.Length > 0 ? _comment : "";
                 begin = i + 1;
             }
         }

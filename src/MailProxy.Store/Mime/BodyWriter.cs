@@ -8,22 +8,24 @@ internal static class BodyWriter
 {
     private static readonly (string Name, string Value) UsAscii = ("charset", "us-ascii");
 
-    /// <summary>Writes a body and all its parts. The method calls itself for each level of parts. MimeTreeReader limits the number of levels.</summary>
-    public static void Write(IBufferWriter<byte> writer, MimeNode node, bool extended)
+    public static void Write(IBufferWriter<byte> writer, MimeNode node, bool extended) => Write(writer, node, extended, new(writer));
+
+    // Writes a body and all its parts. The method calls itself for each level of parts. MimeTreeReader limits the number of levels.
+    private static void Write(IBufferWriter<byte> writer, MimeNode node, bool extended, EnvelopeWriter envelopes)
     {
         writer.Write("("u8);
         switch (node.Kind)
         {
             case MimeNodeKind.Multipart:
-                WriteMultipart(writer, node, extended);
+                WriteMultipart(writer, node, extended, envelopes);
                 break;
             case MimeNodeKind.Message:
                 WriteType(writer, node.Type!, Parameters(node));
                 WriteFields(writer, node);
                 writer.Write(" "u8);
-                EnvelopeWriter.Write(writer, node.Children[0]);
+                envelopes.Write(node.Children[0].Header);
                 writer.Write(" "u8);
-                Write(writer, node.Children[0], extended);
+                Write(writer, node.Children[0], extended, envelopes);
                 WriteNumber(writer, node.Lines);
                 WriteExtension(writer, node, extended);
                 break;
@@ -35,11 +37,11 @@ internal static class BodyWriter
         writer.Write(")"u8);
     }
 
-    private static void WriteMultipart(IBufferWriter<byte> writer, MimeNode node, bool extended)
+    private static void WriteMultipart(IBufferWriter<byte> writer, MimeNode node, bool extended, EnvelopeWriter envelopes)
     {
         foreach (var child in node.Children)
         {
-            Write(writer, child, extended);
+            Write(writer, child, extended, envelopes);
         }
 
         if (node.Children.Count == 0)
@@ -60,17 +62,17 @@ internal static class BodyWriter
 
     private static void WriteLeaf(IBufferWriter<byte> writer, MimeNode node, bool extended)
     {
-        var isText = node.Type is null || node.Type.IsMimeType("text", "*");
+        var isText = node.Type is null || node.Type.Is("text");
         if (node.Type is null)
         {
             // A part without a type gets the default type (RFC 2045 5.2).
-            WriteType(writer, new("text", "plain"), [UsAscii]);
+            WriteType(writer, MimeType.PlainText, [UsAscii]);
         }
-        else if (node.Type.IsMimeType("multipart", "*") || node.Type.IsMimeType("message", "rfc822") || node.Type.IsMimeType("message", "global"))
+        else if (node.Type.Is("multipart") || node.Type.IsWholeMessage)
         {
-            // This part is a multipart or an embedded message, but its inner parts were not read. It is nested too deeply, or it has a transfer encoding that
+            // This part is a multipart or an embedded message, but its inner parts were not read. It is beyond a limit, or it has a transfer encoding that
             // RFC 2046 5.2.1 forbids. With the real type, the client would expect inner parts, so application/octet-stream is written.
-            WriteType(writer, new("application", "octet-stream"), []);
+            WriteType(writer, MimeType.Octets, []);
         }
         else
         {
@@ -90,9 +92,9 @@ internal static class BodyWriter
     }
 
     private static IReadOnlyList<(string Name, string Value)> Parameters(MimeNode node) =>
-        node.Field(HeaderId.ContentType) is { } field ? MimeParameterReader.Read(NStringWriter.Unfold(field)).All : [];
+        node.Field(HeaderId.ContentType) is { } field ? MimeParameterReader.Read(field.Unfolded).All : [];
 
-    private static void WriteType(IBufferWriter<byte> writer, ContentType type, IReadOnlyList<(string Name, string Value)> parameters)
+    private static void WriteType(IBufferWriter<byte> writer, MimeType type, IReadOnlyList<(string Name, string Value)> parameters)
     {
         NStringWriter.WriteOctets(writer, type.MediaType);
         writer.Write(" "u8);
@@ -109,7 +111,7 @@ internal static class BodyWriter
         writer.Write(" "u8);
         NStringWriter.WriteValue(writer, node.Field(HeaderId.ContentDescription));
         writer.Write(" "u8);
-        var encoding = node.Field(HeaderId.ContentTransferEncoding) is { } field ? MimeParameterReader.Read(NStringWriter.Unfold(field)).Value : "";
+        var encoding = node.Field(HeaderId.ContentTransferEncoding) is { } field ? MimeParameterReader.Read(field.Unfolded).Value : "";
         NStringWriter.WriteOctets(writer, encoding.Length > 0 ? encoding : "7bit");
         WriteNumber(writer, node.Size);
     }
@@ -133,7 +135,7 @@ internal static class BodyWriter
     // Writes the disposition, the language and the location.
     private static void WriteTail(IBufferWriter<byte> writer, MimeNode node)
     {
-        var disposition = node.Field(HeaderId.ContentDisposition) is { } field ? MimeParameterReader.Read(NStringWriter.Unfold(field)) : null;
+        var disposition = node.Field(HeaderId.ContentDisposition) is { } field ? MimeParameterReader.Read(field.Unfolded) : null;
         if (disposition is null || (disposition.Value.Length == 0 && disposition.All.Count == 0))
         {
             writer.Write(" NIL "u8);
@@ -153,12 +155,12 @@ internal static class BodyWriter
         NStringWriter.WriteValue(writer, node.Field(HeaderId.ContentLocation));
     }
 
-    private static void WriteLanguages(IBufferWriter<byte> writer, Header? field)
+    private static void WriteLanguages(IBufferWriter<byte> writer, HeaderField? field)
     {
         // Language tags may have comments (RFC 3282 2). Some senders wrongly add parameters, as in Accept-Language. The comments and the parameters are left
         // out.
-        var tags = field is null
-            ? [] : NStringWriter.Unfold(field).Split(',').Select(tag => MimeParameterReader.Read(tag).Value).Where(tag => tag.Length > 0).ToArray();
+        var tags = field is null ? [] : field.Unfolded.Split(',', MessageLimits.Languages + 1).Take(MessageLimits.Languages)
+            .Select(tag => MimeParameterReader.Read(tag).Value).Where(tag => tag.Length > 0).ToArray();
         if (tags.Length == 0)
         {
             writer.Write("NIL"u8);
@@ -196,8 +198,3 @@ internal static class BodyWriter
         writer.Write(")"u8);
     }
 }
-
-/// <summary>The value of Content-Type (RFC 2045 5.1) or Content-Disposition (RFC 2183 2). Each char stands for one octet.</summary>
-/// <param name="Value">The value before the parameters, without white space and comments. The value may be empty.</param>
-/// <param name="All">The parameters, with their names as written, and their values without quotes. Parameters that were split are joined (RFC 2231 3).</param>
-internal sealed record MimeParameters(string Value, IReadOnlyList<(string Name, string Value)> All);

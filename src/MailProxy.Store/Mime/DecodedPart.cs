@@ -9,14 +9,22 @@ internal static class DecodedPart
 {
     /// <summary>Returns a part's transfer encoding, or null if the encoding is unknown.</summary>
     public static ContentEncoding? EncodingOf(MimeNode part) =>
-        part.Kind == MimeNodeKind.Multipart || part.Field(HeaderId.ContentTransferEncoding) is not { Value.Length: > 0 } field ? ContentEncoding.Default
-        : MimeUtils.TryParse(field.Value, out ContentEncoding encoding) ? encoding : null;
+        part.Kind == MimeNodeKind.Multipart || part.Field(HeaderId.ContentTransferEncoding) is not { Text.Length: > 0 } field ? ContentEncoding.Default
+        : MimeUtils.TryParse(field.Text, out ContentEncoding encoding) ? encoding : null;
+
+    public static bool IsEncoded(MimeNode part) => EncodingOf(part) is ContentEncoding.Base64 or ContentEncoding.QuotedPrintable or ContentEncoding.UUEncode;
 
     /// <summary>Opens a part's decoded body. A part with an unknown encoding is not decoded. Disposing the stream leaves the message open.</summary>
     public static Stream Open(Stream message, MimeNode part)
     {
-        var encoding = EncodingOf(part) ?? ContentEncoding.Default;
-        var decoded = new FilteredStream(new BoundStream(message, part.HeaderEnd, part.End, leaveOpen: true));
+        var octets = new BoundStream(message, part.HeaderEnd, part.End, leaveOpen: true);
+        if (!IsEncoded(part))
+        {
+            return octets;
+        }
+
+        var encoding = EncodingOf(part)!.Value;
+        var decoded = new FilteredStream(octets);
         if (encoding == ContentEncoding.QuotedPrintable)
         {
             // White space at the end of a quoted-printable line is removed, because it was added in transit (RFC 2045 6.7, rule 3).

@@ -12,10 +12,12 @@ internal static class Envelope
         return ReadString(ref rest);
     }
 
+    /// <summary>Returns a field's addresses. A stored list may be longer than today's limit, and is then cut.</summary>
     public static List<HeaderAddress> Addresses(ReadOnlySpan<byte> envelope, EnvelopeField field)
     {
         List<HeaderAddress> addresses = [];
-        for (var rest = Raw(envelope, field); rest.Length > "NIL".Length;)
+        var rest = Raw(envelope, field);
+        for (var unread = Math.Max("NIL".Length, rest.Length - MessageLimits.Addresses); rest.Length > unread;)
         {
             addresses.Add(new(ReadString(ref rest), ReadString(ref rest), ReadString(ref rest), ReadString(ref rest)));
         }

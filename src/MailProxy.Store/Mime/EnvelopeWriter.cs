@@ -8,48 +8,73 @@ namespace MailProxy.Store.Mime;
 /// </code>
 /// Values are written as in the header, and the client decodes them.
 /// </summary>
-internal static class EnvelopeWriter
+/// <remarks>One object writes all envelopes of a FETCH item, because they share <see cref="MessageLimits.Addresses"/>.</remarks>
+internal sealed class EnvelopeWriter(IBufferWriter<byte> writer)
 {
-    // ENVELOPE shows at most this many octets of an address field. The message itself keeps the whole field.
-    private const int AddressLimit = 262_144;
+    // The octets of an address without its texts: parentheses, spaces, and quotes or NIL.
+    private const int AddressFrame = 16;
 
-    public static void Write(IBufferWriter<byte> writer, MimeNode message)
+    private int _left = MessageLimits.Addresses;
+
+    public void Write(MimeHeader header)
     {
         writer.Write("("u8);
-        NStringWriter.WriteValue(writer, message.LastField(HeaderId.Date));
+        NStringWriter.WriteValue(writer, header.Last(HeaderId.Date));
         writer.Write(" "u8);
-        NStringWriter.WriteLine(writer, message.LastField(HeaderId.Subject) is { } subject ? NStringWriter.Unfold(subject) : null);
-        var from = Addresses(message, HeaderId.From);
-        WriteList(writer, from);
+        NStringWriter.WriteLine(writer, header.Last(HeaderId.Subject)?.Unfolded);
+        var from = Addresses(header, HeaderId.From);
+        WriteList(from);
 
         // If Sender or Reply-To is missing or empty, From takes its place (RFC 3501 7.4.2).
-        WriteList(writer, Addresses(message, HeaderId.Sender) is { Count: > 0 } sender ? sender : from);
-        WriteList(writer, Addresses(message, HeaderId.ReplyTo) is { Count: > 0 } replyTo ? replyTo : from);
-        WriteList(writer, Addresses(message, HeaderId.To));
-        WriteList(writer, Addresses(message, HeaderId.Cc));
-        WriteList(writer, Addresses(message, HeaderId.Bcc));
+        WriteList(Addresses(header, HeaderId.Sender) is { Count: > 0 } sender ? sender : from);
+        WriteList(Addresses(header, HeaderId.ReplyTo) is { Count: > 0 } replyTo ? replyTo : from);
+        WriteList(Addresses(header, HeaderId.To));
+        WriteList(Addresses(header, HeaderId.Cc));
+        WriteList(Addresses(header, HeaderId.Bcc));
         writer.Write(" "u8);
-        NStringWriter.WriteValue(writer, message.LastField(HeaderId.InReplyTo));
+        NStringWriter.WriteValue(writer, header.Last(HeaderId.InReplyTo));
         writer.Write(" "u8);
-        NStringWriter.WriteValue(writer, message.LastField(HeaderId.MessageId));
+        NStringWriter.WriteValue(writer, header.Last(HeaderId.MessageId));
         writer.Write(")"u8);
     }
 
-    private static List<HeaderAddress> Addresses(MimeNode message, HeaderId id)
+    private static int SizeOf(HeaderAddress address) =>
+        AddressFrame + (address.Name?.Length ?? 0) + (address.Route?.Length ?? 0) + (address.Mailbox?.Length ?? 0) + (address.Host?.Length ?? 0);
+
+    // Returns as many addresses as fit into the field's limit.
+    private List<HeaderAddress> Addresses(MimeHeader header, HeaderId id)
     {
         var all = new List<HeaderAddress>();
-        foreach (var field in message.Fields)
+        var room = Math.Min(MessageLimits.OfField(id), _left);
+        var isInGroup = false;
+        foreach (var field in header.Fields)
         {
-            if (field.Id == id)
+            if (field.Id != id || room <= 0)
             {
-                all.AddRange(AddressListReader.Read(NStringWriter.Unfold(field, AddressLimit)));
+                continue;
             }
+
+            foreach (var address in AddressListReader.Read(field.Unfolded, (room / AddressFrame) + 1))
+            {
+                if ((room -= SizeOf(address)) < 0)
+                {
+                    break;
+                }
+
+                all.Add(address);
+                isInGroup = address.Host is null ? address.Mailbox is not null : isInGroup;
+            }
+        }
+
+        if (isInGroup)
+        {
+            all.Add(HeaderAddress.GroupEnd);
         }
 
         return all;
     }
 
-    private static void WriteList(IBufferWriter<byte> writer, List<HeaderAddress> addresses)
+    private void WriteList(List<HeaderAddress> addresses)
     {
         if (addresses.Count == 0)
         {
@@ -60,6 +85,7 @@ internal static class EnvelopeWriter
         writer.Write(" ("u8);
         foreach (var address in addresses)
         {
+            _left -= SizeOf(address);
             writer.Write("("u8);
             NStringWriter.WriteLine(writer, address.Name);
             writer.Write(" "u8);

@@ -9,8 +9,11 @@ namespace MailProxy.Store.Mime;
 /// </summary>
 internal static class HeaderFieldScanner
 {
-    // At most this many octets of a header are read, and the rest is ignored. The limit is about ten times the 102,400 octets that Postfix accepts.
-    private const int HeaderLimit = 1_048_576;
+    // The maximum number of ranges. Fields that would need more are left out.
+    private const int RangeLimit = 32_768;
+
+    // No name in a header line is longer (RFC 5322 2.1.1).
+    private const int LongestName = 998;
 
     /// <summary>
     /// Returns the ranges of all fields with these names. If <paramref name="selectNamed"/> is false, returns the ranges of all other fields. Adjacent ranges
@@ -18,41 +21,32 @@ internal static class HeaderFieldScanner
     /// </summary>
     public static List<OctetRange> Select(Stream content, long begin, long end, IReadOnlyList<string> names, bool selectNamed)
     {
-        var octets = new byte[Math.Min(end - begin, HeaderLimit)];
-        content.Position = begin;
-        var header = octets.AsSpan(0, content.ReadAtLeast(octets, octets.Length, throwOnEndOfStream: false));
-        var wanted = new HashSet<string>(names, StringComparer.OrdinalIgnoreCase);
+        using var lines = new MessageLines(content, begin, end, CancellationToken.None);
+        var wanted = new HashSet<string>(names, StringComparer.OrdinalIgnoreCase).GetAlternateLookup<ReadOnlySpan<char>>();
+        Span<char> name = stackalloc char[LongestName];
         var ranges = new List<OctetRange>();
         var isSelected = false;
-        for (var position = 0; position < header.Length;)
+        while (ranges.Count < RangeLimit && lines.Peek() is var line && !line.Trim("\r\n"u8).IsEmpty)
         {
-            var line = header[position..];
-            var length = line.IndexOf((byte)'\n') is >= 0 and var lineEnd ? lineEnd + 1 : line.Length;
-            line = line[..length];
-            if (line.Trim("\r\n"u8).IsEmpty)
-            {
-                break;
-            }
-
-            if (line[0] is not ((byte)' ' or (byte)'\t') || position == 0)
+            var position = lines.Position;
+            if (line[0] is not ((byte)' ' or (byte)'\t') || position == begin)
             {
                 var colon = line.IndexOf((byte)':');
-                var name = Encoding.Latin1.GetString((colon < 0 ? line : line[..colon]).TrimEnd(" \t\r\n"u8));
-                isSelected = wanted.Contains(name) == selectNamed;
+                var isName = Ascii.ToUtf16((colon < 0 ? line : line[..colon]).TrimEnd(" \t\r\n"u8), name, out var length) == OperationStatus.Done;
+                isSelected = (isName && wanted.Contains(name[..length])) == selectNamed;
             }
 
+            lines.SkipLine();
             if (isSelected)
             {
-                Add(ranges, begin + position, length);
+                Add(ranges, position, lines.Position - position);
             }
-
-            position += length;
         }
 
         return ranges;
     }
 
-    private static void Add(List<OctetRange> ranges, long offset, int length)
+    private static void Add(List<OctetRange> ranges, long offset, long length)
     {
         if (ranges is [.., var last] && last.Offset + last.Length == offset)
         {

@@ -5,5 +5,5 @@ namespace MailProxy.Store.Mime;
 /// <summary>Reads the message ids in fields such as References (RFC 5322 3.6.4).</summary>
 internal static class MessageIds
 {
-    public static IEnumerable<string> Ids(HeaderList header, HeaderId id) => MimeUtils.EnumerateReferences(header[id] ?? "");
+    public static IEnumerable<string> Ids(MimeHeader header, HeaderId id) => MimeUtils.EnumerateReferences(header.First(id)?.Text ?? "");
 }

@@ -8,31 +8,37 @@ internal static class MessagePreview
     // RFC 8970 3.3 advises 200 characters.
     private const int Length = 200;
 
-    // Only this many octets of the text are read. The CSS styles of a newsletter often take 30 KB.
-    private const int ReadLimit = 128 * 1024;
-
     /// <summary>Returns the preview, or an empty string if the message has no text.</summary>
     public static string Of(Stream content, MimeNode tree)
     {
         var texts = tree.Leaves.Where(part => !IsAttachment(part)).ToList();
-        if ((texts.Find(part => part.Type?.IsMimeType("text", "plain") != false) ?? texts.Find(IsHtml)) is not { } first)
+        if ((texts.Find(part => part.Type?.Is("text", "plain") != false) ?? texts.Find(IsHtml)) is not { } first)
         {
             return "";
         }
 
-        using var decoded = DecodedPart.Open(content, first);
-        var octets = new byte[Math.Min(first.Size, ReadLimit)];
-        var read = octets.AsSpan(0, decoded.ReadAtLeast(octets, octets.Length, throwOnEndOfStream: false));
-
-        // A long text is cut at a space, so that no character is split.
-        var text = MimeCharsets.Decode(read.Length == ReadLimit && read.LastIndexOfAny(" \n"u8) is > 0 and var end ? read[..end] : read, first.Type?.Charset);
+        var text = new PartTexts(content).Of(first, MessageLimits.PreviewText);
         TextPreviewer previewer = IsHtml(first) ? new HtmlTextPreviewer() : new PlainTextPreviewer();
         previewer.MaximumPreviewLength = Length;
-        return string.Concat(previewer.GetPreviewText(text).Where(letter => !char.IsControl(letter)));
+        return string.Concat(previewer.GetPreviewText(IsHtml(first) ? FirstTags(text) : text).Where(letter => !char.IsControl(letter)));
     }
 
-    private static bool IsHtml(MimeNode part) => part.Type?.IsMimeType("text", "html") == true;
+    private static string FirstTags(string html)
+    {
+        var tags = 0;
+        for (var at = 0; at < html.Length; at++)
+        {
+            if (html[at] == '<' && ++tags > MessageLimits.PreviewTags)
+            {
+                return html[..at];
+            }
+        }
+
+        return html;
+    }
+
+    private static bool IsHtml(MimeNode part) => part.Type?.Is("text", "html") == true;
 
     private static bool IsAttachment(MimeNode part) =>
-        part.Field(HeaderId.ContentDisposition)?.Value.StartsWith("attachment", StringComparison.OrdinalIgnoreCase) == true;
+        part.Field(HeaderId.ContentDisposition)?.Unfolded.StartsWith("attachment", StringComparison.OrdinalIgnoreCase) == true;
 }

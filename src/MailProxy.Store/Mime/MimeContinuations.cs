@@ -17,17 +17,18 @@ internal static class MimeContinuations
         }
 
         var divided = parameters.Select(Part.Read).OfType<Part>().GroupBy(part => part.Name, StringComparer.OrdinalIgnoreCase)
-            .ToDictionary(group => group.Key, group => group.OrderBy(part => part.Number).ToArray(), StringComparer.OrdinalIgnoreCase);
+            .Select(group => group.OrderBy(part => part.Number).ToArray()).Where(IsComplete)
+            .ToDictionary(parts => parts[0].Name, StringComparer.OrdinalIgnoreCase);
         var whole = new List<(string Name, string Value)>();
         foreach (var parameter in parameters)
         {
-            if (Part.Read(parameter) is not { } part || !IsComplete(divided[part.Name]))
+            if (Part.Read(parameter) is not { } part || !divided.TryGetValue(part.Name, out var parts))
             {
                 whole.Add(parameter);
             }
             else if (part.Number == 0)
             {
-                whole.Add(Join(part.Name, divided[part.Name]));
+                whole.Add(Join(part.Name, parts));
             }
         }
 

@@ -6,7 +6,7 @@ public sealed class MimeKitMessageAnalyzer : IMessageAnalyzer
     {
         var root = MimeTreeReader.Read(content, cancellationToken);
         var writer = new ArrayBufferWriter<byte>(512);
-        EnvelopeWriter.Write(writer, root);
+        new EnvelopeWriter(writer).Write(root.Header);
         var envelope = Take(writer);
         BodyWriter.Write(writer, root, extended: false);
         var body = Take(writer);

@@ -8,10 +8,9 @@ internal sealed class MimeNode
     public required MimeNodeKind Kind { get; set; }
 
     /// <summary>The part's content type as written, or the default type. If the message could not be read as MIME, the type is null.</summary>
-    public ContentType? Type { get; init; }
+    public MimeType? Type { get; init; }
 
-    /// <summary>The header fields that ENVELOPE and BODYSTRUCTURE need, in order.</summary>
-    public List<Header> Fields { get; init; } = [];
+    public MimeHeader Header { get; init; } = new();
 
     /// <summary>The parts of this entity. If the entity is an embedded message, its only child is the message inside.</summary>
     public List<MimeNode> Children { get; } = [];
@@ -29,26 +28,46 @@ internal sealed class MimeNode
     /// <summary>The number of octets in the body.</summary>
     public long Size => End - HeaderEnd;
 
-    /// <summary>The leaf entities in order, including those in embedded messages.</summary>
-    public IEnumerable<MimeNode> Leaves => Kind == MimeNodeKind.Leaf ? [this] : Children.SelectMany(child => child.Leaves);
+    /// <summary>The offset of a multipart's first boundary line, or null if there is none.</summary>
+    public long? PreambleEnd { get; set; }
 
-    public Header? Field(HeaderId id) => Find(id, 0, 1);
+    /// <summary>The offset after a multipart's closing boundary line, or null if there is none.</summary>
+    public long? EpilogueBegin { get; set; }
 
-    /// <summary>
-    /// Returns the last field with this name, or null. If a message wrongly repeats a field, the last one is the oldest, because servers add fields at the top.
-    /// </summary>
-    public Header? LastField(HeaderId id) => Find(id, Fields.Count - 1, -1);
+    /// <summary>True if a limit may have hidden parts of this entity, or its type or encoding.</summary>
+    public bool IsCut { get; set; }
 
-    private Header? Find(HeaderId id, int index, int step)
+    /// <summary>This entity and all entities inside it, in order.</summary>
+    public IEnumerable<MimeNode> Entities
     {
-        for (; index >= 0 && index < Fields.Count; index += step)
+        get
         {
-            if (Fields[index].Id == id)
+            for (Stack<MimeNode> waiting = new([this]); waiting.TryPop(out var node);)
             {
-                return Fields[index];
+                yield return node;
+                for (var i = node.Children.Count - 1; i >= 0; i--)
+                {
+                    waiting.Push(node.Children[i]);
+                }
             }
         }
-
-        return null;
     }
+
+    /// <summary>The leaf entities in order, including those in embedded messages.</summary>
+    public IEnumerable<MimeNode> Leaves => Entities.Where(node => node.Kind == MimeNodeKind.Leaf);
+
+    public HeaderField? Field(HeaderId id) => Header.First(id);
+}
+
+/// <summary>The kinds of parts. The kind decides how IMAP describes a part, and how IMAP numbers the parts inside it (RFC 9051 6.4.5.1).</summary>
+internal enum MimeNodeKind
+{
+    /// <summary>An entity without parts.</summary>
+    Leaf,
+
+    /// <summary>An entity of type multipart/*, whose children are parts 1, 2 and so on.</summary>
+    Multipart,
+
+    /// <summary>An entity of type message/rfc822 or message/global, whose only child is the message inside.</summary>
+    Message,
 }

@@ -10,9 +10,6 @@ namespace MailProxy.Store.Mime;
 /// </summary>
 internal sealed class MimeParameterReader
 {
-    // The maximum number of parameters in a field. Most fields have a handful of parameters, but a long file name may be split into dozens (RFC 2231).
-    private const int ParameterLimit = 1_000;
-
     private static readonly SearchValues<char> Attribute =
         SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789!#$&'*+-.^_`{|}~");
 
@@ -34,7 +31,8 @@ internal sealed class MimeParameterReader
         var reader = new MimeParameterReader(text);
         var value = reader.ReadValue();
         var parameters = new List<(string Name, string Value)>();
-        while (parameters.Count < ParameterLimit && reader.TryReadParameter(out var parameter))
+        var count = 0;
+        for (; count < MessageLimits.Parameters && reader.TryReadParameter(out var parameter); count++)
         {
             if (parameter.Name.Length > 0)
             {
@@ -42,7 +40,7 @@ internal sealed class MimeParameterReader
             }
         }
 
-        return new(value, MimeContinuations.Join(parameters));
+        return new(value, MimeContinuations.Join(parameters), count == MessageLimits.Parameters);
     }
 
     private string ReadValue()

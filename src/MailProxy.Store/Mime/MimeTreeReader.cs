@@ -1,191 +1,140 @@
 namespace MailProxy.Store.Mime;
 
-/// <summary>Uses the events of MimeKit's reader to find where the parts of a message begin and end. The content of the parts is not kept.</summary>
-internal sealed class MimeTreeReader : MimeReader
+/// <summary>
+/// Finds where the parts of a message begin and end (RFC 2046 5), within <see cref="MessageLimits"/>. The content of the parts is not kept.
+/// <code>
+/// multipart-body = preamble *("--" boundary CRLF part CRLF) "--" boundary "--" epilogue
+/// </code>
+/// Everything that is derived from a message starts here. MimeKit's readers are not used, because they read each field whole before a limit can apply.
+/// </summary>
+/// <remarks>The stream is read synchronously, because asynchronous reads of a FileStream would only block another thread.</remarks>
+internal sealed class MimeTreeReader(MessageLines lines, bool keepsAllFields)
 {
-    // The maximum number of parts in a message, as in Dovecot (message-parser). Ordinary mail has far fewer parts.
-    private const int PartLimit = 10_000;
-
-    // The maximum number of header fields that are kept for each entity. RFC 5322 3.6 allows each field once, but some messages repeat fields.
-    private const int FieldLimit = 64;
-
-    // The number of octets that are read at a time to count lines. With this size, the cost of system calls is negligible.
-    private const int BufferSize = 65_536;
-
-    private static readonly HashSet<HeaderId> KeptFields =
-    [
-        HeaderId.Date, HeaderId.Subject, HeaderId.From, HeaderId.Sender, HeaderId.ReplyTo, HeaderId.To, HeaderId.Cc, HeaderId.Bcc,
-        HeaderId.InReplyTo, HeaderId.MessageId, HeaderId.ContentType, HeaderId.ContentId, HeaderId.ContentDescription,
-        HeaderId.ContentTransferEncoding, HeaderId.ContentMd5, HeaderId.ContentDisposition, HeaderId.ContentLanguage, HeaderId.ContentLocation,
-    ];
-
-    // Each thread reuses its reader, because a reader has buffers of several kB. A reader is not kept after a large message, which may have enlarged the
-    // buffers.
-    [ThreadStatic]
-    private static MimeTreeReader? _spare;
-
-    private readonly Stack<MimeNode> _open = new();
-    private List<Header> _fields = [];
-    private MimeNode? _root;
+    private readonly HeaderReader _headers = new(lines, keepsAllFields);
+    private readonly OpenBoundaries _boundaries = new();
     private int _parts;
-    private long _headerEnd;
 
-    private MimeTreeReader(Stream content)
-        : base(MimeCharsets.Options, content, MimeFormat.Entity)
+    private bool HasRoom => _parts < MessageLimits.Parts && !_headers.IsSpent;
+
+    /// <summary>Reads the whole stream. If the message has no header, the tree is a single node without a type.</summary>
+    /// <param name="keepsAllFields">False to keep only the fields that ENVELOPE and BODYSTRUCTURE show.</param>
+    public static MimeNode Read(Stream content, CancellationToken cancellationToken, bool keepsAllFields = false)
     {
+        using var lines = new MessageLines(content, 0, content.Length, cancellationToken);
+        var reader = new MimeTreeReader(lines, keepsAllFields);
+        if (reader.FindHeader())
+        {
+            return reader.ReadEntity(MimeType.PlainText, depth: 0);
+        }
+
+        var whole = new MimeNode { Kind = MimeNodeKind.Leaf };
+        reader.SkipToBoundary();
+        reader.End(whole, 0);
+        return whole;
     }
 
-    /// <summary>Reads the whole stream. If the message is invalid (no header, too many parts), the tree has a single node without a header.</summary>
-    /// <remarks>The stream is read synchronously, because asynchronous reads of a FileStream would only block another thread.</remarks>
-    public static MimeNode Read(Stream content, CancellationToken cancellationToken)
+    /// <summary>Reads only the message's header, and the offset at which it ends. If there is no header, the offset is 0.</summary>
+    public static (MimeHeader Header, long End) ReadHeader(Stream content, CancellationToken cancellationToken, bool keepsAllFields = true)
     {
-        content.Position = 0;
-        (var reader, _spare) = (_spare ?? new(content), null);
-        reader.SetStream(content, MimeFormat.Entity);
-        try
-        {
-            reader.ReadMessage(cancellationToken);
-        }
-        catch (Exception exception) when (IsParserError(exception))
-        {
-            return SingleLeaf(content);
-        }
-
-        if (reader._root is not { } root || reader._open.Count > 0)
-        {
-            return SingleLeaf(content);
-        }
-
-        (reader._root, reader._parts) = (null, 0);
-        reader.SetStream(Stream.Null, MimeFormat.Entity);
-        _spare = content.Length <= BufferSize ? reader : null;
-        return root;
+        using var lines = new MessageLines(content, 0, content.Length, cancellationToken);
+        var reader = new MimeTreeReader(lines, keepsAllFields);
+        return reader.FindHeader() ? (reader._headers.Read(reader._boundaries), lines.Position) : (new(), 0);
     }
 
-    /// <summary>Returns the offset at which the message's header ends, without reading the body. Returns 0 if there is no header.</summary>
-    public static long ReadHeaderEnd(Stream content, CancellationToken cancellationToken)
+    public static long ReadHeaderEnd(Stream content, CancellationToken cancellationToken) => ReadHeader(content, cancellationToken, keepsAllFields: false).End;
+
+    // A byte order mark may come before the header, and so may the first line of an mbox.
+    private bool FindHeader()
     {
-        content.Position = 0;
-        var reader = new MimeTreeReader(content);
-        try
-        {
-            reader.ReadHeaders(cancellationToken);
-            return reader._headerEnd;
-        }
-        catch (Exception exception) when (IsParserError(exception))
-        {
-            return 0;
-        }
+        lines.Advance(lines.Peek().StartsWith(Encoding.UTF8.Preamble) ? Encoding.UTF8.Preamble.Length : 0);
+        var line = lines.Peek();
+        return HeaderReader.IsBlank(line) || HeaderReader.Split(line).ValueBegin > 0 || line.StartsWith("From "u8);
     }
 
-    protected override void OnHeadersBegin(long beginOffset, int beginLineNumber, CancellationToken cancellationToken) => _fields = [];
-
-    protected override void OnHeaderRead(Header header, int beginLineNumber, CancellationToken cancellationToken)
+    private MimeNode ReadEntity(MimeType defaultType, int depth)
     {
-        if (KeptFields.Contains(header.Id) && _fields.Count < FieldLimit)
+        _parts++;
+        var begin = lines.Position;
+        var header = _headers.Read(_boundaries);
+        var type = header.First(HeaderId.ContentType) is { } field ? MimeType.Of(field) : defaultType;
+        var node = new MimeNode { Kind = MimeNodeKind.Leaf, Type = type, Header = header, Begin = begin, HeaderEnd = lines.Position };
+        node.IsCut = type.IsCut || header.IsCutAt("Content-Type") || header.IsCutAt("Content-Transfer-Encoding");
+        var lineFeeds = lines.LineFeeds;
+
+        // An embedded message may not be encoded (RFC 2046 5.2.1).
+        var isMessage = type.IsWholeMessage && !DecodedPart.IsEncoded(node);
+        if (depth >= MessageLimits.Depth || (isMessage && !HasRoom))
         {
-            _fields.Add(header);
+            node.IsCut |= isMessage || type.Is("multipart");
         }
+        else if (type.Is("multipart"))
+        {
+            node.Kind = MimeNodeKind.Multipart;
+            ReadParts(node, type, depth);
+        }
+        else if (isMessage && (_boundaries.Count == 0 || (lines.Peek() is { IsEmpty: false } line && _boundaries.Match(line) is null)))
+        {
+            node.Kind = MimeNodeKind.Message;
+            node.Children.Add(ReadEntity(MimeType.PlainText, depth + 1));
+        }
+
+        SkipToBoundary();
+        End(node, lineFeeds);
+        return node;
     }
 
-    protected override void OnHeadersEnd(long beginOffset, int beginLineNumber, long endOffset, int endLineNumber, CancellationToken cancellationToken) =>
-        _headerEnd = endOffset;
-
-    protected override void OnMimePartBegin(ContentType contentType, long beginOffset, int beginLineNumber, CancellationToken cancellationToken) =>
-        Open(MimeNodeKind.Leaf, contentType, beginOffset);
-
-    protected override void OnMimePartEnd(
-        ContentType contentType, long beginOffset, int beginLineNumber, long headersEndOffset, long endOffset, int lines,
-        CancellationToken cancellationToken) =>
-        Close(headersEndOffset, endOffset, lines);
-
-    protected override void OnMultipartBegin(ContentType contentType, long beginOffset, int beginLineNumber, CancellationToken cancellationToken) =>
-        Open(MimeNodeKind.Multipart, contentType, beginOffset);
-
-    protected override void OnMultipartEnd(
-        ContentType contentType, long beginOffset, int beginLineNumber, long headersEndOffset, long endOffset, int lines,
-        CancellationToken cancellationToken) =>
-        Close(headersEndOffset, endOffset, lines);
-
-    protected override void OnMessagePartBegin(ContentType contentType, long beginOffset, int beginLineNumber, CancellationToken cancellationToken) =>
-        Open(MimeNodeKind.Message, contentType, beginOffset);
-
-    protected override void OnMessagePartEnd(
-        ContentType contentType, long beginOffset, int beginLineNumber, long headersEndOffset, long endOffset, int lines,
-        CancellationToken cancellationToken) =>
-        Close(headersEndOffset, endOffset, lines);
-
-    // True if the exception comes from the parser. A delivery must continue after a parser error, but not after a disk error.
-    private static bool IsParserError(Exception exception) => exception is EndOfStreamException or not (OperationCanceledException or IOException);
-
-    private static MimeNode SingleLeaf(Stream content) => new() { Kind = MimeNodeKind.Leaf, End = content.Length, Lines = CountLines(content) };
-
-    // Counts the lines of the content. The last line counts even if it has no line feed.
-    private static int CountLines(Stream content)
+    private void ReadParts(MimeNode node, MimeType type, int depth)
     {
-        content.Position = 0;
-        var buffer = ArrayPool<byte>.Shared.Rent(BufferSize);
-        var lines = 0;
-        var last = (byte)'\n';
-        while (content.Read(buffer, 0, BufferSize) is > 0 and var read)
+        if (type.Boundary is null)
         {
-            lines += buffer.AsSpan(0, read).Count((byte)'\n');
-            last = buffer[read - 1];
+            return;
         }
 
-        ArrayPool<byte>.Shared.Return(buffer);
-        return last == '\n' ? lines : lines + 1;
+        _boundaries.Push(type.Boundary);
+        while (SkipToBoundary() is { } boundary && boundary.Level == _boundaries.Count)
+        {
+            node.PreambleEnd ??= lines.Position;
+            lines.SkipLine();
+            if (boundary.IsLast)
+            {
+                node.EpilogueBegin = lines.Position;
+                break;
+            }
+
+            if (!HasRoom)
+            {
+                node.IsCut = true;
+            }
+            else if (lines.IsAtLineStart)
+            {
+                node.Children.Add(ReadEntity(type.Is("multipart", "digest") ? MimeType.Message : MimeType.PlainText, depth + 1));
+            }
+        }
+
+        _boundaries.Pop();
     }
 
-    private void Open(MimeNodeKind kind, ContentType type, long begin)
+    // Stops before the next boundary line. Returns null at the end of the message.
+    private (int Level, bool IsLast)? SkipToBoundary()
     {
-        if (++_parts > PartLimit)
+        for (; lines.SkipToHyphens(); lines.SkipLine())
         {
-            throw new TooManyPartsException();
+            if (_boundaries.Match(lines.Peek()) is { } boundary)
+            {
+                return boundary;
+            }
         }
 
-        var node = new MimeNode { Kind = kind, Type = type, Begin = begin, Fields = _fields };
-        _fields = [];
-        if (_open.TryPeek(out var parent))
-        {
-            parent.Children.Add(node);
-        }
-        else
-        {
-            _root ??= node;
-        }
-
-        _open.Push(node);
+        return null;
     }
 
-    private void Close(long headerEnd, long end, int lines)
+    // The line end before a boundary belongs to the boundary (RFC 2046 5.1.1). A last line counts even if it has no line end.
+    private void End(MimeNode node, int lineFeedsBefore)
     {
-        var node = _open.Pop();
-        node.HeaderEnd = headerEnd;
-        node.End = Math.Max(headerEnd, end);
-        node.Lines = lines;
-        if (node.Kind == MimeNodeKind.Message && (node.Children.Count != 1 || !IsWholeMessage(node.Type!)))
-        {
-            // MimeKit finds parts in text/rfc822-headers and similar types. In IMAP, these types have no parts (RFC 9051 7.5.2).
-            node.Kind = MimeNodeKind.Leaf;
-            node.Children.Clear();
-        }
+        var isAtBoundary = !lines.Peek().IsEmpty;
+        node.End = Math.Max(node.Begin, lines.Position - (isAtBoundary ? lines.LineEndLength : 0));
+        node.HeaderEnd = Math.Min(node.HeaderEnd, node.End);
+        var correction = isAtBoundary ? (lines.IsAfterEmptyLine ? -1 : 0) : lines.IsAtLineStart ? 0 : 1;
+        node.Lines = node.Size == 0 ? 0 : lines.LineFeeds - lineFeedsBefore + correction;
     }
-
-    private static bool IsWholeMessage(ContentType type) => type.IsMimeType("message", "rfc822") || type.IsMimeType("message", "global");
-
-    private sealed class TooManyPartsException : Exception;
-}
-
-/// <summary>The kinds of parts. The kind decides how IMAP describes a part, and how IMAP numbers the parts inside it (RFC 9051 6.4.5.1).</summary>
-internal enum MimeNodeKind
-{
-    /// <summary>An entity without parts.</summary>
-    Leaf,
-
-    /// <summary>An entity of type multipart/*, whose children are parts 1, 2 and so on.</summary>
-    Multipart,
-
-    /// <summary>An entity of type message/rfc822 or message/global, whose only child is the message inside.</summary>
-    Message,
 }

@@ -5,14 +5,11 @@ namespace MailProxy.Store.Mime;
 /// </summary>
 internal static class NStringWriter
 {
-    // The maximum length in octets of a written value, such as a Subject. The message itself keeps the whole header.
-    private const int ValueLimit = 65_536;
-
     // Shorter values are converted on the stack.
     private const int StackOctets = 256;
 
     /// <summary>Writes the value of a field, or NIL if there is no field.</summary>
-    public static void WriteValue(IBufferWriter<byte> writer, Header? field) => WriteOctets(writer, field is null ? null : Unfold(field));
+    public static void WriteValue(IBufferWriter<byte> writer, HeaderField? field) => WriteOctets(writer, field?.Unfolded);
 
     /// <summary>Writes a string, or NIL for null.</summary>
     public static void WriteOctets(IBufferWriter<byte> writer, string? text)
@@ -38,24 +35,6 @@ internal static class NStringWriter
         writer.Advance(length);
     }
 
-    /// <summary>Returns a field's value without line ends, NUL and outer white space. A value that is longer than the limit is cut.</summary>
-    public static string Unfold(Header field, int limit = ValueLimit)
-    {
-        var raw = field.RawValue;
-        var most = Math.Min(raw.Length, limit);
-        var value = most <= StackOctets ? stackalloc byte[most] : new byte[most];
-        var length = 0;
-        foreach (var octet in raw)
-        {
-            if (octet is not ((byte)'\r' or (byte)'\n' or 0) && length < value.Length)
-            {
-                value[length++] = octet;
-            }
-        }
-
-        return Encoding.Latin1.GetString(value[..length].Trim(" \t"u8));
-    }
-
     /// <summary>Replaces each run of spaces and tabs with one space.</summary>
     public static string JoinSpace(string text)
     {
@@ -64,6 +43,13 @@ internal static class NStringWriter
             return text;
         }
 
-        return string.Join(' ', text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries));
+        var joined = new StringBuilder(text.Length);
+        foreach (var range in text.AsSpan().SplitAny(" \t"))
+        {
+            var word = text.AsSpan(range);
+            joined.Append(joined.Length > 0 && !word.IsEmpty ? " " : "").Append(word);
+        }
+
+        return joined.ToString();
     }
 }

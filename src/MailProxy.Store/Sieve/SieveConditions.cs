@@ -10,7 +10,20 @@ internal sealed class SieveConditions(SieveDelivery delivery, SieveMatcher match
 
     private SieveMessage Message => delivery.Message;
 
-    public bool Holds(SieveNode test) => test.Name switch
+    /// <exception cref="SieveException">The test takes too long, or a limit hides what it looks at. A guess could discard a wanted message.</exception>
+    public bool Holds(SieveNode test)
+    {
+        try
+        {
+            return Evaluate(test);
+        }
+        catch (CutViewException cut)
+        {
+            throw new SieveException(test.Line, cut.Message);
+        }
+    }
+
+    private bool Evaluate(SieveNode test) => test.Name switch
     {
         "true" => true,
         "false" => false,
@@ -23,9 +36,6 @@ internal sealed class SieveConditions(SieveDelivery delivery, SieveMatcher match
         "hasflag" => matcher.Matches(test, Flags(test), SieveVariables.SplitFlags(Keys(test))),
         _ => matcher.Matches(test, Values(test), Keys(test)),
     };
-
-    private static bool IsOfType(string type, string wanted) =>
-        wanted.Length == 0 || type.Equals(wanted, StringComparison.OrdinalIgnoreCase) || type.StartsWith(wanted + "/", StringComparison.OrdinalIgnoreCase);
 
     private List<string> First(SieveNode test) => variables.ExpandAll(test, test.Arguments[0]);
 
@@ -47,13 +57,11 @@ internal sealed class SieveConditions(SieveDelivery delivery, SieveMatcher match
         _ => Date(test) is { } part ? [part] : [],
     };
 
-    private IEnumerable<string> Fields(SieveNode test)
+    private List<string> Fields(SieveNode test)
     {
-        foreach (var name in First(test))
-        {
-            matcher.Spend(test, (long)Message.LengthOf(name) * StepsOfAnOctet);
-            yield return name;
-        }
+        var names = First(test);
+        names.ForEach(name => matcher.Spend(test, (long)Message.LengthOf(name) * StepsOfAnOctet));
+        return names;
     }
 
     private string? Envelope(string part) => part.ToLowerInvariant() switch { "from" => Message.Sender, "to" => delivery.User, _ => null };
@@ -65,7 +73,7 @@ internal sealed class SieveConditions(SieveDelivery delivery, SieveMatcher match
     private static IEnumerable<string> Parts(SieveNode test, IEnumerable<string> addresses) =>
         addresses.Select(address => SieveAddress.Part(address, test.Tag("part"))).OfType<string>();
 
-    private IEnumerable<string> Body(SieveNode test)
+    private List<string> Body(SieveNode test)
     {
         if (test.Tag("transform") == ":raw")
         {
@@ -74,7 +82,7 @@ internal sealed class SieveConditions(SieveDelivery delivery, SieveMatcher match
 
         var types = test.ValueOf("transform") is { } given ? variables.ExpandAll(test, given) : ["text"];
         matcher.Spend(test, (long)types.Count * Message.Parts.Count * StepsOfAnOctet);
-        return Message.Parts.Where(part => types.Exists(type => IsOfType(part.Type, type))).Select(part => part.Text);
+        return Message.Texts(types, octets => matcher.Spend(test, octets));
     }
 
     private string? Date(SieveNode test)

@@ -1,68 +1,92 @@
 namespace MailProxy.Store.Sieve;
 
 /// <summary>A message as scripts see it. The header and the body are read when a script first asks for them. The class is not thread-safe.</summary>
+/// <remarks>A member throws <see cref="CutViewException"/> if <see cref="MessageLimits"/> hides some of what it should return.</remarks>
 /// <param name="sender">The envelope's sender, which is empty for delivery reports.</param>
 internal sealed class SieveMessage(string sender, long size, Func<Stream> open)
 {
-    // Scripts see at most the first HeaderLimit octets of the header, and at most the first MessageLimit octets of the whole message.
-    private const int HeaderLimit = 256 * 1024;
-    private const int MessageLimit = 1024 * 1024;
+    private (MimeHeader Header, long End)? _start;
+    private bool? _hasBody;
+    private (string Types, List<string> Texts, bool IsCut)? _lastBody;
 
     public string Sender => sender;
 
     public long Size => size;
 
+    /// <summary>True if a field of the header is incomplete or left out.</summary>
+    public bool IsHeaderCut => Start.Header.IsCut;
+
     /// <summary>The body as it was sent, or null if the message has only a header.</summary>
-    public string? RawBody => Start.AsSpan().IndexOf("\r\n\r\n"u8) is >= 0 and var end ? field ??= Encoding.UTF8.GetString(Start.AsSpan(end + 4)) : null;
+    public string? RawBody => size - Start.End > MessageLimits.PartText ? throw new CutViewException("the body")
+        : HasBody ? field ??= Read(content => new PartTexts(content).Between(Start.End, size)) : null;
 
-    /// <summary>The type and the decoded text of each MIME part (RFC 5173 5.2).</summary>
-    public IReadOnlyList<(string Type, string Text)> Parts => field ??= RawBody is null ? [] : ReadParts();
+    /// <summary>The message itself and all its parts. If the message has only a header, the list is empty.</summary>
+    public IReadOnlyList<MimeNode> Parts =>
+        field ??= HasBody ? [.. Read(content => MimeTreeReader.Read(content, CancellationToken.None, keepsAllFields: true)).Entities] : [];
 
-    private byte[] Start => field ??= Read(MessageLimit);
+    private (MimeHeader Header, long End) Start => _start ??= Read(content => MimeTreeReader.ReadHeader(content, CancellationToken.None));
 
-    private ILookup<string, Header> Headers =>
-        field ??= HeaderList.Load(new MemoryStream(Read(HeaderLimit))).ToLookup(header => header.Field, StringComparer.OrdinalIgnoreCase);
+    // A blank line after the header begins a body, even if nothing follows (RFC 5173 4).
+    private bool HasBody => _hasBody ??= Start.End < size
+        || Read(content => new PartTexts(content).Between(Math.Max(0, size - 3), size)) is [.., '\n', '\r', '\n'] or [.., '\n', '\n'];
+
+    private ILookup<string, HeaderField> Lookup => field ??= Start.Header.Fields.ToLookup(one => one.Name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Returns the unfolded and decoded values of the fields with this name.</summary>
-    public IEnumerable<string> Values(string name) => Headers[name].Select(header => header.Value.Trim());
+    public IEnumerable<string> Values(string name) => Fields(name).Select(field => field.Text.Trim());
 
     /// <summary>The number of octets in the fields with this name.</summary>
-    public int LengthOf(string name) => Headers[name].Sum(header => header.RawValue.Length);
+    public int LengthOf(string name) => Fields(name).Sum(field => field.Raw.Length);
 
     /// <summary>Returns the mail addresses in the header fields with this name. Display names and group names are left out.</summary>
-    public IEnumerable<string> Addresses(string name) => Headers[name].SelectMany(
-        header => InternetAddressList.TryParse(header.RawValue, out var list) ? list.Mailboxes.Select(mailbox => mailbox.Address) : []);
+    public IEnumerable<string> Addresses(string name) => Fields(name).SelectMany(field => AddressListReader.Read(field.Unfolded))
+        .Where(address => address is { Host: not null, Mailbox.Length: > 0 }).Select(TextOf);
 
-    private static IEnumerable<(string Type, string Text)> PartsOf(MimeEntity? entity)
+    /// <summary>Returns the decoded texts of the parts that have one of these types (RFC 5173 5.2). The last result is kept for the next test.</summary>
+    /// <param name="spend">Is told the number of octets that are about to be decoded.</param>
+    public List<string> Texts(List<string> types, Action<long> spend)
     {
-        var type = entity?.ContentType.MimeType ?? "";
-        return entity switch
+        var key = string.Join('\0', types);
+        if (_lastBody?.Types != key)
         {
-            Multipart parts => [(type, parts.Preamble ?? ""), (type, parts.Epilogue ?? ""), .. parts.SelectMany(PartsOf)],
-            MessagePart { Message: { } inner } => [(type, string.Join("\r\n", inner.Headers)), .. PartsOf(inner.Body)],
-            TextPart text => [(type, text.Text ?? "")],
-            MimePart { Content: { } content } => [(type, Decode(content))],
-            _ => [],
-        };
+            var parts = Parts.Where(part => types.Exists(type => IsOfType(part.Type ?? MimeType.PlainText, type))).ToList();
+            spend(Math.Min(parts.Sum(part => part.Size), MessageLimits.Text));
+            using var content = open();
+            var bodies = new PartTexts(content);
+            List<string> texts = [.. parts.SelectMany(part => TextsOf(part, bodies))];
+            _lastBody = (key, texts, bodies.IsCut || Parts.Any(part => part.IsCut));
+        }
+
+        return _lastBody.Value.IsCut ? throw new CutViewException("the body") : _lastBody.Value.Texts;
     }
 
-    private static string Decode(IMimeContent content)
+    private static bool IsOfType(MimeType type, string wanted) => wanted.Length == 0 || (wanted.IndexOf('/', StringComparison.Ordinal) is >= 0 and var slash
+        ? type.Is(wanted[..slash], wanted[(slash + 1)..]) : type.Is(wanted));
+
+    private static string[] TextsOf(MimeNode part, PartTexts bodies) => part.Kind switch
     {
-        using var reader = new StreamReader(content.Open());
-        return reader.ReadToEnd();
-    }
+        MimeNodeKind.Multipart => [bodies.Between(part.HeaderEnd, part.PreambleEnd ?? part.End), bodies.Between(part.EpilogueBegin ?? part.End, part.End)],
+        MimeNodeKind.Message => part.Children[0].Header is { IsCut: false } header
+            ? [string.Join("\r\n", header.Fields.Select(field => $"{field.Name}: {field.Text}"))] : throw new CutViewException("the body"),
+        _ => [bodies.Of(part)],
+    };
 
-    private List<(string Type, string Text)> ReadParts()
+    // Scripts write a domain with its own letters, not in the form "xn--".
+    private static string TextOf(HeaderAddress address)
     {
-        using var message = MimeMessage.Load(new ParserOptions { MaxMimeDepth = 32 }, new MemoryStream(Start));
-        return [.. PartsOf(message.Body)];
+        var text = MimeCharsets.Decode(Encoding.Latin1.GetBytes(address.Host is "" ? address.Mailbox! : $"{address.Mailbox}@{address.Host}"), null);
+        return address.Host!.Contains("xn--", StringComparison.OrdinalIgnoreCase) ? SieveAddress.TryRead(text)?.Address ?? text : text;
     }
 
-    private byte[] Read(int limit)
+    private IEnumerable<HeaderField> Fields(string name) =>
+        Start.Header.IsCutAt(name) ? throw new CutViewException($"the field {SieveException.Show(name)}") : Lookup[name];
+
+    private T Read<T>(Func<Stream, T> read)
     {
         using var content = open();
-        var octets = new byte[Math.Min(size, limit)];
-        content.ReadExactly(octets);
-        return octets;
+        return read(content);
     }
 }
+
+/// <summary>A test cannot be decided, because a limit hides some of what it looks at.</summary>
+internal sealed class CutViewException(string what) : Exception($"{what} cannot be tested, because the message exceeds a limit.");

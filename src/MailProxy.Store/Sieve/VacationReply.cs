@@ -18,6 +18,7 @@ internal static class VacationReply
         var own = vacation.Addresses.Select(text => SieveAddress.TryRead(text)?.Address).OfType<string>().Append(user)
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
         return !CanonicalUser.TryParse(message.Sender, out var sender) ? "it has no sender"
+            : message.IsHeaderCut ? "its header exceeds a limit"
             : own.Contains(sender) ? "it is from the user"
             : IsProgram(sender[..sender.LastIndexOf('@')]) || Words("Auto-Submitted").Any(word => word != "no") ? "it is from a program"
             : ListFields.Any(name => message.Values(name).Any()) || Words("Precedence").Any(word => word is "bulk" or "list" or "junk") ? "it is from a list"

@@ -181,14 +181,13 @@ public sealed class ImapDialogueTests
     }
 
     [Fact]
-    public async Task Deep_nesting_and_long_sets_are_refused()
+    public async Task Deep_nesting_and_long_lines_are_refused()
     {
         await using var server = await ImapTestServer.StartAsync();
         await using var client = await server.LogInAsync();
         await client.OkAsync("SELECT INBOX");
         Assert.Contains(" BAD ", await client.CommandAsync("SEARCH " + new string('(', 10_000)), StringComparison.Ordinal);
-        Assert.Contains(" BAD ", await client.CommandAsync("SEARCH " + string.Concat(Enumerable.Repeat("NOT ", 10_000)) + "ALL"), StringComparison.Ordinal);
-        Assert.Contains(" BAD ", await client.CommandAsync("FETCH " + string.Join(',', Enumerable.Repeat("1", 12_001)) + " FLAGS"), StringComparison.Ordinal);
+        Assert.Contains(" NO [LIMIT] ", await client.CommandAsync($"SEARCH {Mime.CostlyMessages.Repeat("NOT OR 1 ", 1_000)}ALL"), StringComparison.Ordinal);
         Assert.Contains(" BAD [TOOBIG] ", await client.CommandAsync("SELECT {9000}"), StringComparison.Ordinal);
 
         // The server may close before it has read all of this, so the send may fail. Only its response matters.

@@ -26,11 +26,23 @@ public sealed class MimeCharsetsTests
     [InlineData("ks_c_5601-1987")]
     [InlineData("macintosh")]
     [InlineData("tis-620")]
+    [InlineData("utf8")]
+    [InlineData("ascii")]
+    [InlineData("latin1")]
+    [InlineData("latin2")]
+    [InlineData("ISO8859_15")]
+    [InlineData("windows-cp1251")]
+    [InlineData("cp-850")]
+    [InlineData("x-sjis")]
+    [InlineData("big5-hkscs")]
+    [InlineData("iso-8859-8-i")]
     public void Character_sets_of_mail_are_known(string name) => Assert.NotNull(MimeCharsets.Find(name));
 
     [Theory]
     [InlineData("")]
     [InlineData("unheard-of")]
+    [InlineData("utf-7")]
+    [InlineData("cp99999")]
     [InlineData("\u00ff")]
     public void Other_names_are_unknown(string name) => Assert.Null(MimeCharsets.Find(name));
 

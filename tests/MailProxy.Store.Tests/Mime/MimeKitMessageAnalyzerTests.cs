@@ -96,7 +96,17 @@ public sealed class MimeKitMessageAnalyzerTests
     [InlineData("Content-Type: multipart/mixed\r\n\r\nnothing\r\n", "(" + PlainBody + "0 0) \"mixed\")")]
     [InlineData(
         "Content-Type: message/rfc822\r\nContent-Transfer-Encoding: base64\r\n\r\nU3Vi\r\n", "(\"application\" \"octet-stream\" NIL NIL NIL \"base64\" 6)")]
-    [InlineData("Content-Type: nonsense\r\n\r\nx", "(\"application\" \"octet-stream\" NIL NIL NIL \"7bit\" 1)")]
+    [InlineData("Content-Type: nonsense\r\n\r\nx", PlainBody + "1 1)")]
+    [InlineData("Content-Type: text\r\n\r\nx", PlainBody + "1 1)")]
+    [InlineData("Content-Type: TEXT/\r\n\r\nx", PlainBody + "1 1)")]
+    [InlineData("Content-Type: /plain\r\n\r\nx", PlainBody + "1 1)")]
+    [InlineData("Content-Type:\r\n\r\nx", PlainBody + "1 1)")]
+    [InlineData("Content-Type: ; charset=us-ascii\r\n\r\nx", PlainBody + "1 1)")]
+    [InlineData("Content-Type: charset=us-ascii\r\n\r\nx", PlainBody + "1 1)")]
+    [InlineData("Content-Type: \"text/plain\"\r\n\r\nx", PlainBody + "1 1)")]
+    [InlineData("Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\nContent-Type: text\r\n\r\nx", "(" + PlainBody + "1 1) \"mixed\")")]
+    [InlineData("Content-Type: image\r\n\r\nx", "(\"application\" \"octet-stream\" NIL NIL NIL \"7bit\" 1)")]
+    [InlineData("Content-Type: pdf; name=a\r\n\r\nx", "(\"application\" \"octet-stream\" (\"name\" \"a\") NIL NIL \"7bit\" 1)")]
     public async Task Broken_structure_still_follows_the_grammar(string content, string expected) =>
         Assert.Equal(expected, (await AnalyzeAsync(content)).Body);
 
@@ -114,7 +124,7 @@ public sealed class MimeKitMessageAnalyzerTests
         var deep = (await AnalyzeAsync(nested)).BodyStructure;
         Assert.InRange(deep.TakeWhile(c => c == '(').Count(), 2, 120);
         var wide = "Content-Type: multipart/mixed; boundary=b\r\n\r\n" + string.Concat(Enumerable.Repeat("--b\r\n\r\nx\r\n", 20_000));
-        Assert.InRange((await AnalyzeAsync(wide)).BodyStructure.Length, 1, 200);
+        Assert.Equal(MessageLimits.Parts - 1, (await AnalyzeAsync(wide)).Body.AsSpan().Count(PlainBody));
     }
 
     private static async Task<(string Envelope, string Body, string BodyStructure)> AnalyzeAsync(string latin1)

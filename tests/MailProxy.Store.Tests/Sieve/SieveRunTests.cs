@@ -96,6 +96,18 @@ public sealed class SieveRunTests
         Assert.Equal((Filing.Keep, 0, null), (Assert.Single(outcome.Filings), outcome.Redirects.Count, outcome.Vacation));
     }
 
+    [Theory]
+    [InlineData("From: a@xn--mnchen-3ya.example\n\n", "address :domain 'from' 'münchen.example'")]
+    [InlineData("From: Jörg <jörg@example.org>\n\n", "address :localpart 'from' 'jörg'")]
+    [InlineData("From: \"unclosed <a@example.org>\n\n", "address 'from' 'a@example.org'")]
+    [InlineData("A: 1\n", "not body :contains ''")]
+    [InlineData("A: 1\n\n", "body :raw :is ''")]
+    [InlineData("Content-Type: text\n\nword", "body :is 'word'")]
+    [InlineData("Content-Type: multipart/mixed; boundary=b\n\nbefore\n--b\n\n--b--\nafter", "body :content 'multipart' :contains 'before'")]
+    [InlineData("Content-Type: multipart/mixed; boundary=b\n\nbefore\n--b\n\n--b--\nafter", "body :content 'multipart' :is 'after'")]
+    [InlineData("Content-Type: message/rfc822\n\nA: 1\n\nword", "allof (body :content 'message/rfc822' :is 'A: 1', body :is 'word')")]
+    public void A_test_holds_for_an_odd_message(string mail, string test) => Assert.Empty(Run($"if {test.Replace('\'', '"')} {{ discard; }}", mail).Filings);
+
     [Fact]
     public void Many_stars_take_few_steps()
     {
@@ -125,11 +137,11 @@ public sealed class SieveRunTests
         return new(sender, octets.Length, () => new MemoryStream(octets));
     }
 
-    internal static SieveOutcome Run(string text)
+    internal static SieveOutcome Run(string text, string mail = Mail)
     {
         var script = SieveScript.TryRead(RequireAll + text, maySend: true, out var error);
         Assert.Equal("", error);
-        return SieveRun.Run(script!, new(MessageOf(Mail, "joe@example.net"), "alice@example.org", new(2026, 2, 4, 8, 0, 0, default), name => name == "INBOX"));
+        return SieveRun.Run(script!, new(MessageOf(mail, "joe@example.net"), "alice@example.org", new(2026, 2, 4, 8, 0, 0, default), name => name == "INBOX"));
     }
 
     private static string Describe(string script)

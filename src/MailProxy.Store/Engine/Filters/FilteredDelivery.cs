@@ -131,9 +131,9 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, str
             return _message.Values(RedirectField).Contains(user, StringComparer.OrdinalIgnoreCase) || _message.Values("Received").Count() > MaxHops
                 ? "The message is in a loop." : null;
         }
-        catch (FormatException)
+        catch (CutViewException)
         {
-            return "The message's header cannot be read.";
+            return "The message's header exceeds a limit, so a loop cannot be ruled out.";
         }
     }
 

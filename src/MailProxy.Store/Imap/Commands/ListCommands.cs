@@ -30,9 +30,13 @@ internal static class ListCommands
 
         var mailboxes = await session.Mail!.ListAsync(session.Client.Disconnected);
         var subscribed = (await session.Mail.ListSubscriptionsAsync(session.Client.Disconnected)).ToHashSet(StringComparer.Ordinal);
-        foreach (var mailbox in WithNonexistent(request, mailboxes, subscribed))
+        var existing = mailboxes.Select(mailbox => mailbox.Name).ToHashSet(StringComparer.Ordinal);
+
+        // CHILDINFO announces subscribed children that the patterns themselves do not match (RFC 5258 3.5).
+        var announced = request.Select.IsSupersetOf(["RECURSIVEMATCH", "SUBSCRIBED"]) ? ParentsOfUnmatched(session, request, subscribed) : [];
+        foreach (var mailbox in WithNonexistent(request, mailboxes, subscribed).Where(mailbox => IsMatch(session, request, mailbox.Name)))
         {
-            await WriteAsync(session, request, mailbox, mailboxes, subscribed);
+            await WriteAsync(session, request, mailbox, subscribed, existing.Contains(mailbox.Name), announced.Contains(mailbox.Name));
         }
 
         return ImapReply.Ok("LIST completed.");
@@ -48,10 +52,11 @@ internal static class ListCommands
         var subscribed = (await session.Mail!.ListSubscriptionsAsync(session.Client.Disconnected)).ToHashSet(StringComparer.Ordinal);
 
         // Example: only "a/b" is subscribed, and the pattern "%" matches just its parent "a". LSUB then lists "a" as \Noselect (RFC 3501 6.3.9).
-        var levels = subscribed.Where(name => !IsMatch(request, name)).SelectMany(Parents);
-        foreach (var name in subscribed.Concat(levels).Distinct().Order(StringComparer.Ordinal).Where(name => IsMatch(request, name)))
+        var levels = ParentsOfUnmatched(session, request, subscribed);
+        foreach (var name in subscribed.Concat(levels).Distinct().Where(name => IsMatch(session, request, name)).Order(StringComparer.Ordinal))
         {
             WriteLine(session, "LSUB", subscribed.Contains(name) ? [] : ["\\Noselect"], name, "");
+            await session.Client.FlushIfFullAsync();
         }
 
         return ImapReply.Ok("LSUB completed.");
@@ -59,26 +64,21 @@ internal static class ListCommands
 
     // LIST (SUBSCRIBED) also lists subscribed names whose mailbox does not exist (RFC 9051 6.3.7).
     private static IEnumerable<MailboxInfo> WithNonexistent(ListRequest request, IReadOnlyList<MailboxInfo> mailboxes, HashSet<string> subscribed) =>
-        (request.Select.Contains("SUBSCRIBED")
+        request.Select.Contains("SUBSCRIBED")
             ? mailboxes.Concat(
                 subscribed.Except(mailboxes.Select(mailbox => mailbox.Name)).Select(name => new MailboxInfo(name, SpecialUse.None, false, false)))
-            : mailboxes).Where(mailbox => IsMatch(request, mailbox.Name));
+            : mailboxes;
 
     private static async ValueTask WriteAsync(
-        ImapSession session, ListRequest request, MailboxInfo mailbox, IReadOnlyList<MailboxInfo> mailboxes, HashSet<string> subscribed)
+        ImapSession session, ListRequest request, MailboxInfo mailbox, HashSet<string> subscribed, bool exists, bool childInfo)
     {
         var isSelected = (!request.Select.Contains("SUBSCRIBED") || subscribed.Contains(mailbox.Name))
             && (!request.Select.Contains("SPECIAL-USE") || mailbox.SpecialUse != SpecialUse.None);
-
-        // CHILDINFO announces subscribed children that the patterns themselves do not match (RFC 5258 3.5).
-        var childInfo = request.Select.Contains("RECURSIVEMATCH") && request.Select.Contains("SUBSCRIBED")
-            && subscribed.Any(name => name.StartsWith(mailbox.Name + "/", StringComparison.Ordinal) && !IsMatch(request, name));
         if (!isSelected && !childInfo)
         {
             return;
         }
 
-        var exists = mailboxes.Contains(mailbox);
         var attributes = new List<string>();
         attributes.Add(!exists ? "\\NonExistent" : mailbox.CanSelect ? "" : "\\Noselect");
         attributes.Add(mailbox.HasChildren ? "\\HasChildren" : "\\HasNoChildren");
@@ -101,13 +101,12 @@ internal static class ListCommands
         session.Client.Write(extension + "\r\n");
     }
 
-    private static bool IsMatch(ListRequest request, string name) => request.Patterns.Exists(pattern => pattern.Matches(name));
-
-    private static IEnumerable<string> Parents(string name)
+    private static bool IsMatch(ImapSession session, ListRequest request, string name)
     {
-        for (var slash = name.LastIndexOf('/'); slash > 0; slash = name.LastIndexOf('/', slash - 1))
-        {
-            yield return name[..slash];
-        }
+        session.Client.Disconnected.ThrowIfCancellationRequested();
+        return request.Patterns.Exists(pattern => pattern.Matches(name));
     }
+
+    private static HashSet<string> ParentsOfUnmatched(ImapSession session, ListRequest request, HashSet<string> names) =>
+        names.Where(name => !IsMatch(session, request, name)).SelectMany(MailboxName.Parents).ToHashSet(StringComparer.Ordinal);
 }

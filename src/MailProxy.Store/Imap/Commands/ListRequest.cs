@@ -8,11 +8,7 @@ namespace MailProxy.Store.Imap.Commands;
 /// </summary>
 internal sealed class ListRequest
 {
-    // The maximum number of patterns in a command. Most clients send one pattern, and Apple Mail sends up to three.
-    private const int PatternLimit = 20;
-
-    // The maximum number of options in a list. Fewer than ten options exist.
-    private const int OptionLimit = 10;
+    private int _length;
 
     /// <summary>The patterns, each joined with the reference.</summary>
     public List<ListPattern> Patterns { get; } = [];
@@ -63,7 +59,8 @@ internal sealed class ListRequest
 
         do
         {
-            if (Patterns.Count == PatternLimit || !TryReadPattern(ref arguments, prefix))
+            CommandLimit.Patterns.Check(Patterns.Count + 1);
+            if (!TryReadPattern(ref arguments, prefix))
             {
                 return false;
             }
@@ -81,7 +78,9 @@ internal sealed class ListRequest
 
         var pattern = Names.Decode(octets);
         AsksForSeparator = pattern.Length == 0 && Patterns.Count == 0;
-        Patterns.Add(new(prefix + pattern));
+        var joined = ListPattern.JoinWildcards(prefix + pattern);
+        CommandLimit.PatternLength.Check(_length += joined.Length);
+        Patterns.Add(new(joined));
         return true;
     }
 
@@ -101,8 +100,9 @@ internal sealed class ListRequest
             return true;
         }
 
-        for (var count = 0; count < OptionLimit; count++)
+        for (var count = 1; ; count++)
         {
+            CommandLimit.Options.Check(count);
             if (!arguments.TryReadAtom(out var atom))
             {
                 return false;
@@ -120,8 +120,6 @@ internal sealed class ListRequest
                 return arguments.TryRead((byte)')');
             }
         }
-
-        return false;
     }
 
     private bool TryReadStatus(ref ImapArgumentReader arguments)

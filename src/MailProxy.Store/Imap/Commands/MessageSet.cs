@@ -3,8 +3,8 @@ namespace MailProxy.Store.Imap.Commands;
 /// <summary>Reads message sets, with a limit on their length.</summary>
 internal static class MessageSet
 {
-    /// <summary>The maximum number of ranges in a set. A line of 65,536 octets has room for about 11,000 UIDs of five digits.</summary>
-    public const int RangeLimit = 12_000;
+    /// <summary>The maximum number of ranges in a set. A line of 65,536 octets has no room for more.</summary>
+    public const int RangeLimit = 32_768;
 
     /// <summary>True if the command's message set contains UIDs, as in UID FETCH, and false if it contains sequence numbers.</summary>
     public static bool IsByUid(ImapCommand command) => command.Verb.StartsWith("UID ", StringComparison.Ordinal);

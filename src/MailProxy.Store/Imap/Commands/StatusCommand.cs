@@ -3,9 +3,6 @@ namespace MailProxy.Store.Imap.Commands;
 /// <summary>STATUS (RFC 9051 6.3.11), with SIZE (RFC 8438) and HIGHESTMODSEQ (RFC 7162).</summary>
 internal static class StatusCommand
 {
-    // The maximum number of items in a command. Only ten items exist.
-    private const int ItemLimit = 10;
-
     private static readonly string[] Known =
         ["MESSAGES", "RECENT", "UIDNEXT", "UIDVALIDITY", "UNSEEN", "DELETED", "DELETED-STORAGE", "SIZE", "HIGHESTMODSEQ", "MAILBOXID"];
 
@@ -57,7 +54,8 @@ internal static class StatusCommand
 
         do
         {
-            if (items.Count == ItemLimit || !arguments.TryReadAtom(out var atom))
+            CommandLimit.Options.Check(items.Count + 1);
+            if (!arguments.TryReadAtom(out var atom))
             {
                 return false;
             }

@@ -12,9 +12,6 @@ namespace MailProxy.Store.Imap.Fetch;
 /// </summary>
 internal static class FetchParser
 {
-    // The maximum number of items in a command. Outlook asks for about ten items.
-    private const int ItemLimit = 100;
-
     private static readonly SearchValues<byte> NameOctets = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789."u8);
 
     private static readonly FetchItem InternalDate = new(FetchItemKind.InternalDate, "INTERNALDATE");
@@ -63,7 +60,8 @@ internal static class FetchParser
 
         do
         {
-            if (items.Count >= ItemLimit || !TryReadItem(ref arguments, items, mayBeMacro: false))
+            CommandLimit.FetchItems.Check(items.Count + 1);
+            if (!TryReadItem(ref arguments, items, mayBeMacro: false))
             {
                 return false;
             }

@@ -1,3 +1,5 @@
+using MailProxy.Store.Imap.Commands;
+
 namespace MailProxy.Store.Imap.Fetch;
 
 /// <summary>
@@ -9,12 +11,6 @@ namespace MailProxy.Store.Imap.Fetch;
 /// </summary>
 internal static class SectionParser
 {
-    // The maximum number of levels in the path of a part. MimeTreeReader reads no deeper parts.
-    private const int PathLimit = 100;
-
-    // The maximum number of names in one HEADER.FIELDS. Apple Mail asks for about twenty names.
-    private const int FieldLimit = 200;
-
     private static readonly SearchValues<byte> Letters = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz."u8);
 
     /// <summary>Reads a section, beginning with its opening bracket. Returns null if the section is malformed.</summary>
@@ -51,7 +47,8 @@ internal static class SectionParser
         path = [];
         while (arguments.TryReadNumber(out int number))
         {
-            if (path.Count == PathLimit || number == 0)
+            CommandLimit.PartNumbers.Check(path.Count + 1);
+            if (number == 0)
             {
                 return false;
             }
@@ -107,9 +104,10 @@ internal static class SectionParser
 
         do
         {
+            CommandLimit.FieldNames.Check(fields.Count + 1);
+
             // A field name must be printable ASCII (RFC 5322 2.2), because the response repeats the name.
-            if (fields.Count == FieldLimit || !arguments.TryReadAstring(out var name) || name.Length == 0
-                || name.AsSpan().ContainsAnyExceptInRange((byte)0x21, (byte)0x7E))
+            if (!arguments.TryReadAstring(out var name) || name.Length == 0 || name.AsSpan().ContainsAnyExceptInRange((byte)0x21, (byte)0x7E))
             {
                 return false;
             }

@@ -1,3 +1,4 @@
+using MailProxy.Store.Imap.Commands;
 using MailProxy.Store.Imap.Fetch;
 
 namespace MailProxy.Store.Imap.Notify;
@@ -10,9 +11,6 @@ namespace MailProxy.Store.Imap.Notify;
 /// </summary>
 internal static class NotifyCommand
 {
-    // The maximum number of event groups in a command, and also of mailbox names. Each change of the user's mail is compared with all of them.
-    private const int Limit = 1_000;
-
     private static readonly NotifyEvents[] Known = Enum.GetValues<NotifyEvents>()[1..^1];
 
     public static async ValueTask<ImapReply> RunAsync(ImapSession session, ImapCommand command)
@@ -45,7 +43,8 @@ internal static class NotifyCommand
         List<EventGroup> groups = [];
         do
         {
-            if (groups.Count == Limit || !arguments.TryRead((byte)'(') || ReadGroup(names, ref arguments) is not { } group || !arguments.TryRead((byte)')'))
+            CommandLimit.EventGroups.Check(groups.Count + 1);
+            if (!arguments.TryRead((byte)'(') || ReadGroup(names, ref arguments) is not { } group || !arguments.TryRead((byte)')'))
             {
                 return null;
             }
@@ -53,7 +52,8 @@ internal static class NotifyCommand
             groups.Add(group);
         }
         while (arguments.TryReadSpace());
-        return arguments.AtEnd && groups.Count(group => group.IsSelected) <= 1 && groups.Sum(group => group.Names.Count) <= Limit ? groups : null;
+        CommandLimit.EventMailboxes.Check(groups.Sum(group => group.Names.Count));
+        return arguments.AtEnd && groups.Count(group => group.IsSelected) <= 1 ? groups : null;
     }
 
     private static EventGroup? ReadGroup(MailboxArgument names, ref ImapArgumentReader arguments)

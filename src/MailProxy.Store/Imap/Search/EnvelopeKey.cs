@@ -2,22 +2,25 @@ using System.Runtime.CompilerServices;
 
 namespace MailProxy.Store.Imap.Search;
 
-/// <summary>Searches one field of the stored ENVELOPE for a text, without opening the message.</summary>
+/// <summary>Searches one field of the stored ENVELOPE for any of some texts, without opening the message.</summary>
 internal sealed class EnvelopeKey
 {
-    private readonly EnvelopeField _field;
-    private readonly string _wanted;
-
-    // A quick pre-filter: the three longest runs of ASCII letters and digits in the search text. A field can match only if it contains all these runs, or has
+    // A quick pre-filter: the three longest runs of ASCII letters and digits in each term. A field can match a term only if it contains all these runs, or has
     // encoded text.
-    private readonly SearchValues<string>[] _words;
+    private readonly (SearchTerm Term, SearchValues<string>[] Words)[] _terms;
+    private readonly EnvelopeField _field;
 
-    public EnvelopeKey(EnvelopeField field, string wanted)
+    public EnvelopeKey(EnvelopeField field, SearchTerm term)
     {
-        (_field, _wanted) = (field, wanted);
-        var words = string.Concat(wanted.Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : ' ')).Split(' ');
-        _words = [.. words.OrderByDescending(word => word.Length).Take(3).Select(word => SearchValues.Create([word], StringComparison.OrdinalIgnoreCase))];
+        var words = string.Concat(term.Text.Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : ' ')).Split(' ');
+        var longest = words.OrderByDescending(word => word.Length).Take(3);
+        (_field, _terms) = (field, [(term, [.. longest.Select(word => SearchValues.Create([word], StringComparison.OrdinalIgnoreCase))])]);
     }
+
+    /// <summary>Joins keys for the same field into one that matches if any of them does. The field is then read and decoded only once.</summary>
+    public EnvelopeKey(IGrouping<EnvelopeField, EnvelopeKey> keys) => (_field, _terms) = (keys.Key, [.. keys.SelectMany(key => key._terms)]);
+
+    public EnvelopeField Field => _field;
 
     /// <summary>
     /// Returns the ENVELOPE field for a header field's name. Returns null if ENVELOPE has no such field, or if the value in ENVELOPE may differ from the value
@@ -46,8 +49,17 @@ internal sealed class EnvelopeKey
 
         var text = _field is >= EnvelopeField.From and <= EnvelopeField.Bcc
             ? SearchTextKeys.Text(Envelope.Addresses(envelope, _field))
-            : NStringWriter.JoinSpace(SearchTextKeys.Decode(Envelope.Text(envelope, _field)));
-        return CanonicalDecomposition.Of(text).Contains(_wanted, StringComparison.OrdinalIgnoreCase);
+            : NStringWriter.JoinSpace(EncodedWords.Decode(Envelope.Text(envelope, _field)));
+        text = CanonicalDecomposition.Of(text);
+        foreach (var (term, _) in _terms)
+        {
+            if (term.IsIn(text))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
@@ -59,14 +71,20 @@ internal sealed class EnvelopeKey
             return false;
         }
 
-        foreach (var word in _words)
+        foreach (var (_, words) in _terms)
         {
-            if (!text.ContainsAny(word))
+            var found = 0;
+            while (found < words.Length && text.ContainsAny(words[found]))
             {
-                return true;
+                found++;
+            }
+
+            if (found == words.Length)
+            {
+                return false;
             }
         }
 
-        return false;
+        return true;
     }
 }

@@ -13,13 +13,8 @@ namespace MailProxy.Store.Imap.Search;
 /// <param name="selected">The selected mailbox, which decides the meaning of <c>*</c> in message sets.</param>
 internal sealed class SearchParser(SelectedMailbox selected)
 {
-    // The maximum depth of nested conditions. The limit protects the stack, because both the parser and the search call themselves for each level.
-    private const int DepthLimit = 50;
-
-    // The maximum number of conditions in one SEARCH. No search that a person writes has this many.
-    private const int KeyLimit = 2_000;
-
     private int _keys;
+    private int _textKeys;
     private bool _usesModSeq;
     private string? _charset;
     private bool _isUnknownCharset;
@@ -34,7 +29,7 @@ internal sealed class SearchParser(SelectedMailbox selected)
 
     /// <summary>Reads <c>[charset SP] search-key *(SP search-key)</c> up to the command's end.</summary>
     public SearchRequest? TryReadRest(ref ImapArgumentReader arguments, SearchReturn? wanted, bool hasCharset) =>
-        (!hasCharset || TryReadCharset(ref arguments)) && ReadKeys(ref arguments, 0) is { } key && arguments.AtEnd ? new(key, wanted, _usesModSeq) : null;
+        (!hasCharset || TryReadCharset(ref arguments)) && ReadKeys(ref arguments) is { } key && arguments.AtEnd ? new(key, wanted, _usesModSeq) : null;
 
     /// <summary>Returns the reply to a command that could not be parsed.</summary>
     public ImapReply Refusal(string verb) =>
@@ -68,35 +63,63 @@ internal sealed class SearchParser(SelectedMailbox selected)
         return SearchKey.OnEntry(target => Contains(target.Entry.Uid < next ? present : later, target.Entry.Uid));
     }
 
-    private SearchKey? ReadKeys(ref ImapArgumentReader arguments, int depth)
+    // The keys that still wait for operands are kept in a list, because a chain of ORs may be deeper than the thread's stack allows.
+    private SearchKey? ReadKeys(ref ImapArgumentReader arguments)
     {
-        var keys = new List<SearchKey>();
-        do
+        Stack<(Junction Kind, List<SearchKey> Operands)> open = new([(Junction.And, [])]);
+        while (true)
         {
-            if (ReadKey(ref arguments, depth) is not { } key)
+            var kind = arguments.TryRead((byte)'(') ? Junction.And
+                : arguments.TryReadWord("OR") ? Junction.Or : arguments.TryReadWord("NOT") ? Junction.Not : Junction.None;
+            if (kind != Junction.None)
+            {
+                open.Push((kind, []));
+            }
+            else if (ReadKey(ref arguments) is not { } key)
+            {
+                return null;
+            }
+            else if (Complete(ref arguments, open, key) is { } whole)
+            {
+                return whole;
+            }
+
+            if (kind != Junction.And && !arguments.TryReadSpace())
+            {
+                return null;
+            }
+        }
+    }
+
+    // Gives a key to the one that waits for it. If that one is now complete, it is passed on in turn. Returns the whole condition at the command's end.
+    private static SearchKey? Complete(ref ImapArgumentReader arguments, Stack<(Junction Kind, List<SearchKey> Operands)> open, SearchKey key)
+    {
+        while (open.TryPeek(out var waiting))
+        {
+            waiting.Operands.Add(key);
+            var isComplete = waiting.Kind switch
+            {
+                Junction.Not => true,
+                Junction.Or => waiting.Operands.Count == 2,
+                _ => open.Count == 1 ? arguments.AtEnd : arguments.TryRead((byte)')'),
+            };
+            if (!isComplete)
             {
                 return null;
             }
 
-            keys.Add(key);
+            open.Pop();
+            key = waiting.Kind == Junction.Not ? SearchKey.Not(key)
+                : waiting.Kind == Junction.Or ? SearchKey.Or(waiting.Operands) : SearchKey.And(waiting.Operands);
+            CommandLimit.SearchDepth.Check(key.Depth);
         }
-        while (arguments.TryReadSpace());
-        return SearchKey.And(keys);
+
+        return key;
     }
 
-    private SearchKey? ReadKey(ref ImapArgumentReader arguments, int depth)
+    private SearchKey? ReadKey(ref ImapArgumentReader arguments)
     {
-        if (depth > DepthLimit || ++_keys > KeyLimit)
-        {
-            return null;
-        }
-
-        if (arguments.TryRead((byte)'('))
-        {
-            var inner = ReadKeys(ref arguments, depth + 1);
-            return arguments.TryRead((byte)')') ? inner : null;
-        }
-
+        CommandLimit.SearchKeys.Check(++_keys);
         if (ImapSequenceSet.TryRead(ref arguments, MessageSet.RangeLimit, out var set))
         {
             return InSet(set, byUid: false);
@@ -108,13 +131,9 @@ internal sealed class SearchParser(SelectedMailbox selected)
         }
 
         var name = Encoding.ASCII.GetString(atom).ToUpperInvariant();
+        CommandLimit.TextKeys.Check(name is "BODY" or "TEXT" ? ++_textKeys : 0);
         return SearchFlagKeys.Find(name) ?? (name switch
         {
-            "NOT" => arguments.TryReadSpace() && ReadKey(ref arguments, depth + 1) is { } key ? SearchKey.Not(key) : null,
-            "OR" => arguments.TryReadSpace() && ReadKey(ref arguments, depth + 1) is { } one && arguments.TryReadSpace()
-                && ReadKey(ref arguments, depth + 1) is { } other
-                ? SearchKey.Or(one, other)
-                : null,
             "UID" => arguments.TryReadSpace() && ImapSequenceSet.TryRead(ref arguments, MessageSet.RangeLimit, out set) ? InSet(set, byUid: true) : null,
             "MODSEQ" => ReadModSeq(ref arguments),
             _ => ReadArgument(ref arguments, name),

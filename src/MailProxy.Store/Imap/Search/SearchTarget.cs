@@ -4,13 +4,16 @@ namespace MailProxy.Store.Imap.Search;
 
 /// <summary>
 /// A message that is compared with the conditions of a search. The message's header and text are read when a condition first needs them. Texts are compared in
-/// the form that <see cref="CanonicalDecomposition"/> makes, and search terms must already have this form.
+/// the form that <see cref="CanonicalDecomposition"/> makes, as in <see cref="SearchTerm"/>.
 /// </summary>
 internal sealed class SearchTarget(SearchWindow window, CancellationToken cancellationToken) : IAsyncDisposable
 {
     private Stream? _content;
-    private HeaderList? _header;
+    private MimeHeader? _header;
     private SearchedTexts? _texts;
+    private ILookup<string, Lazy<string>>? _values;
+
+    public CancellationToken Cancellation => cancellationToken;
 
     public SearchWindow Window => window;
 
@@ -29,41 +32,31 @@ internal sealed class SearchTarget(SearchWindow window, CancellationToken cancel
     public ValueTask MoveToAsync(int position)
     {
         var content = _content;
-        (Position, Entry, _content, _header, _texts) = (position, window.Selected[window.Indexes[position]], null, null, null);
+        (Position, Entry, _content, _header, _texts, _values) = (position, window.Selected[window.Indexes[position]], null, null, null, null);
         return content?.DisposeAsync() ?? ValueTask.CompletedTask;
     }
 
     /// <summary>Returns the message's header. The header is empty if the message has none or is gone.</summary>
-    public async ValueTask<HeaderList> HeaderAsync()
-    {
-        if (_header is null && await OpenAsync() is { } content)
-        {
-            try
-            {
-                _header = new MimeParser(MimeCharsets.Options, content, MimeFormat.Entity).ParseHeaders(cancellationToken);
-            }
-            catch (Exception exception) when (exception is FormatException or EndOfStreamException)
-            {
-                // The header cannot be parsed, so it counts as empty. BodyContainsAsync then searches the whole message as text.
-                _header = null;
-            }
-        }
+    public async ValueTask<MimeHeader> HeaderAsync() =>
+        _header ??= await OpenAsync() is { } content ? MimeTreeReader.ReadHeader(content, cancellationToken).Header : new();
 
-        return _header ??= [];
+    /// <summary>Searches the header fields with this name. Each field is decoded once, however many conditions name it.</summary>
+    public async ValueTask<bool> FieldContainsAsync(string name, SearchTerm term)
+    {
+        _values ??= (await HeaderAsync()).Fields.ToLookup(
+            field => field.Name, field => new Lazy<string>(() => SearchTextKeys.Value(field)), StringComparer.OrdinalIgnoreCase);
+        return _values[name].Any(value => term.IsIn(value.Value));
     }
 
     /// <summary>
     /// Searches text parts, headers of forwarded messages, and file names. Case is ignored. A message that cannot be parsed is searched as one text.
     /// </summary>
-    public async ValueTask<bool> BodyContainsAsync(string text) => AnyContains((await TextsAsync()).Contents, text);
+    public async ValueTask<bool> BodyContainsAsync(SearchTerm term) => (await TextsAsync()).Contents.Any(term.IsIn);
 
     /// <summary>Searches the decoded header fields of the message and of its parts. Case is ignored.</summary>
-    public async ValueTask<bool> FieldsContainAsync(string text) =>
-        AnyContains((await HeaderAsync()).Select(SearchedTexts.FieldText), text) || AnyContains((await TextsAsync()).Fields, text);
+    public async ValueTask<bool> FieldsContainAsync(SearchTerm term) => (await TextsAsync()).Fields.Any(term.IsIn);
 
     public ValueTask DisposeAsync() => _content?.DisposeAsync() ?? ValueTask.CompletedTask;
-
-    private static bool AnyContains(IEnumerable<string> texts, string text) => texts.Any(one => one.Contains(text, StringComparison.OrdinalIgnoreCase));
 
     private async ValueTask<Stream?> OpenAsync()
     {

@@ -1,4 +1,4 @@
-using MimeKit.Utils;
+using static MailProxy.Store.Mime.EncodedWords;
 
 namespace MailProxy.Store.Imap.Search;
 
@@ -12,7 +12,7 @@ internal static class SearchTextKeys
 
     public static SearchKey Of(string name, string text)
     {
-        var wanted = CanonicalDecomposition.Of(text);
+        var wanted = new SearchTerm(text);
         return name switch
         {
             "BODY" => new(3, target => target.BodyContainsAsync(wanted)),
@@ -24,27 +24,19 @@ internal static class SearchTextKeys
     /// <summary>Returns the condition of the search key HEADER: the field contains the text. If the text is empty, the field need only exist.</summary>
     public static SearchKey Header(string field, string text)
     {
-        var wanted = CanonicalDecomposition.Of(text);
-        return wanted.Length > 0 && EnvelopeKey.FieldOf(field) is { } shown
-            ? SearchKey.OnEnvelope(new EnvelopeKey(shown, wanted).Matches)
-            : new(2, async target => (await target.HeaderAsync()).Any(header =>
-                header.Field.Equals(field, StringComparison.OrdinalIgnoreCase)
-                    && CanonicalDecomposition.Of(Value(header)).Contains(wanted, StringComparison.OrdinalIgnoreCase)));
+        var wanted = new SearchTerm(text);
+        return text.Length > 0 && EnvelopeKey.FieldOf(field) is { } shown
+            ? SearchKey.OnEnvelope(new EnvelopeKey(shown, wanted))
+            : new(2, target => target.FieldContainsAsync(field, wanted));
     }
 
     public static string Text(IEnumerable<HeaderAddress> addresses) => string.Join(", ", addresses.Select(Text));
 
-    /// <summary>Decodes raw header text. Each char of the input stands for one octet.</summary>
-    public static string Decode(string? octets) =>
-        string.IsNullOrEmpty(octets) ? ""
-        : Ascii.IsValid(octets) && !octets.Contains("=?", StringComparison.Ordinal) ? octets
-        : Rfc2047.DecodeText(MimeCharsets.Options, Encoding.Latin1.GetBytes(octets));
-
-    // Address fields are searched as ENVELOPE shows them (RFC 3501 6.4.4), because the raw field may contain comments.
-    private static string Value(Header header) =>
-        header.Id is HeaderId.From or HeaderId.Sender or HeaderId.ReplyTo or HeaderId.To or HeaderId.Cc or HeaderId.Bcc
-        ? Text(AddressListReader.Read(NStringWriter.Unfold(header)))
-        : NStringWriter.JoinSpace(header.Value);
+    /// <summary>Returns a field's value as it is searched. Addresses are as ENVELOPE shows them (RFC 3501 6.4.4), without comments.</summary>
+    public static string Value(HeaderField field) => CanonicalDecomposition.Of(
+        field.Id is HeaderId.From or HeaderId.Sender or HeaderId.ReplyTo or HeaderId.To or HeaderId.Cc or HeaderId.Bcc
+            ? Text(AddressListReader.Read(field.Unfolded))
+            : NStringWriter.JoinSpace(field.Text));
 
     private static string Text(HeaderAddress address)
     {

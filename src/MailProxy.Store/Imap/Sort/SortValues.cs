@@ -58,5 +58,5 @@ internal static class SortValues
             : Fold(string.IsNullOrEmpty(first.Host) ? first.Mailbox : $"{first.Mailbox}@{first.Host}");
     }
 
-    private static string Fold(string? octets) => CanonicalDecomposition.Of(SearchTextKeys.Decode(octets)).ToUpperInvariant();
+    private static string Fold(string? octets) => CanonicalDecomposition.Of(EncodedWords.Decode(octets)).ToUpperInvariant();
 }

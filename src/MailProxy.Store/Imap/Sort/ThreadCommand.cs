@@ -63,7 +63,7 @@ internal static class ThreadCommand
     }
 
     // A damaged message stays in the result, as one that refers to no other.
-    private static async ValueTask<HeaderList> HeaderAsync(ImapSession session, SearchTarget target)
+    private static async ValueTask<MimeHeader> HeaderAsync(ImapSession session, SearchTarget target)
     {
         try
         {
@@ -72,7 +72,7 @@ internal static class ThreadCommand
         catch (DamagedContentException damage)
         {
             damage.Report(session.Logger, session.Mail!.User, session.Selected!.Mailbox.Name, target.Entry.Uid);
-            return [];
+            return new();
         }
     }
 
