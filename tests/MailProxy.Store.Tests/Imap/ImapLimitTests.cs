@@ -39,6 +39,9 @@ public sealed class ImapLimitTests
     [InlineData("STATUS INBOX (SIZE", " SIZE", ")", 9)]
     [InlineData("NOTIFY SET", " (personal NONE)", "", 1_000)]
     [InlineData("NOTIFY SET (mailboxes (a", " a", ") NONE)", 999)]
+    [InlineData("STORE 1 +FLAGS (a", " a", ")", 199)]
+    [InlineData("STORE 1 +FLAGS ", "a", "", 100)]
+    [InlineData("APPEND INBOX (a", " a", ") {4+}\r\nA: 1", 199)]
     public async Task A_command_past_a_limit_is_refused_with_its_name(string start, string piece, string end, int most)
     {
         await using var scene = await ImapScene.StartAsync(Messages);

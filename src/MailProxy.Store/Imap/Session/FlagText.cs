@@ -9,12 +9,6 @@ namespace MailProxy.Store.Imap.Session;
 /// </summary>
 internal static class FlagText
 {
-    // The maximum length of a keyword in characters. The longest registered keyword (RFC 5788) has fewer than 20 characters.
-    private const int KeywordLimit = 100;
-
-    // The maximum number of flags in a command.
-    private const int CountLimit = 200;
-
     private static readonly (MessageFlags Flag, string Name)[] Names =
     [
         (MessageFlags.Answered, "\\Answered"), (MessageFlags.Flagged, "\\Flagged"), (MessageFlags.Deleted, "\\Deleted"),
@@ -53,21 +47,21 @@ internal static class FlagText
 
     private static bool TryReadFlags(ref ImapArgumentReader reader, ref MessageFlags flags, List<string> keywords)
     {
-        for (var count = 0; count < CountLimit; count++)
+        for (var count = 1; ; count++)
         {
+            Commands.CommandLimit.Flags.Check(count);
             var isSystem = reader.TryRead((byte)'\\');
-            if (!reader.TryReadAtom(out var octets) || octets.Length > KeywordLimit || !TryAdd(Encoding.ASCII.GetString(octets), isSystem, ref flags, keywords))
+            if (!reader.TryReadAtom(out var octets) || !TryAdd(Encoding.ASCII.GetString(octets), isSystem, ref flags, keywords))
             {
                 return false;
             }
 
+            Commands.CommandLimit.KeywordLength.Check(octets.Length);
             if (!reader.TryReadSpace())
             {
                 return true;
             }
         }
-
-        return false;
     }
 
     private static bool TryAdd(string name, bool isSystem, ref MessageFlags flags, List<string> keywords)
