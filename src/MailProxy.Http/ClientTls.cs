@@ -1,5 +1,6 @@
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using MailProxy.Transport.Tls;
 
 namespace MailProxy.Http;
 
@@ -22,7 +23,7 @@ internal static class ClientTls
         {
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
             CertificateChainPolicy = policy,
-            ClientCertificateContext = certificate is null ? null : SslStreamCertificateContext.Create(certificate, null, offline: true),
+            ClientCertificateContext = certificate is null ? null : ChainedCertificate.ContextOf(certificate),
         };
     }
 }

@@ -33,6 +33,24 @@ public abstract class TlsSuite(Func<TimeProvider, IMailTransport> create) : Tran
         Assert.Null(TlsOf(server).VerifiedPeerCertificate);
     }
 
+    [Theory]
+    [InlineData("mail.example.org")]
+    [InlineData("127.0.0.1")]
+    public async Task Each_handshake_gets_the_certificate_that_is_valid_then(string host)
+    {
+        var now = Time.GetUtcNow();
+        using var next = Authority.Issuer.IssueServer("next", ["mail.example.org"], [IPAddress.Loopback], now.AddSeconds(1), now.AddDays(90));
+        using var old = Authority.Issuer.IssueServer("old", ["mail.example.org"], [IPAddress.Loopback], now.AddDays(-90), now.AddSeconds(1));
+        var settings = new TlsServerSettings([next, old], []);
+        foreach (var expected in new[] { "CN=old", "CN=next" })
+        {
+            var (client, server) = await PairAsync();
+            await EncryptAsync(client, Authority.ClientSettings(host), server, settings);
+            Assert.Equal(expected, TlsOf(client).VerifiedPeerCertificate!.Subject);
+            Time.Advance(TimeSpan.FromSeconds(2));
+        }
+    }
+
     [Fact]
     public async Task Without_tls_all_values_are_empty()
     {

@@ -19,7 +19,7 @@ public static class PullClients
     public static SslClientAuthenticationOptions ClientOptions(X509Certificate2? certificate, X509Certificate2Collection? authorities) => new()
     {
         CertificateChainPolicy = TrustOnly(authorities),
-        ClientCertificateContext = certificate is null ? null : SslStreamCertificateContext.Create(certificate, null, offline: true),
+        ClientCertificateContext = certificate is null ? null : ChainedCertificate.ContextOf(certificate),
     };
 
     /// <param name="connections">The maximum number of connections at the same time.</param>

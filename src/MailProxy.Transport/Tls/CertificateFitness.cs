@@ -53,7 +53,14 @@ public static class CertificateFitness
         return to < now.UtcDateTime ? $"expired at {Text(to)}, {Days(now.UtcDateTime - to)} ago" : $"ends in {Days(to - now.UtcDateTime)}, at {Text(to)}";
     }
 
-    private static string? FindUsageFault(X509Certificate2 certificate, CertificateUse use)
+    /// <summary>Returns the exception that refuses a new file because of a fault in its certificate, or null if there is no fault.</summary>
+    public static CertificateFileException? RefusalOf(X509Certificate2 certificate, string file, CertificateUse use, DateTimeOffset now) =>
+        FindFault(certificate, use, now) is not { } fault ? null : new CertificateFileException($"The certificate in '{file}' {fault}.")
+        {
+            UsableFrom = certificate.NotBefore.ToUniversalTime() > now.UtcDateTime ? certificate.NotBefore.ToUniversalTime() : null,
+        };
+
+    internal static string? FindUsageFault(X509Certificate2 certificate, CertificateUse use)
     {
         var (wanted, only) = use == CertificateUse.Server
             ? (ServerAuthentication, "may not be used by a server")

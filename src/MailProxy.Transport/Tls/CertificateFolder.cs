@@ -14,6 +14,9 @@ internal sealed class CertificateFolder
     /// <summary>One sentence for each certificate that the last call of <see cref="Load"/> could not use.</summary>
     public IReadOnlyList<string> Problems { get; private set; } = [];
 
+    /// <summary>The time at which the first of those certificates becomes valid; null if none will.</summary>
+    public DateTimeOffset? UsableFrom { get; private set; }
+
     /// <summary>Returns the files of all certificates, sorted by name. Returns an empty list if the folder cannot be read.</summary>
     public static IReadOnlyList<CertificateFiles> List(string? folder)
     {
@@ -29,12 +32,11 @@ internal sealed class CertificateFolder
         }
     }
 
-    /// <summary>
-    /// Returns the certificates. Those that clients would refuse come last, so that a valid certificate for the same host name takes precedence.
-    /// </summary>
+    /// <summary>Returns the certificates, sorted by the names of their files.</summary>
     public IReadOnlyList<ServerCertificate> Load(string? folder, DateTimeOffset now)
     {
-        var (next, problems) = (new Dictionary<string, (string Digest, ServerCertificate Certificate)>(), new List<string>());
+        var (next, problems) = (new Dictionary<string, (string Digest, ServerCertificate Certificate)>(), Closed(folder).ToList());
+        UsableFrom = null;
         foreach (var files in List(folder))
         {
             var (path, digest) = (files.Certificate!, TlsFileDigest.Of([files.Certificate!, files.Key ?? files.Certificate!]));
@@ -51,13 +53,30 @@ internal sealed class CertificateFolder
         }
 
         (_known, Problems) = (next, problems);
-        return [.. next.Values.Select(entry => entry.Certificate).OrderBy(one => FaultOf(one) is not null)];
+        return [.. next.Values.Select(entry => entry.Certificate)];
 
-        string? FaultOf(ServerCertificate one) => CertificateFitness.FindFault(one.Certificate, CertificateUse.Server, now);
+        ServerCertificate NoWorse(ServerCertificate loaded, ServerCertificate? old)
+        {
+            if (old is null || old.RefusalAt(now) is not null || loaded.RefusalAt(now) is not { } refusal)
+            {
+                return loaded;
+            }
 
-        ServerCertificate NoWorse(ServerCertificate loaded, ServerCertificate? old) => old is not null && FaultOf(old) is null && FaultOf(loaded) is { } fault
-            ? throw new CertificateFileException($"The certificate in '{loaded.Origin}' {fault}.")
-            : loaded;
+            UsableFrom = new[] { UsableFrom, refusal.UsableFrom }.Min();
+            throw refusal;
+        }
+    }
+
+    // Returns a sentence for the folder, or for each of its subfolders, that this user may not open. Certificates in there would be missing without a word.
+    private static IEnumerable<string> Closed(string? folder)
+    {
+        string[] subfolders = [];
+        return folder is null ? []
+            : Problem(folder, () => subfolders = Directory.GetDirectories(folder)) is { } problem ? [problem]
+            : subfolders.Where(path => Path.GetFileName(path) is not (['.', ..] or "lost+found") && FilesOf(path) is null)
+                .Select(path => Problem(path, () => Directory.GetFiles(path))).OfType<string>();
+
+        static string? Problem(string path, Func<string[]> list) => PemFiles.FindProblem(() => PemFiles.Read(path, _ => list()));
     }
 
     private static CertificateFiles? FilesOf(string path)

@@ -67,6 +67,6 @@ public sealed class CertificateIssuer(X509Certificate2 root)
         serial[0] = (byte)((serial[0] & 0x7F) | 0x01);
         using var certificate = request.Create(root, notBefore, notAfter, serial);
         using var withKey = certificate.CopyWithPrivateKey(key);
-        return PemFiles.Usable(withKey);
+        return SslStreamChain.Usable(withKey);
     }
 }

@@ -12,7 +12,7 @@ internal sealed class ClientTlsContext
     private ClientTlsContext(TlsClientSettings settings)
     {
         _settings = settings;
-        _certificate = settings.ClientCertificate is null ? null : SslStreamCertificateContext.Create(settings.ClientCertificate, null, offline: true);
+        _certificate = settings.ClientCertificate is null ? null : ChainedCertificate.ContextOf(settings.ClientCertificate);
         _protocols = settings.ApplicationProtocol is null ? null : [new SslApplicationProtocol(settings.ApplicationProtocol)];
     }
 
@@ -33,7 +33,8 @@ internal sealed class ClientTlsContext
 /// <summary>Settings for connecting to a server with TLS.</summary>
 /// <param name="TargetHost">The server's name. The name is sent to the server (SNI), and must be in the server's certificate.</param>
 /// <param name="Authorities">The trusted CAs, or null to trust those of the system.</param>
-/// <param name="ClientCertificate">The proxy's certificate with its private key, for SASL EXTERNAL; null if there is none.</param>
+/// <param name="ClientCertificate">The proxy's certificate with its private key, for SASL EXTERNAL; null if there is none. A
+/// <see cref="ChainedCertificate"/> is sent with its chain.</param>
 /// <param name="ApplicationProtocol">The application protocol to offer (ALPN), or null to offer none.</param>
 public sealed record TlsClientSettings(
     string TargetHost,

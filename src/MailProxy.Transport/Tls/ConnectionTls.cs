@@ -26,13 +26,15 @@ internal sealed class ConnectionTls(MailConnection connection, TimeProvider time
     public ValueTask<TlsOutcome> BecomeServerAsync(TlsServerSettings settings, CancellationToken cancellationToken)
     {
         var context = ServerTlsContext.Of(settings);
+        var tap = new ClientHelloTap(connection.Channel);
         return HandshakeAsync(
+            tap,
             (ssl, token) => ssl.AuthenticateAsServerAsync(
                 (_, hello, _, _) =>
                 {
                     _hasBegun = true;
                     ServerName = string.IsNullOrEmpty(hello.ServerName) ? null : hello.ServerName;
-                    return ValueTask.FromResult(context.OptionsFor(ServerName, time.GetUtcNow(), VerifyClient));
+                    return ValueTask.FromResult(context.OptionsFor(ServerName, tap.TakeSuites(), time.GetUtcNow(), VerifyClient));
                 },
                 null,
                 token),
@@ -54,7 +56,7 @@ internal sealed class ConnectionTls(MailConnection connection, TimeProvider time
             time.GetUtcNow(),
             (_, certificate, chain,
                 errors) => Remember(certificate is not null && errors == SslPolicyErrors.None, certificate, chain, errors, settings.TargetHost));
-        return HandshakeAsync((ssl, token) => ssl.AuthenticateAsClientAsync(options, token), cancellationToken);
+        return HandshakeAsync(connection.Channel, (ssl, token) => ssl.AuthenticateAsClientAsync(options, token), cancellationToken);
     }
 
     private bool Remember(bool isAccepted, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors, string? host)
@@ -68,7 +70,7 @@ internal sealed class ConnectionTls(MailConnection connection, TimeProvider time
         return isAccepted;
     }
 
-    private async ValueTask<TlsOutcome> HandshakeAsync(Func<SslStream, CancellationToken, Task> handshake, CancellationToken cancellationToken)
+    private async ValueTask<TlsOutcome> HandshakeAsync(Stream channel, Func<SslStream, CancellationToken, Task> handshake, CancellationToken cancellationToken)
     {
         if (_ssl is not null)
         {
@@ -87,7 +89,7 @@ internal sealed class ConnectionTls(MailConnection connection, TimeProvider time
                 return TlsOutcome.BytesBehindUpgrade;
             }
 
-            ssl = new SslStream(connection.Channel, leaveInnerStreamOpen: true);
+            ssl = new SslStream(channel, leaveInnerStreamOpen: true);
             await handshake(ssl, cancellationToken);
         }
         catch (Exception exception) when (exception is AuthenticationException or IOException or OperationCanceledException or ObjectDisposedException)

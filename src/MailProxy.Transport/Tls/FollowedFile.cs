@@ -11,8 +11,10 @@ public sealed class FollowedFile<T> : IDisposable
     private readonly IReadOnlyList<string> _paths;
     private readonly Func<T?, T> _load;
     private readonly ILogger _logger;
+    private readonly TimeProvider _time;
     private readonly ITimer _timer;
     private string _digest;
+    private DateTimeOffset? _usableFrom;
     private volatile T _current;
     private volatile string? _refusal;
 
@@ -27,7 +29,7 @@ public sealed class FollowedFile<T> : IDisposable
     /// <param name="load">Reads the files. Its argument is the content in use, or null on the first call.</param>
     public FollowedFile(IReadOnlyList<string> paths, Func<T?, T> load, ILogger logger, TimeProvider time)
     {
-        (_paths, _load, _logger) = (paths, load, logger);
+        (_paths, _load, _logger, _time) = (paths, load, logger, time);
 
         // The digest is computed before the file is loaded. If the file changes while it is loaded, the next check then notices the change.
         _digest = TlsFileDigest.Of(paths);
@@ -52,14 +54,14 @@ public sealed class FollowedFile<T> : IDisposable
         lock (_gate)
         {
             var digest = TlsFileDigest.Of(_paths);
-            if (digest == _digest && !isForced)
+            var isNew = digest != _digest || _usableFrom <= _time.GetUtcNow();
+            if (!isNew && !isForced)
             {
                 return;
             }
 
-            var isNew = digest != _digest;
             _digest = digest;
-            _refusal = TlsReload.Try(() => Load(isNew), _refusal, _logger);
+            _refusal = TlsReload.Try(() => Load(isNew), _refusal, _logger, out _usableFrom);
         }
     }
 

@@ -3,7 +3,10 @@ namespace MailProxy.Transport.Tls;
 /// <summary>Reads certificates and keys from PEM files. Every error is a <see cref="CertificateFileException"/> that says what to do.</summary>
 public static class PemFiles
 {
-    /// <summary>Returns the first certificate of a file with its private key. The key must be PKCS#8, PKCS#1 or SEC1, and not encrypted.</summary>
+    /// <summary>
+    /// Returns the first certificate of a file with its private key, as a <see cref="ChainedCertificate"/>. The key must be PKCS#8, PKCS#1 or SEC1, and not
+    /// encrypted.
+    /// </summary>
     public static X509Certificate2 LoadWithKey(string certificatePath, string keyPath)
     {
         var certificate = Read(certificatePath);
@@ -11,7 +14,8 @@ public static class PemFiles
         try
         {
             using var loaded = X509Certificate2.CreateFromPem(certificate, key);
-            return Usable(loaded);
+            using var usable = SslStreamChain.Usable(loaded);
+            return new ChainedCertificate(usable, LoadIntermediates(certificatePath));
         }
         catch (Exception exception) when (exception is CryptographicException or ArgumentException)
         {
@@ -78,13 +82,6 @@ public static class PemFiles
         all.RemoveAt(0);
         return all.Count == 0 ? null : all;
     }
-
-    /// <summary>
-    /// Returns a copy of the certificate with a key that SslStream can use. On Windows, SslStream cannot use a key that was only loaded from PEM. Linux does
-    /// not need the slow conversion to PKCS #12.
-    /// </summary>
-    internal static X509Certificate2 Usable(X509Certificate2 certificate) =>
-        OperatingSystem.IsLinux() ? new X509Certificate2(certificate) : X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null);
 
     internal static string Read(string path)
     {
@@ -155,4 +152,8 @@ public static class PemFiles
 }
 
 /// <summary>Thrown if a certificate or key file is missing or invalid. The message is a sentence for the operator.</summary>
-public sealed class CertificateFileException(string message, Exception? inner = null) : IOException(message, inner);
+public sealed class CertificateFileException(string message, Exception? inner = null) : IOException(message, inner)
+{
+    /// <summary>The time at which the unchanged file becomes usable, because its certificate is valid from then on; null if waiting does not help.</summary>
+    public DateTimeOffset? UsableFrom { get; init; }
+}

@@ -5,9 +5,15 @@ namespace MailProxy.Transport.Tls;
 /// thread-safe.
 /// </summary>
 /// <param name="settings">The initial settings, which apply until <see cref="Replace"/> is called.</param>
-public sealed class ServerTls(TlsServerSettings settings)
+/// <param name="time">The clock that decides which certificates are valid.</param>
+public sealed class ServerTls(TlsServerSettings settings, TimeProvider time)
 {
     private volatile Generation _generation = new(settings);
+
+    public ServerTls(TlsServerSettings settings)
+        : this(settings, TimeProvider.System)
+    {
+    }
 
     /// <summary>The settings for new handshakes. The object stays the same until a reload, because transports use it as a cache key.</summary>
     public TlsServerSettings Current => _generation.Settings;
@@ -22,13 +28,13 @@ public sealed class ServerTls(TlsServerSettings settings)
     /// Returns the certificate for the host name that a client asked for (SNI), with the intermediates. The host name may be null. This method is for servers
     /// that have their own SslStream.
     /// </summary>
-    public SslStreamCertificateContext CertificateFor(string? serverName) => ServerTlsContext.Of(Current).Pick(serverName);
+    public SslStreamCertificateContext CertificateFor(string? serverName) => ServerTlsContext.Of(Current).Pick(serverName, time.GetUtcNow());
 
     /// <summary>
     /// Returns new options with the certificate for a host name, and with the allowed versions and ciphers. This method is for servers that have their own
     /// SslStream.
     /// </summary>
-    public SslServerAuthenticationOptions OptionsFor(string? serverName) => ServerTlsContext.Of(Current).OptionsFor(serverName);
+    public SslServerAuthenticationOptions OptionsFor(string? serverName) => ServerTlsContext.Of(Current).OptionsFor(serverName, time.GetUtcNow());
 
     public void Replace(TlsServerSettings next) => _generation = new(next);
 

@@ -6,6 +6,8 @@ namespace MailProxy.Transport.Tls;
 /// </summary>
 internal sealed class ServerTlsContext
 {
+    private const string RsaKey = "1.2.840.113549.1.1.1";
+
     private static readonly ConditionalWeakTable<TlsServerSettings, ServerTlsContext> Known = [];
 
     private readonly TlsServerSettings _settings;
@@ -21,19 +23,28 @@ internal sealed class ServerTlsContext
 
         // SslStream cannot choose between an RSA and an ECDSA certificate, so it gets only the first. With offline set to false, SslStream fetches OCSP
         // responses itself.
-        _certificates = new(settings, own => SslStreamCertificateContext.Create(own[0], settings.IntermediatesOf(own[0]), offline: settings.Staples is null));
+        _certificates = new(settings, own => SslStreamChain.Create(own[0], settings.IntermediatesOf(own[0]), isOffline: settings.Staples is null));
     }
 
     public static ServerTlsContext Of(TlsServerSettings settings) => Known.GetValue(settings, static key => new ServerTlsContext(key));
 
-    public SslStreamCertificateContext Pick(string? serverName) => _certificates.Pick(serverName);
+    public SslStreamCertificateContext Pick(string? serverName, DateTimeOffset now) => _certificates.Pick(serverName, now);
 
-    public SslServerAuthenticationOptions OptionsFor(string? serverName) =>
-        new() { ServerCertificateContext = Pick(serverName), EnabledSslProtocols = _settings.Policy.Versions, CipherSuitesPolicy = _ciphers };
+    public SslServerAuthenticationOptions OptionsFor(string? serverName, DateTimeOffset now) =>
+        new() { ServerCertificateContext = Pick(serverName, now), EnabledSslProtocols = _settings.Policy.Versions, CipherSuitesPolicy = _ciphers };
 
-    public SslServerAuthenticationOptions OptionsFor(string? serverName, DateTimeOffset now, RemoteCertificateValidationCallback verifyClient)
+    /// <param name="offered">The client's cipher suites.</param>
+    public SslServerAuthenticationOptions OptionsFor(
+        string? serverName, List<TlsCipherSuite> offered, DateTimeOffset now, RemoteCertificateValidationCallback verifyClient)
     {
-        var options = OptionsFor(serverName);
+        var options = OptionsFor(serverName, now);
+
+        // With a list of ciphers, SslStream resumes no sessions. So only clients that offer none of its modern ciphers get the system's list.
+        if (!offered.Exists(suite => IsModern(suite, options)))
+        {
+            options.CipherSuitesPolicy ??= TlsPolicy.SystemCiphers;
+        }
+
         options.ApplicationProtocols = _protocols;
         options.CertificateRevocationCheckMode = X509RevocationMode.NoCheck;
 
@@ -48,4 +59,15 @@ internal sealed class ServerTlsContext
 
         return options;
     }
+
+    [SuppressMessage("Security", "CA5398", Justification = "The operator chooses among the versions that are safe.")]
+    private static bool IsModern(TlsCipherSuite suite, SslServerAuthenticationOptions options) => suite switch
+    {
+        TlsCipherSuite.TLS_AES_128_GCM_SHA256 or TlsCipherSuite.TLS_AES_256_GCM_SHA384 => options.EnabledSslProtocols.HasFlag(SslProtocols.Tls13),
+        TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 or TlsCipherSuite.TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384 =>
+            options.ServerCertificateContext!.TargetCertificate.GetKeyAlgorithm() == RsaKey,
+        TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 or TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384 =>
+            options.ServerCertificateContext!.TargetCertificate.GetKeyAlgorithm() != RsaKey,
+        _ => false,
+    };
 }

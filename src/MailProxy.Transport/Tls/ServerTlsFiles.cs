@@ -22,6 +22,7 @@ public sealed class ServerTlsFiles : IDisposable
     private readonly CertificateFolder _folder = new();
     private ServerCertificate? _provided;
     private string _digest;
+    private DateTimeOffset? _usableFrom;
     private bool _isDisposed;
     private volatile string? _refusal;
 
@@ -33,7 +34,7 @@ public sealed class ServerTlsFiles : IDisposable
 
     /// <param name="provided">
     /// A certificate that does not come from a file, such as one from ACME; null for none. It is the default certificate, unless the setting <c>Certificate</c>
-    /// names a file.
+    /// names a file. For its own host names, it comes before the certificates from files.
     /// </param>
     public ServerTlsFiles(TlsOptions options, ServerCertificate? provided, ILogger logger, TimeProvider time)
     {
@@ -42,7 +43,7 @@ public sealed class ServerTlsFiles : IDisposable
         _digest = TlsFileDigest.Of(options.Files);
         var settings = SettingsOf(options.LoadNamed());
         _tickets = options.TicketKeys is null ? TicketKeys.Generate(time) : TicketKeys.Load(options.TicketKeys, time);
-        Tls = new ServerTls(settings with { TicketKeys = _tickets });
+        Tls = new ServerTls(settings with { TicketKeys = _tickets }, time);
         _refusal = FolderRefusal();
         _timer = time.CreateTimer(static self => ((ServerTlsFiles)self!).Check(isForced: false), this, Interval, Interval);
     }
@@ -72,7 +73,7 @@ public sealed class ServerTlsFiles : IDisposable
                 _options = next;
                 var digest = TlsFileDigest.Of(next.Files);
                 Apply(isNew: true);
-                _digest = digest;
+                (_digest, _usableFrom) = (digest, _folder.UsableFrom);
             }
             catch
             {
@@ -93,6 +94,8 @@ public sealed class ServerTlsFiles : IDisposable
             {
                 Certificates = [.. current.Certificates.Select(certificate => ReferenceEquals(certificate, old) ? next.Certificate : certificate)],
                 Chains = new Dictionary<string, X509Certificate2Collection?>(current.Chains) { [next.Certificate.Thumbprint] = next.Intermediates },
+                Origins = new Dictionary<string, string>(current.Origins) { [next.Certificate.Thumbprint] = next.Origin },
+                Provided = next,
             });
         }
     }
@@ -113,14 +116,17 @@ public sealed class ServerTlsFiles : IDisposable
         lock (_gate)
         {
             var digest = TlsFileDigest.Of(_options.Files);
-            if (_isDisposed || (digest == _digest && !isForced))
+
+            // A certificate that was refused as not yet valid is read again when its time has come.
+            var isNew = digest != _digest || _usableFrom <= _time.GetUtcNow();
+            if (_isDisposed || (!isNew && !isForced))
             {
                 return;
             }
 
-            var isNew = digest != _digest;
             _digest = digest;
-            _refusal = TlsReload.Try(() => Apply(isNew), _refusal, _logger) ?? _refusal;
+            var refusal = TlsReload.Try(() => Apply(isNew), null, _logger, out var usableFrom);
+            (_refusal, _usableFrom) = refusal is null ? (_refusal, _folder.UsableFrom) : (refusal, usableFrom);
         }
     }
 
@@ -145,7 +151,7 @@ public sealed class ServerTlsFiles : IDisposable
             var names = settings.Certificates.SelectMany(CertificateNames.DnsNamesOf).Distinct().ToList();
             TlsLog.Reloaded(
                 _logger, string.Join(", ", names.Take(NamesTold)) + (names.Count > NamesTold ? $" and {names.Count - NamesTold} more" : ""),
-                settings.Certificates[0].NotAfter.ToUniversalTime());
+                new CertificateChoice(settings).For(null, _time.GetUtcNow())[0].NotAfter.ToUniversalTime());
             foreach (var (certificate, _, file) in named.Where(taken => taken.Certificate.NotAfter.ToUniversalTime() < _time.GetUtcNow().UtcDateTime))
             {
                 TlsLog.Expired(_logger, file, certificate.NotAfter.ToUniversalTime());
@@ -161,7 +167,7 @@ public sealed class ServerTlsFiles : IDisposable
             all.Insert(_options.Certificate is null ? 0 : named.Count, _provided);
         }
 
-        return _options.SettingsOf(all, []) with { Staples = _options.OcspStapling ? Staples : null };
+        return _options.SettingsOf(all, []) with { Staples = _options.OcspStapling ? Staples : null, Provided = _provided };
     }
 
     private string? FolderRefusal()
@@ -174,21 +180,25 @@ public sealed class ServerTlsFiles : IDisposable
         return _folder.Problems.Count == 0 ? null : string.Join(" ", _folder.Problems.Take(NamesTold));
     }
 
-    // Throws if the new certificates would break a host name. A faulty new certificate is accepted if all its host names have a faulty certificate already.
+    // Throws if the new certificates would break a host name. A faulty certificate is accepted if it is loaded already, if all its names have only faulty
+    // certificates, or if it waits for its first day beside valid ones.
     private void RequireNoWorse(IReadOnlyList<ServerCertificate> next)
     {
-        var now = _time.GetUtcNow();
-        var bad = Tls.Current.Certificates.Where(present => FaultOf(present) is not null).SelectMany(CertificateNames.DnsNamesOf)
-            .ToHashSet(StringComparer.OrdinalIgnoreCase);
-        foreach (var (certificate, _, files) in next)
+        var (now, present) = (_time.GetUtcNow(), Tls.Current.Certificates);
+        var bad = NamesOf(present, areValid: false);
+        bad.ExceptWith(NamesOf(present.Where(certificate => _provided is not { IsPlaceholder: true } || certificate != _provided.Certificate), areValid: true));
+        var good = NamesOf(next.Select(one => one.Certificate), areValid: true);
+        foreach (var one in next.Where(one => !Tls.Current.Origins.ContainsKey(one.Certificate.Thumbprint)))
         {
-            if (FaultOf(certificate) is { } fault && !bad.IsSupersetOf(CertificateNames.DnsNamesOf(certificate)))
+            var names = CertificateNames.DnsNamesOf(one.Certificate);
+            if (one.RefusalAt(now) is { } refusal && !bad.IsSupersetOf(names) && !(refusal.UsableFrom is not null && good.IsSupersetOf(names)))
             {
-                throw new CertificateFileException($"The certificate in '{files}' {fault}.");
+                throw refusal;
             }
         }
 
-        string? FaultOf(System.Security.Cryptography.X509Certificates.X509Certificate2 certificate) =>
-            CertificateFitness.FindFault(certificate, CertificateUse.Server, now);
+        HashSet<string> NamesOf(IEnumerable<X509Certificate2> certificates, bool areValid) =>
+            certificates.Where(certificate => CertificateFitness.FindFault(certificate, CertificateUse.Server, now) is null == areValid)
+                .SelectMany(CertificateNames.DnsNamesOf).ToHashSet(StringComparer.OrdinalIgnoreCase);
     }
 }

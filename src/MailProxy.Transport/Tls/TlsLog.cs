@@ -12,7 +12,7 @@ internal static partial class TlsLog
         LogLevel.Error, "TLS files were not reloaded, the previous ones stay in use: {Reason} They are read again when they change, or on SIGHUP")]
     public static partial void Refused(ILogger logger, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "The certificate in {Path} expired at {NotAfter:u}; it is used anyway, because the previous one has expired too")]
+    [LoggerMessage(LogLevel.Warning, "The certificate in {Path} expired at {NotAfter:u}; it is used anyway, if no valid certificate has its names")]
     public static partial void Expired(ILogger logger, string path, DateTime notAfter);
 
     [LoggerMessage(LogLevel.Error, "A certificate in Tls:Folder is not used: {Reason}")]

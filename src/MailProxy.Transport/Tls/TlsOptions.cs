@@ -67,6 +67,9 @@ public sealed class TlsOptions
         return folder.Problems;
     }
 
+    /// <summary>Returns true if <see cref="Ciphers"/> leaves no cipher of TLS 1.2 for HTTPS and for the portable transport, which have no DHE.</summary>
+    public bool HasOnlyDheCiphers() => Policy.HasOnlyDhe;
+
     internal IEnumerable<string> Files => Named.Concat(CertificateFolder.List(Folder)).SelectMany(files => new[] { files.Certificate, files.Key })
         .Concat([ClientAuthorities, TicketKeys]).OfType<string>();
 
@@ -147,6 +150,7 @@ public sealed class TlsOptions
         {
             Policy = Policy,
             Chains = certificates.DistinctBy(one => one.Certificate.Thumbprint).ToDictionary(one => one.Certificate.Thumbprint, one => one.Intermediates),
+            Origins = certificates.DistinctBy(one => one.Certificate.Thumbprint).ToDictionary(one => one.Certificate.Thumbprint, one => one.Origin),
         };
     }
 

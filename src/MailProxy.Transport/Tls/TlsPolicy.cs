@@ -12,11 +12,22 @@ public sealed record TlsPolicy(
     SslProtocols Versions = SslProtocols.Tls12 | SslProtocols.Tls13, string? Ciphers = null, string? CipherSuites = null, string? Curves = null,
     bool PrefersOwnOrder = false)
 {
+    private static readonly Lazy<List<TlsCipherSuite>?> SystemSuites = new(() =>
+        OpenSslLibrary.Find() is null ? OpenSslPolicy.SuitesOf(new TlsPolicy()) : null);
+
     public static TlsPolicy Default { get; } = new();
 
     /// <summary>Returns the ciphers in the form that SslStream needs, or null for its default.</summary>
     internal CipherSuitesPolicy? ForSslStream() =>
         (Ciphers ?? CipherSuites) is not null && OperatingSystem.IsLinux() ? new CipherSuitesPolicy(OpenSslPolicy.SuitesOf(this)) : null;
+
+    /// <summary>OpenSSL's default ciphers, which include older ones that SslStream's default lacks; null if OpenSSL 3 is not there.</summary>
+    internal static CipherSuitesPolicy? SystemCiphers =>
+        OperatingSystem.IsLinux() && SystemSuites.Value is { } suites ? new CipherSuitesPolicy(suites) : null;
+
+    /// <summary>True if TLS 1.2 has only DHE ciphers, which SslStream cannot use as a server.</summary>
+    internal bool HasOnlyDhe => Ciphers is not null && Versions.HasFlag(SslProtocols.Tls12) && LinuxSupport.Problem is null
+        && !OpenSslPolicy.SuitesOf(this).Exists(suite => suite.ToString().Split('_') is [_, "RSA", "WITH", ..] or [_, "ECDHE", "RSA" or "ECDSA", ..]);
 
     /// <summary>Returns all errors as text: the name of a setting, a colon, and what to do.</summary>
     internal IEnumerable<string> Validate() => (Ciphers ?? CipherSuites ?? Curves) is null ? []

@@ -5,9 +5,11 @@ internal static class TlsReload
     /// <summary>Loads changed files and logs errors, but never throws.</summary>
     /// <param name="load">Loads the files, and throws <see cref="CertificateFileException"/> if one of them is invalid.</param>
     /// <param name="refusal">The reason why the files were refused at the last attempt; null if they were not refused.</param>
+    /// <param name="usableFrom">The time at which to try the same files again; null if waiting does not help.</param>
     /// <returns>The reason why the files are refused; null if they are used.</returns>
-    public static string? Try(Action load, string? refusal, ILogger logger)
+    public static string? Try(Action load, string? refusal, ILogger logger, out DateTimeOffset? usableFrom)
     {
+        usableFrom = null;
         try
         {
             load();
@@ -16,6 +18,7 @@ internal static class TlsReload
         catch (CertificateFileException exception)
         {
             TlsLog.Refused(logger, exception.Message);
+            usableFrom = exception.UsableFrom;
             return exception.Message;
         }
         catch (Exception exception)

@@ -2,7 +2,7 @@ namespace MailProxy.Transport.Tls;
 
 /// <summary>The TLS settings of a listener. Settings never change: a reload creates a new object, and sessions keep the old one.</summary>
 /// <param name="Certificates">The certificates with their private keys. The host name that a client asks for (SNI) is compared with the certificates' DNS
-/// names, which may have wildcards. The first certificate is the default.</param>
+/// names, which may have wildcards. The first certificate is the default. See <see cref="CertificateChoice"/>.</param>
 /// <param name="ApplicationProtocols">The supported application protocols (ALPN). If the list is empty, ALPN is not negotiated. If the list is not empty, a
 /// client that offers only other protocols is refused.</param>
 /// <param name="ClientAuthorities">The CAs that sign client certificates; null if clients are not asked for a certificate.</param>
@@ -27,6 +27,12 @@ public sealed record TlsServerSettings(
 
     /// <summary>The OCSP responses to staple to handshakes; null to turn stapling off.</summary>
     public OcspStaples? Staples { get; init; }
+
+    /// <summary>Where each certificate comes from, usually its file. The key is the certificate's thumbprint.</summary>
+    public IReadOnlyDictionary<string, string> Origins { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The one of <see cref="Certificates"/> that does not come from a file; null if all do.</summary>
+    internal ServerCertificate? Provided { get; init; }
 
     public X509Certificate2Collection? IntermediatesOf(X509Certificate2 certificate) => Chains.GetValueOrDefault(certificate.Thumbprint, Intermediates);
 }

@@ -41,15 +41,15 @@ internal sealed class StoreTlsFiles : IDisposable
     private StoreTlsIdentity Load(StoreTlsOptions options)
     {
         var next = CredentialFiles.Load(options);
-        if (Identity.ClientCertificate is not null && FaultOf(Identity) is null && FaultOf(next) is { } fault)
+        if (Identity.ClientCertificate is not null && RefusalOf(Identity, options) is null && RefusalOf(next, options) is { } refusal)
         {
-            throw new CertificateFileException($"The certificate in '{options.ClientCertificate}' {fault}.");
+            throw refusal;
         }
 
         Identity.Take(next);
         return Identity;
     }
 
-    private string? FaultOf(StoreTlsIdentity identity) =>
-        identity.ClientCertificate is { } own ? CertificateFitness.FindFault(own, CertificateUse.Client, _time.GetUtcNow()) : null;
+    private CertificateFileException? RefusalOf(StoreTlsIdentity identity, StoreTlsOptions options) =>
+        identity.ClientCertificate is { } own ? CertificateFitness.RefusalOf(own, options.ClientCertificate, CertificateUse.Client, _time.GetUtcNow()) : null;
 }

@@ -53,6 +53,40 @@ public sealed class TlsSettingsTests : IDisposable
         Assert.Contains("Warmed up with ", proxy.Process.Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("auto", "ECDHE-RSA-AES128-SHA AES128-SHA")]
+    [InlineData("auto", "DHE-RSA-AES128-GCM-SHA256")]
+    [InlineData("portable", "ECDHE-RSA-AES128-SHA AES128-SHA")]
+    public async Task Old_clients_get_the_default_ciphers_of_the_system(string transport, string ciphers)
+    {
+        await RequireCiphersAsync(ciphers.Split(' ')[0]);
+        await _files.RunAsync("issue ca ec CA; issue mail rsa mail.example.org ca");
+        await using var proxy = await StartAsync(transport, "Tls:Certificate=mail.crt", "Tls:Key=mail.key");
+        foreach (var cipher in ciphers.Split(' '))
+        {
+            Assert.Contains($"Cipher is {cipher}\n", await _files.ConnectAsync(proxy.Port, $"-servername mail.example.org -tls1_2 -cipher {cipher}"), StringComparison.Ordinal);
+        }
+
+        // A modern client can still resume its session.
+        var connect = $"printf 'a LOGOUT\\r\\n' | openssl s_client -connect 127.0.0.1:{proxy.Port} -ign_eof";
+        var seen = await _files.RunAsync($"for v in 2 3; do for way in out in; do {connect} -tls1_$v -sess_$way ticket 2>&1 || true; done; done");
+        Assert.Matches("(?s)Reused, TLSv1.2.*Reused, TLSv1.3", seen);
+    }
+
+    [Theory]
+    [InlineData("portable", "DHE", 1)]
+    [InlineData("portable", "DHE:ECDHE", 0)]
+    [InlineData("auto", "DHE", 0)]
+    public async Task Check_warns_of_ciphers_that_the_transport_lacks(string transport, string ciphers, int warnings)
+    {
+        await RequireCiphersAsync(ciphers);
+        await _files.RunAsync("issue mail ec mail.example.org");
+        await using var check = MailProxyProcess.Start(
+            "check", await SmallProxy.ConfigureAsync(_files.Folder, transport, 1), "--set", "Tls:Certificate=mail.crt", "--set", "Tls:Key=mail.key",
+            "--set", $"Tls:Ciphers={ciphers}", "--set", "Listeners:0:Tls=implicit");
+        Assert.Equal((0, warnings), (await check.ExitAsync(), check.CountOf("have no DHE")));
+    }
+
     [Fact]
     public async Task Check_names_each_setting_that_openssl_does_not_know()
     {
@@ -109,6 +143,9 @@ public sealed class TlsSettingsTests : IDisposable
         await proxy.Process.SeeAsync("does not belong to the certificate");
         Assert.Equal(["a.example", "b.example", "a.example", "*.new.example"], await NamesAsync(proxy, "a.example", "b.example", "gone.example", "x.new.example"));
     }
+
+    private async Task RequireCiphersAsync(string ciphers) =>
+        Assert.SkipWhen(await _files.RunAsync($"openssl ciphers {ciphers} 2> /dev/null || true") == "", $"this OpenSSL is built without {ciphers}");
 
     private async Task<string[]> NamesAsync(SmallProxy proxy, params string[] asked) =>
         [.. (await Task.WhenAll(asked.Select(name => _files.ConnectAsync(proxy.Port, $"-servername {name}")))).Select(seen => seen.Split("subject=CN = ")[^1].Split('\n')[0])];

@@ -21,9 +21,9 @@ internal sealed class TestFiles : IDisposable
     /// <summary>Replaces certificate and key in the same files.</summary>
     public (string Certificate, string Key) Renew(string name) => Renew(name, TestAuthority.NotAfter);
 
-    public (string Certificate, string Key) Renew(string name, DateTimeOffset notAfter)
+    public (string Certificate, string Key) Renew(string name, DateTimeOffset notAfter, DateTimeOffset? notBefore = null)
     {
-        using var issued = _issuer.IssueServer(name, [$"{name}.example.org"], [], TestAuthority.NotBefore, notAfter);
+        using var issued = _issuer.IssueServer(name, [$"{name}.example.org"], [], notBefore ?? TestAuthority.NotBefore, notAfter);
         using var key = System.Security.Cryptography.X509Certificates.ECDsaCertificateExtensions.GetECDsaPrivateKey(issued)!;
         File.WriteAllText(_directory.File($"{name}.key"), key.ExportPkcs8PrivateKeyPem());
         File.WriteAllText(_directory.File($"{name}.pem"), issued.ExportCertificatePem());

@@ -103,7 +103,7 @@ internal sealed class AuthServices : IAsyncDisposable
         var handler = ServiceHttp.CreateHandler(options.Connections, options.Timeout, options.Authorities);
         if (options.ClientCertificate.Length > 0)
         {
-            handler.SslOptions.ClientCertificates = [options.LoadClientCertificate()];
+            handler.SslOptions.ClientCertificateContext = options.LoadClientCertificate();
         }
 
         // A response can have up to 8 KB of headers. A short response body is read and discarded, so that the connection can be reused.

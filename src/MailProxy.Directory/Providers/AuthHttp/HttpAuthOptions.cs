@@ -87,7 +87,7 @@ public sealed class HttpAuthOptions
 
     internal IEnumerable<KeyValuePair<string, string>> HeaderPairs => Headers.Select(Split);
 
-    internal X509Certificate2 LoadClientCertificate() => X509Certificate2.CreateFromPemFile(ClientCertificate, ClientKey);
+    internal System.Net.Security.SslStreamCertificateContext LoadClientCertificate() => Transport.Tls.SslStreamChain.Load(ClientCertificate, ClientKey);
 
     public IEnumerable<string> Validate(string path)
     {
@@ -159,7 +159,7 @@ public sealed class HttpAuthOptions
         {
             yield return $"{path}:{nameof(ClientKey)}: a certificate and its key belong together; give both or none.";
         }
-        else if (ClientCertificate.Length > 0 && ServiceHttp.FindFileProblem(ClientCertificate, () => LoadClientCertificate().Dispose()) is { } problem)
+        else if (ClientCertificate.Length > 0 && ServiceHttp.FindFileProblem(ClientCertificate, () => LoadClientCertificate()) is { } problem)
         {
             yield return $"{path}:{nameof(ClientCertificate)}: {problem}";
         }

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using MailProxy.Transport.Tls;
 
 namespace MailProxy.Routing.Consul.Client;
 
@@ -76,13 +77,7 @@ internal static class ConsulHandler
     {
         try
         {
-            using var pair = X509Certificate2.CreateFromPemFile(options.ClientCertificate, options.ClientKey);
-            var chain = new X509Certificate2Collection();
-            chain.ImportFromPemFile(options.ClientCertificate);
-
-            // TLS on Windows does not accept the ephemeral key that CreateFromPemFile creates.
-            var own = X509CertificateLoader.LoadPkcs12(pair.Export(X509ContentType.Pkcs12), null);
-            return SslStreamCertificateContext.Create(own, chain, offline: true);
+            return SslStreamChain.Load(options.ClientCertificate, options.ClientKey);
         }
         catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException)
         {

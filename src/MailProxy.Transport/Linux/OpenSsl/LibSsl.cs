@@ -27,6 +27,7 @@ internal static unsafe partial class LibSsl
     public const int SSL_CTRL_SET_TLSEXT_STATUS_REQ_OCSP_RESP = 71;
     public const int SSL_CTRL_CHAIN_CERT = 89;
     public const int SSL_CTRL_SET_GROUPS_LIST = 92;
+    public const int SSL_CTRL_SET_DH_AUTO = 118;
     public const int SSL_CTRL_GET_EXTMS_SUPPORT = 122;
     public const int SSL_CTRL_SET_MIN_PROTO_VERSION = 123;
     public const int SSL_CTRL_SET_MAX_PROTO_VERSION = 124;

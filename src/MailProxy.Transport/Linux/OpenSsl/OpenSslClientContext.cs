@@ -31,7 +31,7 @@ internal sealed unsafe class OpenSslClientContext
         _isAddress = IPAddress.TryParse(_targetHost, out _);
         if (settings.ClientCertificate is not null)
         {
-            _context.Use(settings.ClientCertificate, null);
+            _context.Use(settings.ClientCertificate, ChainedCertificate.IntermediatesOf(settings.ClientCertificate));
         }
 
         if (settings.Authorities is null)

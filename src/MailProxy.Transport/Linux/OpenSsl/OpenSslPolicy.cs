@@ -13,6 +13,9 @@ internal static unsafe class OpenSslPolicy
         _ = SSL_CTX_ctrl(context, SSL_CTRL_SET_MIN_PROTO_VERSION, policy.Versions.HasFlag(SslProtocols.Tls12) ? TLS1_2_VERSION : TLS1_3_VERSION, 0);
         _ = SSL_CTX_ctrl(context, SSL_CTRL_SET_MAX_PROTO_VERSION, policy.Versions.HasFlag(SslProtocols.Tls13) ? TLS1_3_VERSION : TLS1_2_VERSION, 0);
         _ = SSL_CTX_set_options(context, policy.PrefersOwnOrder ? SSL_OP_CIPHER_SERVER_PREFERENCE : 0);
+
+        // The DHE ciphers need a group. OpenSSL takes a well-known one that is as strong as the certificate's key.
+        _ = SSL_CTX_ctrl(context, SSL_CTRL_SET_DH_AUTO, 1, 0);
         var errors = new List<string>();
 
         // Ciphers without authentication (aNULL) or without encryption (eNULL) are always excluded, whatever the operator has configured.

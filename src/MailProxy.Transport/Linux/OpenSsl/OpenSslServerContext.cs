@@ -31,6 +31,9 @@ internal sealed unsafe class OpenSslServerContext
         (_staples, _time) = (settings.Staples, time);
         _number = CallbackTargets<OpenSslServerContext>.Add(this);
         _certificates = new(settings, certificates => ContextOf(certificates, settings));
+
+        // If OpenSSL refuses the default certificate, this throws before a handshake has begun.
+        _ = Pick(null);
     }
 
     ~OpenSslServerContext() => CallbackTargets<OpenSslServerContext>.Remove(_number);
@@ -52,13 +55,13 @@ internal sealed unsafe class OpenSslServerContext
 
     public OpenSslSession NewSession(int descriptor, DateTimeOffset now)
     {
-        var session = SSL_new(_certificates.Default);
+        var session = SSL_new(_certificates.Pick(null, now));
         SSL_set_accept_state(session);
         X509_VERIFY_PARAM_set_time(SSL_get0_param(session), now.ToUnixTimeSeconds());
         return new OpenSslSession(session, descriptor);
     }
 
-    public SafeSslContext Pick(string? serverName) => _certificates.Pick(serverName);
+    public SafeSslContext Pick(string? serverName) => _certificates.Pick(serverName, _time.GetUtcNow());
 
     /// <summary>
     /// Returns the OCSP response to staple for a certificate, or null if there is none. The argument is OpenSSL's pointer to the certificate.
