@@ -70,7 +70,8 @@ public sealed class SystemdTests
     public async Task A_key_that_only_root_can_read_comes_as_a_credential_and_a_socket_without_a_listener_is_an_error()
     {
         await using var node = await ServingMachine.StartAsync();
-        (await node.Machine.TryAsync("chown root:root /etc/mailproxy/tls.key; systemctl restart mailproxy-proxy")).Expect(1);
+        (await node.Machine.TryAsync("chown root:root /etc/mailproxy/tls.key; systemctl reload mailproxy-proxy")).Expect(1);
+        (await node.Machine.TryAsync("systemctl restart mailproxy-proxy")).Expect(1);
         await node.RunAsync($"""
             {DropIn("service", "[Service]\\nLoadCredential=tls.key:/etc/mailproxy/tls.key")}
             systemctl restart mailproxy-proxy
