@@ -62,6 +62,10 @@ internal sealed class FixedAdminNode : IAdminNode
         "proxy-1", [new AdminProxy("proxy-2", "1.0", null, 7, new Uri("http://127.0.0.1:1/"))],
         [new AdminStore("store-1", "192.0.2.9", new Dictionary<string, int> { ["imap"] = 143 }, "online", "")], 3);
 
+    public AdminCertificates Certificates() => new("proxy-1", [], null);
+
+    public bool Renew(AdminRenewal request) => false;
+
     public AdminNode Drain(TimeSpan? deadline)
     {
         Asked.Add($"drain {deadline}");

@@ -62,6 +62,13 @@ public sealed class AdminClient : IDisposable
     public Task<AdminAnswer<AdminReload>> ReloadAsync(Uri node, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Post, node, "/v1/reload", AdminJson.Default.AdminReload, cancellationToken);
 
+    public Task<AdminAnswer<AdminCertificates>> CertificatesAsync(Uri node, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Get, node, "/v1/certificates", AdminJson.Default.AdminCertificates, cancellationToken);
+
+    public Task<AdminAnswer<AdminCertificates>> RenewAsync(Uri node, AdminRenewal request, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Post, node, $"/v1/certificates/renew?{Parameter("serial", request.Serial)}{Parameter("key", request.KeyHash)}",
+            AdminJson.Default.AdminCertificates, cancellationToken);
+
     public Task<AdminAnswer<AdminLogins>> LoginsAsync(Uri node, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Get, node, "/v1/logins", AdminJson.Default.AdminLogins, cancellationToken);
 

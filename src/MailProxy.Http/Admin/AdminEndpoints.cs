@@ -7,8 +7,8 @@ namespace MailProxy.Http.Admin;
 /// <summary>
 /// The admin API: <c>GET /v1/node</c>, <c>GET /v1/sessions?user=&amp;after=&amp;limit=</c>, <c>POST /v1/sessions/kick?user=</c> or <c>?id=</c>, <c>GET
 /// /v1/user?name=&amp;protocol=&amp;client=</c>, <c>GET /v1/logins</c>, <c>GET /v1/trace?user=&amp;client=&amp;seconds=</c>, <c>GET /v1/cluster</c>, <c>POST
-/// /v1/unblock?user=&amp;client=</c>, <c>POST /v1/drain?deadline=SECONDS</c>, <c>POST /v1/undrain</c>, <c>POST /v1/reload</c>. Answers are JSON. If a request
-/// fails, the answer has a field "error" that says what to do.
+/// /v1/unblock?user=&amp;client=</c>, <c>POST /v1/drain?deadline=SECONDS</c>, <c>POST /v1/undrain</c>, <c>POST /v1/reload</c>, <c>GET /v1/certificates</c>,
+/// <c>POST /v1/certificates/renew?serial=&amp;key=</c>. Answers are JSON. If a request fails, the answer has a field "error" that says what to do.
 /// </summary>
 internal static class AdminEndpoints
 {
@@ -30,6 +30,8 @@ internal static class AdminEndpoints
         routes.MapPost("/v1/drain", context => DrainAsync(context, node, logger));
         routes.MapPost("/v1/undrain", context => UndrainAsync(context, node, logger));
         routes.MapPost("/v1/reload", async context => await AnswerAsync(context, await node.ReloadAsync(), AdminJson.Default.AdminReload));
+        routes.MapGet("/v1/certificates", context => AnswerAsync(context, node.Certificates(), AdminJson.Default.AdminCertificates));
+        routes.MapPost("/v1/certificates/renew", context => RenewAsync(context, node, logger));
     }
 
     internal static Task AnswerAsync<T>(
@@ -183,6 +185,17 @@ internal static class AdminEndpoints
         {
             await RefuseAsync(context, StatusCodes.Status409Conflict, exception.Message);
         }
+    }
+
+    private static Task RenewAsync(HttpContext context, IAdminNode node, ILogger logger)
+    {
+        if (!node.Renew(new AdminRenewal(Text(context, "serial"), Text(context, "key"))))
+        {
+            return RefuseAsync(context, StatusCodes.Status409Conflict, "this node does not use ACME; to renew a certificate in a file, replace the file");
+        }
+
+        logger.LogInformation("An operator at {Client} asks for a new certificate", context.Connection.RemoteIpAddress);
+        return AnswerAsync(context, node.Certificates(), AdminJson.Default.AdminCertificates);
     }
 
     private static string? Text(HttpContext context, string name) => context.Request.Query[name].ToString() is { Length: > 0 } text ? text : null;

@@ -10,6 +10,7 @@ namespace MailProxy.Http.Admin;
 [JsonSerializable(typeof(AdminUnblocked))]
 [JsonSerializable(typeof(AdminUser))]
 [JsonSerializable(typeof(AdminCluster))]
+[JsonSerializable(typeof(AdminCertificates))]
 [JsonSerializable(typeof(AdminError))]
 [JsonSerializable(typeof(AdminLogins))]
 [JsonSerializable(typeof(AdminTraceLine))]

@@ -49,6 +49,11 @@ public interface IAdminNode
     Task<AdminNode> UndrainAsync();
 
     Task<AdminReload> ReloadAsync();
+
+    AdminCertificates Certificates();
+
+    /// <summary>Begins to replace the certificate from ACME, and returns at once. Returns false if the node does not use ACME.</summary>
+    bool Renew(AdminRenewal request);
 }
 
 /// <summary>The answer to <c>POST /v1/sessions/kick</c>.</summary>

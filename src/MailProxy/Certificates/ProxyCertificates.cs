@@ -7,11 +7,14 @@ internal sealed class ProxyCertificates : IAsyncDisposable
 {
     private readonly AcmeRenewal? _acme;
     private readonly OcspRefresh? _ocsp;
+    private readonly string _node;
+    private readonly TimeProvider _time;
 
     /// <summary>Reads the files, and contacts no server.</summary>
     /// <exception cref="IOException">A file is invalid.</exception>
     public ProxyCertificates(ProxyConfig config, ILoggerFactory loggers, ILogger logger, TimeProvider time)
     {
+        (_node, _time) = (config.Node.Name, time);
         _acme = config.Acme.IsOn ? new AcmeRenewal(config, loggers, time) : null;
         Server = config.HasCertificates ? new ServerTlsFiles(config.Tls, _acme?.First, logger, time) : null;
         Stores = new StoreTlsFiles(config.Stores.Tls, logger, time);
@@ -26,10 +29,10 @@ internal sealed class ProxyCertificates : IAsyncDisposable
     /// <summary>Problems with CAs, for <c>/readyz?verbose</c>. An entry is null if there is no problem.</summary>
     public IEnumerable<string?> Notices => [_acme?.Notice, _ocsp?.Notice];
 
-    /// <exception cref="IOException">The port for ACME's challenges cannot be opened.</exception>
+    /// <exception cref="IOException">The port for ACME's challenges cannot be opened, and there is no valid certificate.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        await (_acme?.StartAsync(Server!.Provide, cancellationToken) ?? Task.CompletedTask);
+        await (_acme?.StartAsync(Server!, cancellationToken) ?? Task.CompletedTask);
         _ocsp?.Start();
     }
 
@@ -39,6 +42,17 @@ internal sealed class ProxyCertificates : IAsyncDisposable
         Server?.Reload();
         Stores.Reload();
         _acme?.TryNow();
+    }
+
+    /// <param name="servesBothTypes">False for the portable transport, which serves only one certificate for a name.</param>
+    public AdminCertificates Report(bool servesBothTypes) =>
+        new(_node, Server is null ? [] : CertificateListing.Of(Server.Tls.Current, servesBothTypes, _time.GetUtcNow()), _acme?.Report());
+
+    /// <summary>Begins to replace the certificate from ACME. Returns false if the proxy does not use ACME.</summary>
+    public bool Renew(AdminRenewal request)
+    {
+        _acme?.Renew(request);
+        return _acme is not null;
     }
 
     public async ValueTask DisposeAsync()

@@ -60,6 +60,7 @@ internal static class MailProxyCommand
             LoginsCommand.Create(),
             TraceCommand.Create(),
             ProxiesCommand.Create(),
+            CertificatesCommand.Create(),
             StoresCommand.Create(),
             ServersCommand.Create(),
             SlotsCommand.Create(),

@@ -8,6 +8,8 @@ internal static class RemoteCommands
     // The commands that clients may run. The value is true if the command changes something.
     private static readonly Dictionary<string, bool> Allowed = new()
     {
+        ["certificates"] = false,
+        ["certificates renew"] = true,
         ["proxies"] = false,
         ["proxies drain"] = true,
         ["proxies forget"] = true,

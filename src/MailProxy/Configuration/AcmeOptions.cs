@@ -6,6 +6,9 @@ public sealed class AcmeOptions
 {
     internal const string ByHttp = "http-01";
     internal const string ByTls = "tls-alpn-01";
+    internal const string ByDns = "dns-01";
+
+    internal const string BusyPortAdvice = "Behind a web server, set Acme:Listen to another port, as docs/tls.md says";
 
     // Let's Encrypt allows at most 100 host names in a certificate.
     private const int MostNames = 100;
@@ -19,15 +22,34 @@ public sealed class AcmeOptions
     /// <summary>Mail address at which the CA can reach you. Empty: none.</summary>
     public string Email { get; set; } = "";
 
-    /// <summary>Host names in the certificate, without wildcards. Empty: Node:HostName. Proxies with the same names share one certificate.</summary>
+    /// <summary>Host names in the certificate. Wildcards need dns-01. Empty: Node:HostName. Proxies with the same names share one certificate.</summary>
     public List<string> Names { get; set; } = [];
 
-    /// <summary>How the CA checks that the names are yours. http-01: it connects to port 80. tls-alpn-01: it connects to port 443.</summary>
-    [AllowedValues(ByHttp, ByTls)]
+    /// <summary>
+    /// How the CA checks that the names are yours. http-01: it connects to port 80. tls-alpn-01: it connects to port 443. dns-01: it reads a TXT record that
+    /// DnsCommand adds.
+    /// </summary>
+    [AllowedValues(ByHttp, ByTls, ByDns)]
     public string Challenge { get; set; } = ByHttp;
 
     /// <summary>Address for the CA's connections, as ip:port. Empty: port 80 or 443 of all addresses.</summary>
     public string Listen { get; set; } = "";
+
+    /// <summary>For dns-01: full path of a program that changes a TXT record. Its arguments are add or remove, the record's name, and the value.</summary>
+    public string DnsCommand { get; set; } = "";
+
+    /// <summary>Time limit for each run of DnsCommand.</summary>
+    [Range(typeof(TimeSpan), "00:00:01", "01:00:00")]
+    public TimeSpan DnsTimeout { get; set; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>Key ID of your account at the CA, if the CA needs external account binding (EAB). Empty: none.</summary>
+    public string ExternalAccount { get; set; } = "";
+
+    /// <summary>File with the HMAC key of ExternalAccount, in base64url.</summary>
+    public string ExternalAccountKeyFile { get; set; } = "";
+
+    /// <summary>Keep the certificate's key at each renewal, so that TLSA records (DANE) stay right.</summary>
+    public bool KeepKey { get; set; }
 
     /// <summary>Type of the certificate's key. All mail programs support rsa. With ecdsa, a handshake costs the proxy less CPU time.</summary>
     [AllowedValues("rsa", "ecdsa")]
@@ -55,6 +77,9 @@ public sealed class AcmeOptions
     internal IEnumerable<string> Validate(string path, string hostName, string? usersHttp) =>
         IsOn ? Problems(hostName, usersHttp).Select(problem => $"{path}:{problem}") : [];
 
+    private static bool IsProgram(string path) => Path.IsPathFullyQualified(path) && File.Exists(path) && (OperatingSystem.IsWindows()
+        || (File.GetUnixFileMode(path) & (UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) != 0);
+
     private IEnumerable<string> Problems(string hostName, string? usersHttp)
     {
         if (!Uri.TryCreate(Server, UriKind.Absolute, out var server) || server.Scheme != Uri.UriSchemeHttps)
@@ -67,9 +92,17 @@ public sealed class AcmeOptions
             yield return $"{nameof(AcceptTerms)}: read the CA's terms of service, then set this to true.";
         }
 
-        foreach (var name in NamesOr(hostName).Where(name => Uri.CheckHostName(name) != UriHostNameType.Dns || !Ascii.IsValid(name)))
+        foreach (var name in NamesOr(hostName))
         {
-            yield return $"{nameof(Names)}: '{name}' is not a host name in ASCII. For wildcards, get the certificate by another program, and use Tls:Folder.";
+            var host = name.StartsWith("*.", StringComparison.Ordinal) ? name[2..] : name;
+            if (Uri.CheckHostName(host) != UriHostNameType.Dns || !Ascii.IsValid(host))
+            {
+                yield return $"{nameof(Names)}: '{name}' is not a host name in ASCII.";
+            }
+            else if (host != name && Challenge != ByDns)
+            {
+                yield return $"{nameof(Names)}: '{name}' is a wildcard, which needs the {nameof(Challenge)} {ByDns}.";
+            }
         }
 
         if (Names.Count > MostNames)
@@ -77,9 +110,25 @@ public sealed class AcmeOptions
             yield return $"{nameof(Names)}: a certificate can have at most {MostNames} names.";
         }
 
-        if (Challenge is not (ByHttp or ByTls))
+        if (Challenge is not (ByHttp or ByTls or ByDns))
         {
-            yield return $"{nameof(Challenge)}: '{Challenge}' is not {ByHttp} or {ByTls}.";
+            yield return $"{nameof(Challenge)}: '{Challenge}' is not {ByHttp}, {ByTls} or {ByDns}.";
+        }
+
+        if (Challenge == ByDns ? !IsProgram(DnsCommand) : DnsCommand.Length > 0)
+        {
+            yield return Challenge == ByDns
+                ? $"{nameof(DnsCommand)}: '{DnsCommand}' is not the full path of an executable file. Arguments are not allowed: put them into a script."
+                : $"{nameof(DnsCommand)}: it is used only if {nameof(Challenge)} is {ByDns}.";
+        }
+
+        if (ExternalAccount.Length > 0 != ExternalAccountKeyFile.Length > 0)
+        {
+            yield return $"{nameof(ExternalAccount)}: an external account needs both {nameof(ExternalAccount)} and {nameof(ExternalAccountKeyFile)}.";
+        }
+        else if (ExternalAccount.Length > 0 && Certificates.Acme.ExternalAccount.ReadKey(ExternalAccountKeyFile).Problem is { } unusable)
+        {
+            yield return $"{nameof(ExternalAccountKeyFile)}: {unusable}";
         }
 
         if (KeyType is not ("rsa" or "ecdsa"))
@@ -91,9 +140,10 @@ public sealed class AcmeOptions
         {
             yield return $"{nameof(Listen)}: '{Listen}' is not an address; write ip:port.";
         }
-        else if (HttpOptions.ParseEndPoint(usersHttp ?? "") is { } users && users.Port == endPoint.Port && (Listen.Length == 0 || users.Equals(endPoint)))
+        else if (Challenge != ByDns
+            && HttpOptions.ParseEndPoint(usersHttp ?? "") is { } users && users.Port == endPoint.Port && (Listen.Length == 0 || users.Equals(endPoint)))
         {
-            yield return $"{nameof(Listen)}: Http:Listen has the port {users.Port} too. Use the other Challenge.";
+            yield return $"{nameof(Listen)}: Http:Listen has the port {users.Port} too. Use another Challenge.";
         }
 
         if ((KeyFile.Length == 0 ? "name a file with random bytes: openssl rand -out acme.key 32" : Directory.KeyFile.Read(KeyFile).Problem) is { } problem)

@@ -141,7 +141,7 @@ internal sealed class ProxyHost : INode
                 _access.Tls,
                 new ProxyAdmin(
                     config.Node.Name, _proxy, _directory, _drain, _checks, () => _isStopped, PlanFor, () => _reload.RunAsync(isAsked: true), _routing.Router,
-                    _http, _known),
+                    _http, _known, _tls, _transport),
                 loggers,
                 _commands);
         }

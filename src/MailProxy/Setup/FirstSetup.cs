@@ -10,7 +10,7 @@ internal sealed class FirstSetup(InitAnswers answers, SetupFolder folder)
     public const string SharedFolder = "/usr/share/mailproxy/";
     public const string Schemas = SharedFolder + "config";
 
-    private const string Account = "mailproxy";
+    private const string Account = ServiceAccount.UsualUser;
 
     // Apple's mail programs refuse certificates that are valid for more than 825 days.
     private static readonly TimeSpan SelfSignedLifetime = TimeSpan.FromDays(820);
@@ -28,7 +28,8 @@ internal sealed class FirstSetup(InitAnswers answers, SetupFolder folder)
         Terminal.Out.WriteLine($"Checked and written to {folder.Path}: {(written.Count == 0 ? "nothing new" : string.Join(", ", written))}.");
 
         var config = ConfigurationLoader.LoadWithoutValidation<ProxyConfig>(folder.PathOf(SetupFolder.Proxy), []);
-        string?[] warnings = [.. CertificateReview.Find(config, DateTimeOffset.UtcNow), PortProblem(config), await RightsProblemAsync(stop)];
+        string?[] warnings =
+            [.. CertificateReview.Find(config, DateTimeOffset.UtcNow), PortProblem(config), AcmePortProblem(config.Acme), await RightsProblemAsync(stop)];
         foreach (var warning in warnings.OfType<string>())
         {
             Terminal.Out.WriteLine($"Warning: {warning}");
@@ -52,6 +53,21 @@ internal sealed class FirstSetup(InitAnswers answers, SetupFolder folder)
             return exception.InnerException is SocketException { SocketErrorCode: SocketError.AccessDenied } ? null
                 : exception.InnerException is SocketException { SocketErrorCode: SocketError.AddressNotAvailable } ? exception.Message
                 : $"{exception.Message} If that is your mail server, give it one IP address of this machine, and the proxy another (--listen).";
+        }
+    }
+
+    private static string? AcmePortProblem(AcmeOptions acme)
+    {
+        try
+        {
+            PortTrial.Require(acme.IsOn ? [acme.EndPoint!] : []);
+            return null;
+        }
+        catch (ListenFailedException exception)
+        {
+            return exception.InnerException is SocketException { SocketErrorCode: SocketError.AccessDenied }
+                ? null
+                : $"ACME needs a port for the CA's challenge. {exception.Message} {AcmeOptions.BusyPortAdvice}.";
         }
     }
 

@@ -36,10 +36,22 @@ public sealed class AcmeTests(DevClusterFixture cluster) : IClassFixture<DevClus
         Assert.Equal(certificate, await CertificateAsync(second.Port, "-starttls imap"));
         Assert.Equal((1, 0), (pebble.CountOf("Issued certificate"), second.Process.CountOf("ACME: ordering")));
 
+        // Only the second proxy gets the CA's challenge, whichever of them orders.
+        await using var renew = MailProxyProcess.Start("certificates", "renew", "--config", Path.Combine(cluster.Data, "proxy.json"), "--json");
+        Assert.True(await renew.ExitAsync() == 0, renew.Output);
+        Assert.Equal([$"first-{keyType}", $"second-{keyType}"], renew.Json["proxies"]!.AsArray().Select(proxy => (string)proxy!["node"]!).Order());
+        var renewed = await CertificateAsync(first.Port, "-starttls imap");
+        Assert.NotEqual(certificate, renewed);
+        Assert.Equal((renewed, 2), (await CertificateAsync(second.Port, "-starttls imap"), pebble.CountOf("Issued certificate")));
+
         using var http = new HttpClient();
         var stored = JsonNode.Parse(await http.GetStringAsync(new Uri($"http://127.0.0.1:{cluster.Port(7500)}/v1/kv/mailproxy/acme/?recurse")))!.AsArray();
         Assert.All(stored, entry => Assert.DoesNotContain("KEY--", Encoding.Latin1.GetString(Convert.FromBase64String((string)entry!["Value"]!)), StringComparison.Ordinal));
         Assert.Equal("", await _files.RunAsync("grep -rl KEY-- copy-* || true"));
+
+        // A new proxy without a copy starts although its port is taken, because Consul has a certificate.
+        await using var late = await StartAsync($"late-{keyType}", asked, common);
+        Assert.Equal(renewed, await CertificateAsync(late.Port, "-starttls imap"));
 
         await using var stranger = await StartAsync($"stranger-{keyType}", HeldPort.Take(), [.. common, $"Acme:KeyFile={_files.File("other.key")}"]);
         await stranger.Process.SeeAsync("All proxies need the same file");

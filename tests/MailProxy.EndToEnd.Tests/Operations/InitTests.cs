@@ -35,6 +35,17 @@ public sealed class InitTests : IDisposable
     }
 
     [Fact]
+    public async Task A_web_server_on_the_port_for_acme_is_a_warning()
+    {
+        ForeignProgram.Require("unshare", "python3");
+        var output = await _files.RunAsync($"""
+            unshare --map-root-user --net python3 -c 'import socket, subprocess, sys; web = socket.create_server(("", 80)); subprocess.run(sys.argv[1:])' \
+              {Program} init --folder etc {Flags} --store reference --users file --certificate acme --acme-server https://ca.example/directory < /dev/null
+            """);
+        Assert.Matches("Warning: ACME needs a port.*:80.*set Acme:Listen", output);
+    }
+
+    [Fact]
     public async Task A_configuration_is_replaced_only_on_request_and_nothing_is_lost()
     {
         var init = $"{Program} init --folder . {Flags} --store dovecot --users file --certificate self-signed";

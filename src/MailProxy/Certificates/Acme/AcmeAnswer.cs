@@ -15,7 +15,11 @@ internal sealed record AcmeAnswer(HttpStatusCode Status, string Body, string? Lo
 
     /// <summary>Returns this answer, or throws if it is an error.</summary>
     public AcmeAnswer Require() =>
-        IsSuccess ? this : throw new AcmeException($"the CA answered {(int)Status}: {Parse()?["detail"]?.ToString() ?? Status.ToString()}", Wait);
+        IsSuccess ? this : throw new AcmeException($"the CA answered {(int)Status}: {Parse()?["detail"]?.ToString() ?? Status.ToString()}", Wait)
+        {
+            Status = Status,
+            Type = Parse()?["type"]?.ToString(),
+        };
 
     private JsonObject? Parse()
     {
@@ -34,4 +38,10 @@ internal sealed record AcmeAnswer(HttpStatusCode Status, string Body, string? Lo
 internal sealed class AcmeException(string message, TimeSpan? wait = null) : Exception(PrintableText.Of(message, limit: 600))
 {
     public TimeSpan? Wait => wait;
+
+    /// <summary>The status of the CA's answer; null if the error is not a refusal by the CA.</summary>
+    public HttpStatusCode? Status { get; init; }
+
+    /// <summary>The type of the CA's error (RFC 8555 6.7).</summary>
+    public string? Type { get; init; }
 }

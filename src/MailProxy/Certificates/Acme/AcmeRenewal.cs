@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using MailProxy.Setup;
 
 namespace MailProxy.Certificates.Acme;
@@ -14,12 +15,8 @@ internal sealed class AcmeRenewal : IAsyncDisposable
     private static readonly TimeSpan Calm = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Eager = TimeSpan.FromSeconds(2);
 
-    // If a proxy dies in the middle of an order, another proxy takes over after this time. The order itself times out after half of this time.
-    private static readonly TimeSpan Turn = TimeSpan.FromMinutes(10);
-
-    // The delay before a failed order is retried. It doubles after each failure, because Let's Encrypt allows only five failures an hour.
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromHours(6);
+    // The least time between two early renewals that the CA asks for. A CA that asks for each new certificate at once would otherwise get endless orders.
+    private static readonly TimeSpan AdviceRest = TimeSpan.FromHours(6);
 
     private readonly ProxyConfig _config;
     private readonly string[] _names;
@@ -29,11 +26,16 @@ internal sealed class AcmeRenewal : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _stop = new();
     private readonly SemaphoreSlim _asked = new(0);
-    private Action<ServerCertificate> _provide = null!;
+    private readonly Lock _gate = new();
+    private ServerTlsFiles _tls = null!;
     private Task _running = Task.CompletedTask;
-    private string? _pem;
-    private volatile ServerCertificate? _current;
+    private volatile HeldCertificate? _held;
     private volatile string? _problem;
+    private volatile string? _unsaved;
+
+    // What an operator waits for, and why the last such request failed. Both change under _gate.
+    private volatile AdminRenewal? _request;
+    private string? _requestProblem;
 
     public AcmeRenewal(ProxyConfig config, ILoggerFactory loggers, TimeProvider time)
     {
@@ -41,28 +43,59 @@ internal sealed class AcmeRenewal : IAsyncDisposable
         _names = config.Acme.NamesOr(config.Node.HostName);
         _storage = new AcmeStorage(config, _names, time);
         _responder = new AcmeResponder(config.Acme, _storage, loggers, time);
-        var copy = _storage.ReadCopy();
-        (_pem, _current) = (copy.Pem, copy.Load());
+        _held = HeldOf(_storage.ReadCopy());
 
         // If an operator has added a host name, no certificate for the new list of names exists yet. The old certificate is used until the new one is issued.
-        First = _current ?? _storage.ReadLatestCertificate() ?? Placeholder();
+        First = _held?.Served ?? _storage.ReadLatestCopy()?.Load() ?? Placeholder();
     }
 
     /// <summary>The certificate to use at startup: the copy saved by the last run, or else a self-signed certificate.</summary>
     public ServerCertificate First { get; }
 
-    public string? Notice => (_problem ?? (_current is not null ? null : "waiting for the first certificate")) is { } problem ? $"ACME: {problem}" : null;
+    public string? Notice => Problem is { } problem ? $"ACME: {problem}" : null;
 
-    /// <param name="provide">Called with each new certificate.</param>
-    public async Task StartAsync(Action<ServerCertificate> provide, CancellationToken cancellationToken)
+    private string? Problem => _responder.Problem ?? _problem ?? _unsaved ?? (_held is null ? "waiting for the first certificate" : null);
+
+    private TimeSpan UntilDue => _held?.Due - _time.GetUtcNow() ?? TimeSpan.Zero;
+
+    /// <param name="tls">Gets each new certificate.</param>
+    /// <exception cref="IOException">The port for challenges cannot be opened, and the proxy has no valid certificate.</exception>
+    public async Task StartAsync(ServerTlsFiles tls, CancellationToken cancellationToken)
     {
-        _provide = provide;
-        await _responder.StartAsync(cancellationToken);
+        _tls = tls;
+        if (!await _responder.TryOpenAsync(cancellationToken) && !await FindValidAsync(cancellationToken))
+        {
+            throw new IOException($"ACME: {_responder.Problem}. The proxy does not start, because it has no valid certificate.");
+        }
+
         _running = Task.Run(RunAsync, CancellationToken.None);
     }
 
-    /// <summary>Retries a failed order without waiting for the delay, because an operator may have fixed the cause.</summary>
+    /// <summary>Retries a failed order without waiting for the delay, because an operator may have fixed the cause. Also asks the CA when to renew.</summary>
     public void TryNow() => _asked.Release();
+
+    /// <summary>Begins to replace a certificate. If another proxy has already replaced it, nothing is ordered. <see cref="Report"/> has the result.</summary>
+    public void Renew(AdminRenewal request)
+    {
+        lock (_gate)
+        {
+            // Of two requests, the one for a new key must not get lost.
+            (_request, _requestProblem) = (request with { KeyHash = request.KeyHash ?? _request?.KeyHash }, null);
+        }
+
+        TryNow();
+    }
+
+    public AdminAcme Report()
+    {
+        lock (_gate)
+        {
+            var held = _held;
+            return new AdminAcme(
+                _names, held is null ? null : CertificateListing.Describe(held.Served.Certificate, held.Served.Origin), held?.Due, Problem,
+                _request is not null, _requestProblem);
+        }
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -74,31 +107,56 @@ internal sealed class AcmeRenewal : IAsyncDisposable
         _asked.Dispose();
     }
 
-    // A certificate is renewed when a third of its lifetime is left: 30 days, for a certificate of 90 days.
-    private TimeSpan Third => _current?.Certificate is { } own ? (own.NotAfter - own.NotBefore) / 3 : TimeSpan.Zero;
-
-    private TimeSpan UntilDue => _current?.Certificate.NotAfter.ToUniversalTime() - Third - _time.GetUtcNow().UtcDateTime ?? TimeSpan.Zero;
-
     private ServerCertificate Placeholder()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        return new ServerCertificate(SelfSigned.Create(key, _names, _time.GetUtcNow(), TimeSpan.FromDays(365)), null, "Acme");
+        return new ServerCertificate(SelfSigned.Create(key, _names, _time.GetUtcNow(), TimeSpan.FromDays(365)), null, "Acme") { IsPlaceholder = true };
+    }
+
+    private HeldCertificate? HeldOf(AcmeState state) =>
+        state.Load() is { } served ? new HeldCertificate(state, served, new RenewalAdvice(served.Certificate, _config.Acme, _logger, _time)) : null;
+
+    // Returns true if the proxy has a valid certificate from a file or from its copy, or can get one from Consul.
+    private async Task<bool> FindValidAsync(CancellationToken stop)
+    {
+        try
+        {
+            if (!HasValid())
+            {
+                Take((await _storage.ReadAsync(stop)).State);
+            }
+        }
+        catch (Exception exception) when (exception is ConsulException or AcmeException)
+        {
+            Tell(exception.Message);
+        }
+
+        return HasValid();
+
+        bool HasValid() => _tls.Tls.Current.Certificates.Any(certificate =>
+            !IsPlaceholder(certificate) && CertificateFitness.FindFault(certificate, CertificateUse.Server, _time.GetUtcNow()) is null);
     }
 
     private async Task RunAsync()
     {
-        for (var isAsked = false; ; isAsked = await _asked.WaitAsync(TimeSpan.FromTicks(Math.Clamp(UntilDue.Ticks, Eager.Ticks, Calm.Ticks)), _stop.Token))
+        for (var isAsked = false; ; isAsked = await _asked.WaitAsync(Pause(), _stop.Token))
         {
+            var request = _request;
             try
             {
-                Tell(await LookAsync(isAsked));
+                Tell(await LookAsync(isAsked, request));
             }
             catch (Exception exception) when (!_stop.IsCancellationRequested)
             {
                 // The loop must survive every error. Otherwise the certificate would never be renewed, and would expire.
                 Tell(exception.Message);
+                Finish(request, exception.Message);
             }
         }
+
+        TimeSpan Pause() => _request is not null || _held is not { } held
+            ? Eager
+            : TimeSpan.FromTicks(Math.Clamp(Math.Min(UntilDue.Ticks, (held.Advice.AskAt - _time.GetUtcNow()).Ticks), Eager.Ticks, Calm.Ticks));
     }
 
     private void Tell(string? problem)
@@ -111,84 +169,131 @@ internal sealed class AcmeRenewal : IAsyncDisposable
         _problem = problem;
     }
 
-    // Reads the shared state, and orders a certificate if renewal is due. Returns the problem, or null if there is none.
-    private async Task<string?> LookAsync(bool isAsked)
+    private void Finish(AdminRenewal? request, string? problem)
     {
+        lock (_gate)
+        {
+            if (request is not null && ReferenceEquals(request, _request))
+            {
+                (_request, _requestProblem) = (null, problem);
+            }
+        }
+    }
+
+    // Reads the shared state, and orders a certificate if renewal is due or an operator wants it. Returns the problem, or null if there is none.
+    private async Task<string?> LookAsync(bool isAsked, AdminRenewal? request)
+    {
+        if (_held is { } held && request is null && (isAsked || held.Advice.AskAt <= _time.GetUtcNow()))
+        {
+            await held.Advice.AskAsync(_stop.Token);
+        }
+
         var (state, index) = await _storage.ReadAsync(_stop.Token);
         Take(state);
-        if (UntilDue > TimeSpan.Zero)
+        if (request is not null && _held?.Served.Certificate is { } own
+            && own.SerialNumber != request.Serial && CertificateListing.KeyHashOf(own) != request.KeyHash)
+        {
+            Finish(request, null);
+            request = null;
+        }
+
+        // The port is tried again only when it is needed. Otherwise the proxy would take it from a web server that is just restarting.
+        var isWanted = request is not null || UntilDue <= TimeSpan.Zero;
+        var canAnswer = (isAsked || isWanted) && await _responder.TryOpenAsync(_stop.Token);
+        if (!isWanted)
         {
             // Consul may have lost the state, or may not have received the last certificate. This proxy then uploads its own copy, because the other proxies
             // need the certificate.
-            if (_config.Routing.Mode == RoutingMode.Consul && (index == 0 || state.Pem != _pem))
+            if (_config.Routing.Mode == RoutingMode.Consul && (index == 0 || state.Pem != _held!.State.Pem))
             {
-                await _storage.WriteAsync(_storage.ReadCopy(), index, _stop.Token);
+                await _storage.WriteAsync(_held!.State, index, _stop.Token);
             }
 
             return null;
         }
 
-        // If the shared state says that this proxy is ordering, the proxy was stopped in the middle of an order. It is then allowed to order again at once.
-        var mayOrder = state.NotBefore <= _time.GetUtcNow() || state.Orderer == _config.Node.Name || (isAsked && state.Orderer is null);
-        state = mayOrder ? await OrderAsync(state, index) : state;
-        Take(state);
-        return state.Problem;
+        if (!canAnswer)
+        {
+            // An order would fail, and the pause after it would keep the other proxies from ordering.
+            Finish(request, _responder.Problem);
+            return null;
+        }
+
+        var plan = Plan(isNewKey: request?.KeyHash is not null);
+        if (!MayOrder(state, isAsked || request is not null, plan.Reason))
+        {
+            return state.Problem;
+        }
+
+        // Consul may have been restored from a backup, so the order starts from this proxy's certificate, which is the newest.
+        state = _held is null ? state : state with { Pem = _held.State.Pem, Received = _held.State.Received };
+        if (await new AcmeAttempt(_config, _names, _storage, _logger, _time).RunAsync(state, index, plan, Take, _stop.Token) is not var (after, failure))
+        {
+            return state.Problem;
+        }
+
+        Finish(request, failure);
+        return plan.Reason == OrderReason.Operator ? failure : after.Problem;
     }
+
+    private bool MayOrder(AcmeState state, bool isAsked, OrderReason reason)
+    {
+        var now = _time.GetUtcNow();
+        if (state.NotBefore <= now || state.Orderer is not null)
+        {
+            // If the shared state says that this proxy is ordering, the proxy was stopped in the middle of an order. It may order again at once.
+            return state.NotBefore <= now || state.Orderer == _config.Node.Name;
+        }
+
+        return isAsked || (state.Failures == 0 && reason == OrderReason.Advice && !(state.WasAdvised && now < state.Received + AdviceRest));
+    }
+
+    private OrderPlan Plan(bool isNewKey)
+    {
+        var reason = UntilDue > TimeSpan.Zero ? OrderReason.Operator : _time.GetUtcNow() < _held?.ByCalendar ? OrderReason.Advice : OrderReason.Calendar;
+        return new OrderPlan(reason, _held?.Served.Certificate, _config.Acme.KeepKey && !isNewKey ? KeyOwner() : null);
+    }
+
+    // A TLSA record names the key that clients get now. Before the first order for these names, that is the key of an earlier order, or of a file.
+    private X509Certificate2? KeyOwner() => _held?.Served.Certificate ?? _names
+        .SelectMany(name => new CertificateChoice(_tls.Tls.Current).For(name, _time.GetUtcNow())
+            .Where(served => served.MatchesHostname(name.Replace('*', 'x'))))
+        .FirstOrDefault(served => CertificateListing.KeyTypeOf(served) == _config.Acme.KeyType && !IsPlaceholder(served));
+
+    private bool IsPlaceholder(X509Certificate2 certificate) => First.IsPlaceholder && ReferenceEquals(certificate, First.Certificate);
 
     private void Take(AcmeState state)
     {
-        if (state.Pem == _pem || state.Load() is not { } next || next.Certificate.NotBefore < _current?.Certificate.NotBefore)
+        if (state.Pem != _held?.State.Pem && HeldOf(state) is { } next && (_held is not { } held || !next.IsOlderThan(held)))
         {
-            return;
+            _tls.Provide(next.Served);
+            _held = next;
+            _logger.LogInformation(
+                "ACME: the certificate for {Names} is in use, valid until {End:u}", string.Join(", ", _names),
+                next.Served.Certificate.NotAfter.ToUniversalTime());
+            Save();
         }
-
-        _provide(next);
-        _current = next;
-        _logger.LogInformation("ACME: the certificate for {Names} is in use, valid until {End:u}", string.Join(", ", _names), next.Certificate.NotAfter.ToUniversalTime());
-        _storage.WriteCopy(state);
-        _pem = state.Pem;
+        else if (_unsaved is not null)
+        {
+            Save();
+        }
     }
 
-    // Returns the state after the order.
-    private async Task<AcmeState> OrderAsync(AcmeState state, ulong index)
+    // A folder that cannot be written must not keep the proxy from renewing through Consul.
+    private void Save()
     {
-        using var account = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        account.ImportFromPem(state.AccountKey ?? account.ExportPkcs8PrivateKeyPem());
-        var own = state with { AccountKey = account.ExportPkcs8PrivateKeyPem(), Orderer = _config.Node.Name, NotBefore = _time.GetUtcNow() + Turn };
-        if (await _storage.WriteAsync(own, index, _stop.Token) is not { } written)
-        {
-            return state;
-        }
-
-        _logger.LogInformation("ACME: ordering a certificate for {Names} from {Server}", string.Join(", ", _names), _config.Acme.Server);
-        var done = own with { Orderer = null, Challenges = [] };
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        limit.CancelAfter(Turn / 2);
         try
         {
-            using var client = new AcmeClient(_config.Acme, account);
-            var pem = await new AcmeOrder(client, _config.Acme, _names, _time).RunAsync(PublishAsync, limit.Token);
-            done = done with { Pem = pem, Failures = 0, Problem = null };
-
-            // The certificate is saved locally before it is written to Consul. That write may fail, and ordering again would count against the CA's rate limit.
-            Take(done);
-
-            // No new order is allowed until a third of the certificate's lifetime has passed. Without this pause, a wrong clock on this machine could cause
-            // another renewal at once.
-            done = done with { NotBefore = _time.GetUtcNow() + Third };
+            _storage.WriteCopy(_held!.State);
+            _unsaved = null;
         }
-        catch (Exception exception) when (!_stop.IsCancellationRequested)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            var pause = TimeSpan.FromTicks(Math.Min(FirstPause.Ticks << Math.Min(state.Failures, 10), LongestPause.Ticks));
-            var next = _time.GetUtcNow() + ((exception as AcmeException)?.Wait is { } asked && asked > pause ? asked : pause);
-            var reason = exception is OperationCanceledException ? "the CA took too long" : exception.Message.TrimEnd('.');
-            done = done with { NotBefore = next, Failures = state.Failures + 1, Problem = $"{reason}. The next attempt is at {next:u}, or after a reload" };
+            if (_unsaved is null)
+            {
+                _unsaved = $"the certificate cannot be saved in Acme:Folder: {exception.Message}";
+                _logger.LogWarning("ACME: {Problem}", _unsaved);
+            }
         }
-
-        await _storage.WriteAsync(done, written, _stop.Token);
-        return done;
-
-        async Task PublishAsync(IReadOnlyList<AcmeChallenge> challenges) =>
-            written = await _storage.WriteAsync(own with { Challenges = challenges }, written, _stop.Token) ?? throw new AcmeException("another proxy took over");
     }
 }

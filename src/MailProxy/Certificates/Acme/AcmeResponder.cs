@@ -8,7 +8,7 @@ using MailProxy.Setup;
 namespace MailProxy.Certificates.Acme;
 
 /// <summary>Answers the CA's challenges, no matter which proxy placed the order.</summary>
-internal sealed class AcmeResponder : IAsyncDisposable
+internal sealed class AcmeResponder(AcmeOptions options, AcmeStorage storage, ILoggerFactory loggers, TimeProvider time) : IAsyncDisposable
 {
     // RFC 8737 6.1.
     private const string AcmeIdentifier = "1.3.6.1.5.5.7.1.31";
@@ -17,23 +17,48 @@ internal sealed class AcmeResponder : IAsyncDisposable
     // four times a second.
     private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(250);
 
-    private readonly AcmeStorage _storage;
-    private readonly TimeProvider _time;
-    private readonly ChallengeListener _listener;
     private readonly Lock _gate = new();
+    private ChallengeListener? _listener;
     private Task<IReadOnlyList<AcmeChallenge>>? _next;
+    private volatile string? _problem;
 
-    public AcmeResponder(AcmeOptions options, AcmeStorage storage, ILoggerFactory loggers, TimeProvider time)
+    /// <summary>Why the port could not be opened, without a full stop; null if it is open or not needed.</summary>
+    public string? Problem => _problem;
+
+    /// <summary>Opens the port, unless it is open or the challenge needs none. Returns false if the port cannot be opened, and logs the reason once.</summary>
+    public async Task<bool> TryOpenAsync(CancellationToken cancellationToken)
     {
-        (_storage, _time) = (storage, time);
-        _listener = options.Challenge == AcmeOptions.ByHttp
-            ? ChallengeListener.ForHttp(options.EndPoint!, AnswerAsync, loggers)
-            : ChallengeListener.ForTls(options.EndPoint!, CertificateAsync, loggers);
+        if (_listener is not null || options.Challenge == AcmeOptions.ByDns)
+        {
+            return true;
+        }
+
+        try
+        {
+            // The trial is cheaper than a web server that fails to start.
+            PortTrial.Require([options.EndPoint!]);
+            _listener = options.Challenge == AcmeOptions.ByHttp
+                ? ChallengeListener.ForHttp(options.EndPoint!, AnswerAsync, loggers)
+                : ChallengeListener.ForTls(options.EndPoint!, CertificateAsync, loggers);
+            await _listener.StartAsync(cancellationToken);
+            _problem = null;
+            return true;
+        }
+        catch (IOException exception)
+        {
+            await DisposeAsync();
+            var problem = $"this proxy cannot order certificates. {exception.Message} {AcmeOptions.BusyPortAdvice}";
+            if (problem != _problem)
+            {
+                loggers.CreateLogger<AcmeRenewal>().LogWarning("ACME: {Problem}", problem);
+            }
+
+            (_listener, _problem) = (null, problem);
+            return false;
+        }
     }
 
-    public Task StartAsync(CancellationToken cancellationToken) => _listener.StartAsync(cancellationToken);
-
-    public ValueTask DisposeAsync() => _listener.DisposeAsync();
+    public ValueTask DisposeAsync() => _listener?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     private async Task<string?> AnswerAsync(string token) => (await ChallengesAsync()).FirstOrDefault(challenge => challenge.Token == token)?.Answer;
 
@@ -48,7 +73,7 @@ internal sealed class AcmeResponder : IAsyncDisposable
         digest.WriteOctetString(SHA256.HashData(Encoding.ASCII.GetBytes(open.Answer)));
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var proof = new X509Extension(AcmeIdentifier, digest.Encode(), critical: true);
-        return SslStreamCertificateContext.Create(SelfSigned.Create(key, [open.Name], _time.GetUtcNow(), TimeSpan.FromDays(1), proof), null, offline: true);
+        return SslStreamCertificateContext.Create(SelfSigned.Create(key, [open.Name], time.GetUtcNow(), TimeSpan.FromDays(1), proof), null, offline: true);
     }
 
     // Concurrent callers share one read of the state. That read begins after their calls, so no caller misses a challenge that was just published.
@@ -62,7 +87,7 @@ internal sealed class AcmeResponder : IAsyncDisposable
 
     private async Task<IReadOnlyList<AcmeChallenge>> ReadAsync()
     {
-        await Task.Delay(Gathering, _time);
+        await Task.Delay(Gathering, time);
         lock (_gate)
         {
             _next = null;
@@ -70,7 +95,7 @@ internal sealed class AcmeResponder : IAsyncDisposable
 
         try
         {
-            return (await _storage.ReadAsync(CancellationToken.None)).State.Challenges;
+            return (await storage.ReadAsync(CancellationToken.None)).State.Challenges;
         }
         catch (Exception exception) when (exception is ConsulException or AcmeException or ObjectDisposedException)
         {

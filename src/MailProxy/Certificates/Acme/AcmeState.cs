@@ -11,6 +11,12 @@ internal sealed record AcmeState
     /// <summary>The certificate, its intermediates and its key, as PEM; null before the first order has succeeded.</summary>
     public string? Pem { get; init; }
 
+    /// <summary>When <see cref="Pem"/> came from the CA. Each certificate has a later time than the one before. Older versions of MailProxy leave it out.</summary>
+    public DateTimeOffset? Received { get; init; }
+
+    /// <summary>True if <see cref="Pem"/> was ordered early, because the CA had asked for that.</summary>
+    public bool WasAdvised { get; init; }
+
     /// <summary>No proxy begins an order before this time, because another proxy is ordering, or because the last order failed.</summary>
     public DateTimeOffset NotBefore { get; init; }
 

@@ -35,10 +35,10 @@ internal sealed class AcmeStorage : IDisposable
     public AcmeState ReadCopy() => Read(_file);
 
     /// <summary>
-    /// Returns the newest certificate in the folder, or null if there is none. The certificate may be for other host names or from another CA.
+    /// Returns the copy with the newest certificate in the folder, or null if there is none. The copy may be for other host names or from another CA.
     /// </summary>
-    public ServerCertificate? ReadLatestCertificate() => System.IO.Directory.Exists(Path.GetDirectoryName(_file))
-        ? System.IO.Directory.GetFiles(Path.GetDirectoryName(_file)!).Select(file => Read(file).Load()).MaxBy(one => one?.Certificate.NotBefore)
+    public AcmeState? ReadLatestCopy() => System.IO.Directory.Exists(Path.GetDirectoryName(_file))
+        ? System.IO.Directory.GetFiles(Path.GetDirectoryName(_file)!).Select(Read).MaxBy(state => state.Received ?? state.Load()?.Certificate.NotBefore)
         : null;
 
     /// <exception cref="IOException">The file cannot be written.</exception>

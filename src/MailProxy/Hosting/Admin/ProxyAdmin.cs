@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using MailProxy.Certificates;
 using MailProxy.Hosting.Draining;
 using MailProxy.Http.Health;
 using MailProxy.Http;
@@ -19,7 +20,9 @@ internal sealed class ProxyAdmin(
     Func<Task<AdminReload>> reload,
     IRouter router,
     HttpTier http,
-    KnownProxies? known) : IAdminNode
+    KnownProxies? known,
+    ProxyCertificates certificates,
+    IMailTransport transport) : IAdminNode
 {
     // The maximum number of stores that the proxy tests for one status report. It tests only stores without sessions, which are rare in a large cluster.
     private const int MostTested = 20;
@@ -118,6 +121,10 @@ internal sealed class ProxyAdmin(
     }
 
     public Task<AdminReload> ReloadAsync() => reload();
+
+    public AdminCertificates Certificates() => certificates.Report(servesBothTypes: transport is LinuxTransport);
+
+    public bool Renew(AdminRenewal request) => certificates.Renew(request);
 
     private static AdminStore Describe(StoreNode store) => new(
         store.Id, string.Join(", ", store.Candidates.Select(candidate => candidate.Address)),

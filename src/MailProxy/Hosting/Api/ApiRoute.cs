@@ -20,6 +20,8 @@ internal sealed record ApiRoute(string Method, string Path, string Command, stri
         new("POST", "/proxies/{node}/undrain", "proxies undrain {node}", "Let a proxy serve again."),
         new("POST", "/proxies/{node}/reload", "proxies reload {node}", "Let a proxy read its configuration."),
         new("DELETE", "/proxies/{node}", "proxies forget {node}", "Stop waiting for a proxy that is switched off and does not come back."),
+        new("GET", "/certificates", "certificates", "List the certificates that each proxy serves."),
+        new("POST", "/certificates/renew", "certificates renew", "Order a new certificate by ACME now.", "new-key"),
         new("GET", "/sessions", "sessions", "List the sessions of all proxies.", "node", "limit"),
         new("DELETE", "/sessions/{id}", "sessions kick --id {id}", "End one session."),
         new("GET", "/logins", "logins", "Count the logins of the last hour, minute by minute, with the reasons of those that failed."),
