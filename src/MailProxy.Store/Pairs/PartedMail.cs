@@ -119,7 +119,8 @@ internal sealed class PartedMail(StoreParts parts, Branch? branch, (HashSet<ulon
             foreach (var some in messages.Select(message => message.Entry).Chunk(FlagsPerItem))
             {
                 yield return new FlagsItem(
-                    user, record.UidValidity, Array.ConvertAll(some, one => new FlagsOfMessage(one.Uid, one.Size, one.InternalDate, one.ModSeq, one.Flags, one.Keywords)));
+                    user, record.UidValidity,
+                    Array.ConvertAll(some, one => new FlagsOfMessage(one.Uid, one.Size, one.InternalDate, one.ModSeq, one.Flags, one.Keywords)));
             }
         }
 

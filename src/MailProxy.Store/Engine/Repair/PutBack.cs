@@ -98,7 +98,8 @@ internal sealed class PutBack(StoreEngine engine)
                             var wasThere = healing!.Has(message.Content!.Length, Convert.FromHexString(message.Sha256!));
                             (isBegun, claimed[message.Sha256!]) = (true, claimed.GetValueOrDefault(message.Sha256!) + (wasThere ? 0 : 1));
                         }
-                        else if (spoiled.Of(message.Content!) is { Count: > 0 } paths && !healing!.Has(message.Content!.Length, Convert.FromHexString(message.Sha256!)))
+                        else if (spoiled.Of(message.Content!) is { Count: > 0 } paths
+                            && !healing!.Has(message.Content!.Length, Convert.FromHexString(message.Sha256!)))
                         {
                             suspects.Add((mailbox, message, paths));
                         }
@@ -181,8 +182,9 @@ internal sealed class PutBack(StoreEngine engine)
             : new ProblemItem($"{path} was not set aside by the store. Move it away."));
         return Task.CompletedTask;
 
-        string Place() => File.ReadLines(path).ElementAtOrDefault(2) is { Length: < 1_000 } line && line.StartsWith(SetAside.DamageField, StringComparison.Ordinal)
-            && !line.Any(char.IsControl) ? $"It was in {line[SetAside.DamageField.Length..]}. " : "";
+        string Place() => File.ReadLines(path).ElementAtOrDefault(2) is { Length: < 1_000 } line
+            && line.StartsWith(SetAside.DamageField, StringComparison.Ordinal) && !line.Any(char.IsControl)
+                ? $"It was in {line[SetAside.DamageField.Length..]}. " : "";
     }
 
     // A user who has moved away since must not stop the others.

@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Engine.Repair;
 
-/// <summary>Finds the set-aside files that are a backup's message, but cut short or with one octet changed. Their checksums were lost with the database.</summary>
+/// <summary>Finds set-aside files without checksums that are a backup's message, but cut short or with one octet changed.</summary>
 internal sealed class SpoiledCopies
 {
     // A file that is cut within this many octets is not recognized.
