@@ -69,7 +69,7 @@ internal sealed class StoreApiClients(X509Certificate2? certificate, X509Certifi
         };
         if (certificate is not null)
         {
-            handler.SslOptions.ClientCertificates = [certificate];
+            handler.SslOptions.ClientCertificateContext = Transport.Tls.ChainedCertificate.ContextOf(certificate);
         }
 
         if (authorities is not null)
