@@ -338,7 +338,8 @@ public abstract class PairHistoryTests : IAsyncDisposable
     private Task SeeAsync(PairNode node, string text) => UntilAsync(() => node.HasSaid(text));
 
     private Task InSyncAsync() => UntilAsync(() => _book.Record?.Standby is not null && new[] { _a, _b }.Any(
-        node => node.Turn.IsCompletedSuccessfully && node.Turn.Result is { Trouble: null, Lost.IsCompleted: false } serving && serving.Term == _book.Record.Term));
+        node => node.Turn.IsCompletedSuccessfully && node.Turn.Result is { Trouble: null, Lost.IsCompleted: false } serving
+            && serving.Term == _book.Record.Term));
 
     private async Task UntilAsync(Func<bool> condition)
     {

@@ -123,7 +123,8 @@ public abstract class DamagedMessageTests(EngineKind engine) : EngineTests(engin
         Assert.Equal((other, 2, "m2"), (store.Engine.Kind, counts.Damaged.Count, await TokensAsync(store)));
 
         Task<bool> ConvertAsync(bool skips) =>
-            new StoreConversion(store.Options, new SizeAnalyzer(), counts, NullLogger.Instance, TimeProvider.System) { SkipsDamaged = skips }.RunAsync(other, Stop);
+            new StoreConversion(store.Options, new SizeAnalyzer(), counts, NullLogger.Instance, TimeProvider.System) { SkipsDamaged = skips }
+                .RunAsync(other, Stop);
     }
 
     [Fact]

@@ -10,8 +10,8 @@ using static MailProxy.Store.Tests.Repair.Faults;
 namespace MailProxy.Store.Tests.Repair;
 
 /// <summary>
-/// Fills a store, stops it or takes its files as a kill would leave them, damages one file, starts the store, and repairs it as it says. MAILPROXY_DAMAGE_ROUNDS
-/// has the first and the last round, such as "1-200" (tests/store-damage). A round's number is its seed.
+/// Fills a store, stops it or takes its files as a kill would leave them, damages one file, starts the store, and repairs it as it says.
+/// MAILPROXY_DAMAGE_ROUNDS has the first and the last round, such as "1-200" (tests/store-damage). A round's number is its seed.
 /// </summary>
 public abstract class RandomDamageTests(EngineKind engine) : EngineTests(engine)
 {
@@ -103,7 +103,8 @@ public abstract class RandomDamageTests(EngineKind engine) : EngineTests(engine)
         foreach (var message in after)
         {
             var earlier = before.Find(one => (one.User, one.UidValidity, one.Uid) == (message.User, message.UidValidity, message.Uid));
-            Assert.True(message.Content is null ? found.Damaged.Exists(one => (one.User, one.Uid) == (message.User, message.Uid)) : given.Contains(message.User + message.Content));
+            Assert.True(message.Content is null ? found.Damaged.Exists(one => (one.User, one.Uid) == (message.User, message.Uid))
+                : given.Contains(message.User + message.Content));
             Assert.True(earlier is null || message.Content is null || earlier.Content == message.Content, $"UID {message.Uid} means another message");
             Assert.True(earlier is null || message.ModSeq >= earlier.ModSeq, $"The mod-sequence of UID {message.Uid} has fallen");
         }

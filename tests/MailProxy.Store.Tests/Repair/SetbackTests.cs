@@ -34,7 +34,8 @@ public sealed class SetbackTests
             _time.Advance(TimeSpan.FromMinutes(1));
             await using var store = await OpenAsync(options => options.Engine = engine, _time);
             items.ForEach(item => item.Content?.Position = 0);
-            await ImportAsync(store, items.Select(item => isOfOlderVersion && item is MailboxItem mailbox ? mailbox with { Time = null, HighestModSeq = null } : item));
+            await ImportAsync(
+                store, items.Select(item => isOfOlderVersion && item is MailboxItem mailbox ? mailbox with { Time = null, HighestModSeq = null } : item));
             await store.ReopenAsync();
             await client.LiveAsync(store);
         }
