@@ -59,6 +59,9 @@ internal sealed class SoakClient(SoakProxy proxy, Random random, SoakTally tally
         }
 
         var user = SoakProxy.UserOf(random);
+
+        // Two moves of one user could cancel each other out before the proxy looks. It would then rightly keep both sessions.
+        using var turn = act == SoakAct.Moved ? await proxy.TurnToMoveAsync(user, patience) : null;
         var login = $"a LOGIN {user} {(act == SoakAct.FailLogin ? "wrong" : "secret")}\r\n";
         await client.ReadLineAsync(patience);
         if (act == SoakAct.LeaveInLogin)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.Directory.Providers.Static;
@@ -28,6 +29,7 @@ internal sealed class SoakProxy : IAsyncDisposable
 
     private static readonly TimeSpan Short = TimeSpan.FromSeconds(2);
 
+    private readonly ConcurrentDictionary<string, SemaphoreSlim> _turnsToMove = new(StringComparer.Ordinal);
     private readonly TestAuthority _authority = new();
     private readonly RecordingLogger _log = new();
     private readonly List<ConnectionServer> _servers = [];
@@ -115,6 +117,14 @@ internal sealed class SoakProxy : IAsyncDisposable
     /// <summary>Moves the user to the other store.</summary>
     public void Move(string user) => _router.Pin(user, _router.Route(user, null).StoreId == "clear" ? "encrypted" : "clear");
 
+    /// <summary>Waits until nobody else moves this user. Disposing the result ends the turn.</summary>
+    public async Task<IDisposable> TurnToMoveAsync(string user, CancellationToken patience)
+    {
+        var turns = _turnsToMove.GetOrAdd(user, _ => new(1));
+        await turns.WaitAsync(patience);
+        return new Turn(turns);
+    }
+
     /// <summary>Runs clients for this long.</summary>
     public async Task RunAsync(TimeSpan duration, int seed, SoakTally tally)
     {
@@ -157,4 +167,9 @@ internal sealed class SoakProxy : IAsyncDisposable
     }
 
     private MailProxy.Transport.Linux.TransportUsage? Usage => (Transport as MailProxy.Transport.Linux.LinuxTransport)?.Usage;
+
+    private sealed class Turn(SemaphoreSlim turns) : IDisposable
+    {
+        public void Dispose() => turns.Release();
+    }
 }
