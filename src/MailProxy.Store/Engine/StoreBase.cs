@@ -120,7 +120,7 @@ internal sealed class StoreBase : IDisposable
             if (Engine != EngineKind.Database)
             {
                 new ReachMark(Engine, Time.GetUtcNow().ToUnixTimeSeconds(), Heap?.End ?? default, new IndexFiles(Folders.Database).Measure(isClosed))
-                    .Write(Folders);
+                    .Write(Folders, isCounted: isClosed);
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

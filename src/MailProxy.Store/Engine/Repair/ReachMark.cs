@@ -25,9 +25,10 @@ internal sealed record ReachMark(EngineKind Engine, long Time, HeapPlace HeapEnd
             ? mark with { IsCopied = mark.Identity != NativeFiles.IdentityOf(folders.Reached) } : null;
 
     /// <param name="staysCopied">True to keep <see cref="IsCopied"/> as it is.</param>
-    public void Write(StoreFolders folders, bool staysCopied = false)
+    /// <param name="isCounted">False before the store is open, because its counters begin then.</param>
+    public void Write(StoreFolders folders, bool staysCopied = false, bool isCounted = false)
     {
-        var (files, draft) = (folders.Files, folders.Reached + ".new");
+        var (files, draft) = (isCounted ? folders.Files : new DiskFiles(), folders.Reached + ".new");
         files.Remove(draft);
         using (var file = files.Create(draft))
         {
