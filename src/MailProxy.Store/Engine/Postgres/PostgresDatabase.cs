@@ -135,7 +135,7 @@ internal sealed class PostgresDatabase : StoreDatabase
     private void CreateTables(string schema)
     {
         // Nothing is created if the tables already exist. The database role may have lost its privilege to create tables since the store's first start.
-        if (Query("SELECT ''::bytea, ''::bytea WHERE to_regclass($1) IS NOT NULL", $"\"{schema}\".awaited").Count > 0)
+        if (_tables.All(table => Query("SELECT ''::bytea, ''::bytea WHERE to_regclass($1) IS NOT NULL", table).Count > 0))
         {
             return;
         }
