@@ -43,6 +43,25 @@ public sealed class PostgresTests() : EngineTests(EngineKind.Database)
     }
 
     [Fact]
+    public async Task A_schema_of_an_earlier_version_gets_the_tables_that_it_lacks()
+    {
+        await using var store = await OpenAsync();
+        await store.DeliverAsync("one", Alice);
+        await store.CloseAsync();
+        await using (var connection = new NpgsqlConnection(store.Options.Database.ConnectionString + $";Pooling=false;Search Path={store.Options.Database.Schema}"))
+        {
+            await connection.OpenAsync(Stop);
+            await using var drop = new NpgsqlCommand("DROP TABLE checksums, changed", connection);
+            await drop.ExecuteNonQueryAsync(Stop);
+        }
+
+        await store.ReopenAsync();
+        await store.DeliverAsync("two", Alice);
+        await using var inbox = await store.MailboxAsync(Alice);
+        Assert.Equal(("one", "two"), (await ContentAsync(inbox, 1), await ContentAsync(inbox, 2)));
+    }
+
+    [Fact]
     public async Task A_row_with_a_growing_number_can_be_written_again()
     {
         var options = await SharedPostgres.NewAsync();
