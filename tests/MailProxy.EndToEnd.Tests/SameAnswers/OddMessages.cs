@@ -62,6 +62,6 @@ public static class OddMessages
         { "MIME-Version: 1.0\r\nContent-Type: application/pdf\r\nContent-Disposition: filename=x\r\n\r\n", "BODYSTRUCTURE", "(<<filename>> NIL)",
             "(<<attachment>> (<<filename>> <<x>>))" },
         { "MIME-Version: 1.0\r\nContent-Type: multipart/mixed; boundary=o\r\n\r\n--o\r\n\r\nx\r\n--o--\r\n", "BODY", "<<7bit>> 1 0)", "<<7bit>> 1 1)" },
-        { "MIME-Version: 1.0\r\nContent-Type: nonsense\r\n\r\n", "BODYSTRUCTURE", "(<<nonsense>> <<>> NIL", "(<<application>> <<octet-stream>> NIL" },
+        { "MIME-Version: 1.0\r\nContent-Type: nonsense\r\n\r\n", "BODYSTRUCTURE", "(<<nonsense>> <<>> NIL", "(<<text>> <<plain>>" },
     };
 }
