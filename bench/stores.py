@@ -87,9 +87,9 @@ def configure(folder: pathlib.Path, settings: dict | None = None, **sections):
 
 
 @contextlib.contextmanager
-def reference(folder: pathlib.Path, settings: dict | None = None, **sections):
+def reference(folder: pathlib.Path, settings: dict | None = None, program: pathlib.Path = PROGRAM, **sections):
     ports, config = configure(folder, settings, **sections)
-    with running(["dotnet", str(PROGRAM), "store", *config], ports["pop3"]) as process:
+    with running(["dotnet", str(program), "store", *config], ports["pop3"]) as process:
         yield types.SimpleNamespace(pid=process, master="proxy", **ports)
 
 
