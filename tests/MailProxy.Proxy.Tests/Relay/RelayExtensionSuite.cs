@@ -198,12 +198,9 @@ public abstract class RelayExtensionSuite(RigTransport on)
         var proxy = await store.AcceptOneAsync();
         await GreetAsync(proxy, offers);
         await proxy.ExpectAsync("MAIL FROM:<me@example.net>");
-        await proxy.SendLineAsync(refusal);
-        if (offers == Plain)
-        {
-            await proxy.SendLineAsync("503 5.5.1 MAIL first");
-        }
 
+        // Both replies are sent at once, because the proxy cuts the connection when it has read the first.
+        await proxy.SendAsync($"{refusal}\r\n{(offers == Plain ? "503 5.5.1 MAIL first\r\n" : "")}");
         await client.ExpectAsync("552 5.* larger than *");
     }
 
