@@ -5,7 +5,7 @@ namespace MailProxy.Cluster;
 /// <summary>Finds the cluster's proxies in Consul, and sends them the requests of operators' commands.</summary>
 internal sealed class ProxyNodes : IDisposable
 {
-    // A healthy node answers in milliseconds, so 5 seconds without an answer are a failure.
+    // A healthy node answers in milliseconds, so 5 seconds without an answer are a failure. A node gets longer if its probes of stores may take longer.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
@@ -21,7 +21,7 @@ internal sealed class ProxyNodes : IDisposable
             admin.TokenFile.Length == 0 ? null : AdminTokenFile.Load(admin.TokenFile),
             admin.Authorities.Length == 0 ? null : PemFiles.LoadCertificates(admin.Authorities),
             admin.OperatorCertificate.Length == 0 ? null : PemFiles.LoadWithKey(admin.OperatorCertificate, admin.OperatorKey),
-            Patience));
+            config.Stores.Health.ProbeTimeout > Patience ? config.Stores.Health.ProbeTimeout : Patience));
         Consul = config.Routing.Mode == RoutingMode.Consul ? new ClusterAdmin(config.Consul, TimeProvider.System) : null;
     }
 

@@ -52,8 +52,8 @@ public sealed class UserWhyTests : IAsyncLifetime
                     new { Id = "store-3", Address = "127.0.0.1", Ports = new { imaps = _foreign.Port }, Tls = "implicit" },
                 },
             },
-            ["Stores"] = new { Login = "password", Tls = new { Authorities = _folder.File("ca.pem") } },
-            ["Limits"] = new { FailureDelay = "00:00:00", LoginAttempts = 100 },
+            ["Stores"] = new { Login = "password", Tls = new { Authorities = _folder.File("ca.pem") }, Health = new { ProbeTimeout = "00:02:00" } },
+            ["Limits"] = new { FailureDelay = "00:00:00", LoginAttempts = 100, StoreConnect = "00:00:25" },
             ["Admin"] = new { Port = HeldPort.Take(), TokenFile = _folder.File("token") },
         }));
         _proxy = MailProxyProcess.Start("proxy", "--config", Config);
@@ -227,15 +227,7 @@ public sealed class UserWhyTests : IAsyncLifetime
 
     private async Task<(int Exit, string Said)> WhyAsync(string user)
     {
-        // The command waits only about two seconds for the directory and the store, which may not be enough on a busy machine.
-        for (var attempt = 0; ; attempt++)
-        {
-            await using var why = MailProxyProcess.Start("user", "why", user, "--config", Config);
-            var exit = await why.ExitAsync();
-            if (attempt == 2 || why.CountOf("no greeting within") + why.CountOf("no answer within") == 0)
-            {
-                return (exit, why.Output);
-            }
-        }
+        await using var why = MailProxyProcess.Start("user", "why", user, "--config", Config);
+        return (await why.ExitAsync(), why.Output);
     }
 }

@@ -2,9 +2,6 @@ namespace MailProxy.Proxy.Login.Route;
 
 internal static class StoreInspection
 {
-    // The time limit of each test. The operator's command waits at most five seconds for a node's whole answer.
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(2.5);
-
     // At most this many addresses are tested, all at the same time. Stores usually have fewer addresses.
     private const int MostAddresses = 8;
 
@@ -22,7 +19,9 @@ internal static class StoreInspection
         return await Task.WhenAll(all.Select(async candidate =>
         {
             var endpoint = candidate.For(port.Service)!;
-            var problem = await health.LookAsync(store, port.Service, endpoint, Limit, cancellationToken);
+
+            // The operator's command waits for a node's whole answer as long as one probe may take.
+            var problem = await health.LookAsync(store, port.Service, endpoint, health.ProbeTimeout / 2, cancellationToken);
             return new StoreAddressLook(endpoint.ToString(), problem, endpoint.DownSince, candidate.IsOut);
         }));
     }
