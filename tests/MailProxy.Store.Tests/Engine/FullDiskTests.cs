@@ -77,7 +77,11 @@ public abstract class FullDiskTests(EngineKind engine) : EngineTests(engine)
             Assert.False(File.Exists(Reserve(store)));
         }
 
-        await store.ReopenAsync();
+        for (var start = 0; start < 5; start++)
+        {
+            await store.ReopenAsync();
+        }
+
         await using (var inbox = await store.MailboxAsync(Alice))
         {
             Assert.Equal(["two"], await ContentsAsync(inbox));

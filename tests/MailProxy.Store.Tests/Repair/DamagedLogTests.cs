@@ -32,6 +32,39 @@ public sealed class DamagedLogTests
     }
 
     [Theory]
+    [InlineData("old-db")]
+    [InlineData("removed-db")]
+    public async Task An_old_record_of_a_repair_does_not_replace_a_newer_database(string named)
+    {
+        await using var store = await FilledAsync(EngineKind.Hashed);
+        await store.CloseAsync();
+        CopyFolder(Path.Combine(store.Data, "db"), Path.Combine(store.Data, "set-aside", "kept", "old-db"), isBlockCopy: false);
+        await store.ReopenAsync();
+        await (await store.Engine.OpenUserAsync(Alice, Stop)).RenameAsync("INBOX", "Later", Stop);
+        await store.CloseAsync();
+        await File.WriteAllTextAsync(Path.Combine(store.Data, "repairing"), named, Stop);
+        await RepairAsync(store);
+        Assert.Equal(string.Join(' ', Ten), await TokensAsync(store, name: "Later"));
+    }
+
+    [Fact]
+    public async Task An_interrupted_repair_starts_from_the_kept_database_again()
+    {
+        await using var store = await FilledAsync(EngineKind.Hashed);
+        await (await store.Engine.OpenUserAsync(Alice, Stop)).RenameAsync("INBOX", "Later", Stop);
+        await store.CloseAsync();
+        await File.WriteAllTextAsync(Path.Combine(store.Data, "repairing"), "", Stop);
+
+        // A file in place of the repair's work folder stops it after it has emptied the database.
+        await File.WriteAllTextAsync(Path.Combine(store.Data, "salvage"), "", Stop);
+        await Assert.ThrowsAsync<StoreUnusableException>(() => RepairOf(store.Options).RunAsync(acceptsIncomplete: false, Stop));
+        Assert.True(File.Exists(Path.Combine(store.Data, "db", "unfinished")));
+        File.Delete(Path.Combine(store.Data, "salvage"));
+        await RepairAsync(store);
+        Assert.Equal(string.Join(' ', Ten), await TokensAsync(store, name: "Later"));
+    }
+
+    [Theory]
     [InlineData(EngineKind.Heap, "heap")]
     [InlineData(EngineKind.Hashed, "db")]
     [InlineData(EngineKind.Maildir, "db")]

@@ -5,14 +5,17 @@ using MailProxy.Store.Engine.Heap;
 namespace MailProxy.Store.Engine.Repair;
 
 /// <summary>
-/// Makes a damaged data folder start again, with all that can be read. A database that is replaced is kept in <c>set-aside</c> first. The file
-/// <c>repairing</c> names that copy, so an interrupted repair starts from it again.
+/// Makes a damaged data folder start again, with all that can be read. A database that is replaced is always kept in <c>set-aside</c> first.
 /// </summary>
 /// <param name="tell">Gets a sentence for each thing that was found or done.</param>
 public sealed class FolderRepair(StoreOptions options, IMessageAnalyzer analyzer, Action<string> tell, ILogger logger, TimeProvider time)
 {
     private readonly StoreFolders _folders = new(options.Data);
     private readonly SetAside _aside = new(new(options.Data), time);
+
+    // Names the kept copy while the database is half built, so that an interrupted repair starts from that copy again. The file is in the database's folder,
+    // because a record elsewhere may be older than the database.
+    private string Unfinished => Path.Combine(_folders.Database, "unfinished");
 
     /// <summary>Repairs the folder of a stopped store. Returns false if the folder needs no repair.</summary>
     /// <param name="acceptsIncomplete">True to make a store of a copy that has not got all mail.</param>
@@ -33,6 +36,8 @@ public sealed class FolderRepair(StoreOptions options, IMessageAnalyzer analyzer
             var mark = ReachMark.Read(_folders) is { } found && found.Engine == engine ? found : null;
             await (engine == EngineKind.Heap ? RepairHeapAsync(mark, acceptsIncomplete, stop) : RepairLinksAsync(mark, acceptsIncomplete, stop));
             (mark is null ? null : mark with { Files = [], HeapEnd = default })?.Write(_folders, staysCopied: true);
+            File.Delete(Unfinished);
+            _folders.Files.SyncFolder(_folders.Database);
             File.Delete(_folders.Repairing);
             _folders.Files.SyncFolder(_folders.Data);
             return true;
@@ -214,27 +219,26 @@ public sealed class FolderRepair(StoreOptions options, IMessageAnalyzer analyzer
         return null;
     }
 
+    private string? FindEarlierCopy() =>
+        File.Exists(_folders.Repairing) && File.Exists(Unfinished) && Path.GetFileName(File.ReadAllText(Unfinished)) is { Length: > 0 } name
+        && Path.Combine(_aside.Kept, name) is var copy && Directory.Exists(copy) ? copy : null;
+
     // Files are moved one by one, because the database's folder may be a disk of its own.
     private RocksDatabase ReplaceIndex(out string damaged)
     {
-        if (File.Exists(_folders.Repairing) && File.ReadAllText(_folders.Repairing) is { Length: > 0 } name)
+        var files = Array.FindAll(Directory.GetFiles(_folders.Database), file => file != Unfinished);
+        var copy = Directory.CreateDirectory(_aside.NewPath("db", isKept: true)).FullName;
+        foreach (var file in files.Where(file => Path.GetFileName(file) != "reserve"))
         {
-            damaged = Path.Combine(_aside.Kept, name);
-        }
-        else
-        {
-            Directory.CreateDirectory(damaged = _aside.NewPath("db", isKept: true));
-            foreach (var file in Directory.GetFiles(_folders.Database).Where(file => Path.GetFileName(file) != "reserve"))
-            {
-                File.Copy(file, Path.Combine(damaged, Path.GetFileName(file)));
-            }
-
-            _aside.Sync();
-            _folders.Files.Replace(_folders.Repairing, Encoding.UTF8.GetBytes(Path.GetFileName(damaged)), durable: true);
-            tell($"The database is built again. What was left of the old one is kept in {damaged}.");
+            File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
         }
 
-        Array.ForEach(Directory.GetFiles(_folders.Database), File.Delete);
+        _aside.Sync();
+        damaged = FindEarlierCopy() ?? copy;
+        _folders.Files.Replace(_folders.Repairing, [], durable: true);
+        _folders.Files.Replace(Unfinished, Encoding.UTF8.GetBytes(Path.GetFileName(damaged)), durable: true);
+        tell($"The database is built again. What was left of the old one is kept in {damaged}.");
+        Array.ForEach(files, File.Delete);
         return RocksDatabase.Open(_folders.Database);
     }
 }
