@@ -30,7 +30,7 @@ internal static class ChangeNames
             if (!user.PendingMailboxes.ContainsKey(name))
             {
                 Set(group, user, name, new(specialUse, group.NewMailbox()));
-                user.PendingSubscriptions = user.PendingSubscriptions.Add(name);
+                user.SubscribePending(name, isSubscribed: true);
             }
         }
 
@@ -77,9 +77,7 @@ internal static class ChangeNames
         }
 
         group.Touch(user);
-        user.PendingMailboxes = hasChildren
-            ? user.PendingMailboxes.SetItem(name, new(SpecialUse.None, null))
-            : user.PendingMailboxes.Remove(name);
+        user.SetPending(name, hasChildren ? new(SpecialUse.None, null) : null);
         return MailboxOutcome.Done;
     }
 
@@ -113,7 +111,7 @@ internal static class ChangeNames
         }
 
         CheckCount(user, to, most);
-        user.PendingMailboxes = user.PendingMailboxes.RemoveRange(moved.Select(pair => pair.Key));
+        moved.ForEach(pair => user.SetPending(pair.Key, null));
         CreateParents(group, user, to);
         moved.ForEach(pair => Set(group, user, to + pair.Key[from.Length..], pair.Value));
         return MailboxOutcome.Done;
@@ -133,7 +131,7 @@ internal static class ChangeNames
         }
 
         group.Touch(user);
-        user.PendingSubscriptions = subscribed ? user.PendingSubscriptions.Add(name) : user.PendingSubscriptions.Remove(name);
+        user.SubscribePending(name, subscribed);
         return true;
     }
 
@@ -170,6 +168,6 @@ internal static class ChangeNames
     private static void Set(CommitGroup group, UserState user, string name, MailboxNode node)
     {
         group.Touch(user);
-        user.PendingMailboxes = user.PendingMailboxes.SetItem(name, node);
+        user.SetPending(name, node);
     }
 }

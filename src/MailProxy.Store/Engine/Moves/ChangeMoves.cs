@@ -201,18 +201,20 @@ internal static class ChangeMoves
         }
 
         Empty(group, user);
-        var mailboxes = user.PendingMailboxes.ToBuilder();
+        group.Touch(user);
+        group.Touch(staged);
         foreach (var name in names.Names)
         {
             var mailbox = name.Source == 0 ? null : staged.PendingMailboxes[StagedCopy.NameOf(name.Source)].Mailbox;
-            mailboxes[name.Name] = new(name.SpecialUse, mailbox);
+            user.SetPending(name.Name, new(name.SpecialUse, mailbox));
         }
 
-        group.Touch(user);
-        group.Touch(staged);
-        user.PendingMailboxes = mailboxes.ToImmutable();
-        user.PendingSubscriptions = user.PendingSubscriptions.Union(names.Subscriptions);
-        staged.PendingMailboxes = staged.PendingMailboxes.Clear();
+        foreach (var name in names.Subscriptions)
+        {
+            user.SubscribePending(name, isSubscribed: true);
+        }
+
+        staged.ClearPending();
         group.Filters.WriteScripts(group, user.Name, names.Scripts);
         FilterRows.WriteAnswered(group, user.Name, names.Answered);
         group.RaiseUidValidity(names.LastUidValidity);
@@ -245,8 +247,7 @@ internal static class ChangeMoves
         }
 
         group.Touch(user);
-        user.PendingMailboxes = user.PendingMailboxes.Clear();
-        user.PendingSubscriptions = user.PendingSubscriptions.Clear();
+        user.ClearPending();
         return true;
     }
 }

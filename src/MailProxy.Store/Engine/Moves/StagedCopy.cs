@@ -57,7 +57,7 @@ internal sealed class StagedCopy : IDisposable
 
                     var mailbox = group.NewMailbox(uidValidity);
                     group.Touch(_staged);
-                    _staged.PendingMailboxes = _staged.PendingMailboxes.SetItem(NameOf(source), new(SpecialUse.None, mailbox));
+                    _staged.SetPending(NameOf(source), new(SpecialUse.None, mailbox));
                     return mailbox;
                 },
                 cancellationToken);
@@ -146,7 +146,7 @@ internal sealed class StagedCopy : IDisposable
             {
                 group.ReleaseMailbox(node.Mailbox!);
                 group.Touch(_staged);
-                _staged.PendingMailboxes = _staged.PendingMailboxes.Remove(name);
+                _staged.SetPending(name, null);
             }
 
             group.SetStagedNames(_user, names);

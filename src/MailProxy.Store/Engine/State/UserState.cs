@@ -16,6 +16,9 @@ internal sealed class UserState(string name) : IdleCache<UserState>.Item
     private volatile ImmutableSortedSet<string> _subscriptions = NoSubscriptions;
     private volatile bool _loaded;
 
+    // The names with pending changes, so that a commit does not compare all names.
+    private HashSet<string>? _changed;
+
     public string Name { get; } = name;
 
     /// <summary>The durable mailbox names. Empty for a new user.</summary>
@@ -24,10 +27,10 @@ internal sealed class UserState(string name) : IdleCache<UserState>.Item
     public ImmutableSortedSet<string> Subscriptions => _subscriptions;
 
     /// <summary>The mailbox names, including changes that are not durable yet.</summary>
-    public ImmutableSortedDictionary<string, MailboxNode> PendingMailboxes { get; set; } = NoMailboxes;
+    public ImmutableSortedDictionary<string, MailboxNode> PendingMailboxes { get; private set; } = NoMailboxes;
 
     /// <summary>The subscriptions, including changes that are not durable yet.</summary>
-    public ImmutableSortedSet<string> PendingSubscriptions { get; set; } = NoSubscriptions;
+    public ImmutableSortedSet<string> PendingSubscriptions { get; private set; } = NoSubscriptions;
 
     public bool IsLoaded => _loaded;
 
@@ -57,33 +60,54 @@ internal sealed class UserState(string name) : IdleCache<UserState>.Item
         }
     }
 
+    /// <param name="node">Null to remove the name.</param>
+    public void SetPending(string mailbox, MailboxNode? node)
+    {
+        (_changed ??= new(StringComparer.Ordinal)).Add(mailbox);
+        PendingMailboxes = node is null ? PendingMailboxes.Remove(mailbox) : PendingMailboxes.SetItem(mailbox, node);
+    }
+
+    public void SubscribePending(string mailbox, bool isSubscribed)
+    {
+        (_changed ??= new(StringComparer.Ordinal)).Add(mailbox);
+        PendingSubscriptions = isSubscribed ? PendingSubscriptions.Add(mailbox) : PendingSubscriptions.Remove(mailbox);
+    }
+
+    /// <summary>Removes all names and subscriptions.</summary>
+    public void ClearPending()
+    {
+        (_changed ??= new(StringComparer.Ordinal)).UnionWith(PendingMailboxes.Keys.Concat(PendingSubscriptions));
+        (PendingMailboxes, PendingSubscriptions) = (NoMailboxes, NoSubscriptions);
+    }
+
     public void WritePending(StoreBatch batch)
     {
-        if (!ReferenceEquals(PendingMailboxes, _mailboxes))
+        foreach (var mailbox in _changed ?? Enumerable.Empty<string>())
         {
-            foreach (var gone in _mailboxes.Keys.Where(name => !PendingMailboxes.ContainsKey(name)))
+            var key = StoreKeys.Name(Name, mailbox);
+            var (node, isSubscribed) = (PendingMailboxes.GetValueOrDefault(mailbox), PendingSubscriptions.Contains(mailbox));
+            if (node != _mailboxes.GetValueOrDefault(mailbox))
             {
-                batch.Delete(StoreTable.Mailboxes, StoreKeys.Name(Name, gone));
+                Write(StoreTable.Mailboxes, key, node is null ? null
+                    : StoreRecords.Write(new MailboxRecord(node.Mailbox?.Id ?? 0, node.Mailbox?.UidValidity ?? 0, node.SpecialUse)));
             }
 
-            foreach ((var name, var node) in PendingMailboxes)
+            if (isSubscribed != _subscriptions.Contains(mailbox))
             {
-                if (!_mailboxes.TryGetValue(name, out var before) || before != node)
-                {
-                    var record = new MailboxRecord(node.Mailbox?.Id ?? 0, node.Mailbox?.UidValidity ?? 0, node.SpecialUse);
-                    batch.Put(StoreTable.Mailboxes, StoreKeys.Name(Name, name), StoreRecords.Write(record));
-                }
+                Write(StoreTable.Subscriptions, key, isSubscribed ? [] : null);
             }
         }
 
-        foreach (var gone in _subscriptions.Except(PendingSubscriptions))
+        void Write(StoreTable table, byte[] key, byte[]? value)
         {
-            batch.Delete(StoreTable.Subscriptions, StoreKeys.Name(Name, gone));
-        }
-
-        foreach (var added in PendingSubscriptions.Except(_subscriptions))
-        {
-            batch.Put(StoreTable.Subscriptions, StoreKeys.Name(Name, added), []);
+            if (value is null)
+            {
+                batch.Delete(table, key);
+            }
+            else
+            {
+                batch.Put(table, key, value);
+            }
         }
     }
 
@@ -92,12 +116,14 @@ internal sealed class UserState(string name) : IdleCache<UserState>.Item
     {
         _mailboxes = PendingMailboxes;
         _subscriptions = PendingSubscriptions;
+        _changed = null;
     }
 
     public void Rollback()
     {
         PendingMailboxes = _mailboxes;
         PendingSubscriptions = _subscriptions;
+        _changed = null;
     }
 
     private static MailboxState ReadMailbox(MailboxRecord record, byte[]? counters) =>

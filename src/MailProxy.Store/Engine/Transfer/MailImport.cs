@@ -198,7 +198,7 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
         {
             var node = user.PendingMailboxes[unused];
             group.ReleaseMailbox(node.Mailbox!);
-            user.PendingMailboxes = user.PendingMailboxes.SetItem(unused, node with { Mailbox = group.NewMailbox(value) });
+            user.SetPending(unused, node with { Mailbox = group.NewMailbox(value) });
         }
     }
 
