@@ -155,6 +155,27 @@ public sealed class BackupTests
         static async Task<string> ErrorAsync(Func<Task> work) => (await Assert.ThrowsAsync<IOException>(work)).Message;
     }
 
+    [Theory]
+    [InlineData("alice@example.org\",\"name")]
+    [InlineData("Drafts\",\"INBOX")]
+    [InlineData("important")]
+    public async Task A_changed_letter_in_the_description_of_an_entry_is_damage(string text)
+    {
+        await using var store = await OpenAsync();
+        await store.DeliverAsync("Subject: a\r\n", Alice);
+        await using (var inbox = await store.MailboxAsync(Alice))
+        {
+            await inbox.StoreFlagsAsync([1], FlagChange.Add, MessageFlags.None, ["important"], null, Stop);
+        }
+
+        var backup = await BackUpAsync(store, null);
+        backup[backup.AsSpan().IndexOf(Encoding.ASCII.GetBytes(text))] ^= 2;
+        var counts = await RestoreAsync(store, backup);
+
+        Assert.Contains(
+            counts.Problems.Concat(counts.Damaged.Select(one => one.Problem)), problem => problem.EndsWith("description is damaged.", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task A_backup_can_be_unpacked_whatever_the_mailboxes_are_called()
     {

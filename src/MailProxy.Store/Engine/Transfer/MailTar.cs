@@ -97,14 +97,19 @@ public static class MailTar
             MailboxItem or SubscriptionsItem => (folder + (item is MailboxItem ? "/mailbox" : "/subscriptions"), DateTimeOffset.UnixEpoch),
             _ => ("note", DateTimeOffset.UnixEpoch),
         };
-        return new(TarEntryType.RegularFile, name, [KeyValuePair.Create(Comment, JsonSerializer.Serialize(item, TransferJson.Default.MailItem))])
+        var json = JsonSerializer.Serialize(item, TransferJson.Default.MailItem);
+        return new(TarEntryType.RegularFile, name, [KeyValuePair.Create(Comment, json)])
         {
+            UserName = DigestOf(json),
             DataStream = item.Content,
             GroupName = mark,
             Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
             ModificationTime = time > DateTimeOffset.UnixEpoch ? time : DateTimeOffset.UnixEpoch,
         };
     }
+
+    // The digest of an entry's description is written as its owner's name, which has room for 32 characters. Older backups have none.
+    private static string DigestOf(string json) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(json)), 0, 8);
 
     private static MailItem? TryParse(string json)
     {
@@ -126,7 +131,8 @@ public static class MailTar
         {
             var entry = await tar.NextAsync(stop);
             var json = entry.ExtendedAttributes.GetValueOrDefault(Comment);
-            if (TryParse(json ?? (isFirst ? throw new InvalidDataException("An entry was not written by MailProxy.") : "")) is not { } item)
+            if (TryParse(json ?? (isFirst ? throw new InvalidDataException("An entry was not written by MailProxy.") : "")) is not { } item
+                || (entry.UserName.Length > 0 && entry.UserName != DigestOf(json!)))
             {
                 return (entry.Name, null, "Its description is damaged.");
             }
