@@ -28,6 +28,19 @@ public sealed class MaildirImportTests : IDisposable
         Assert.Equal("W&APw-rzburg/v1.2/cur/4", await ContentAsync(mailbox, 1));
     }
 
+    [Theory]
+    [InlineData("V\t2\n\nv1\\2e2\ta\\5cb\n\\7eold\n")]
+    [InlineData("v1\\2e2.a\\5cb\n\\7eold\n")]
+    public void Names_and_subscriptions_lose_the_escapes_of_listescape(string subscriptions)
+    {
+        Array.ForEach([".v1\\2e2.a\\5cb/cur/1", ".\\7eold/cur/2", "cur/3"], name => Write(name, "text"u8.ToArray()));
+        Write("subscriptions", Encoding.ASCII.GetBytes(subscriptions));
+        var items = MaildirReader.Read(_folder.Path, Alice).ToList();
+
+        Assert.Equal(["v1.2/a\\b", "~old"], items.OfType<SubscriptionsItem>().Single().Names);
+        Assert.Equal(["INBOX", "v1.2/a\\b", "~old"], items.OfType<MailboxItem>().Select(item => item.Name).Order(StringComparer.Ordinal));
+    }
+
     [Fact]
     public async Task A_file_in_gzip_is_unpacked()
     {

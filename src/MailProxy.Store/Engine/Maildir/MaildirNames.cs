@@ -33,8 +33,12 @@ internal static class MaildirNames
         ImapModifiedUtf7.Encode(mailbox).Replace("\\", "\\5c", StringComparison.Ordinal).Replace(".", "\\2e", StringComparison.Ordinal).Replace('/', '.');
 
     /// <summary>The reverse of <see cref="Dotted"/>.</summary>
-    public static string Undotted(string name) => ImapModifiedUtf7.DecodeLoosely(Encoding.UTF8.GetBytes(
-        name.Replace('.', '/').Replace("\\2e", ".", StringComparison.Ordinal).Replace("\\5c", "\\", StringComparison.Ordinal)));
+    public static string Undotted(string name) => Unescaped(name.Replace('.', '/'));
+
+    /// <summary>Decodes a name as Dovecot keeps it. Its plugin listescape also escapes a tilde at the start.</summary>
+    public static string Unescaped(string name) => ImapModifiedUtf7.DecodeLoosely(Encoding.UTF8.GetBytes(
+        (name.StartsWith("\\7e", StringComparison.Ordinal) ? "~" + name[3..] : name)
+            .Replace("\\2e", ".", StringComparison.Ordinal).Replace("\\5c", "\\", StringComparison.Ordinal)));
 
     /// <summary>
     /// Returns the part of a file's name that never changes. In the name, S= is the file's size, and W= is its size with CRLF line ends. They are equal,

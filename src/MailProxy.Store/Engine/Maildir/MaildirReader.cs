@@ -78,7 +78,7 @@ public static class MaildirReader
     // Version 2 of Dovecot's subscriptions file has a header of two lines, and tabs between the levels of a name.
     private static List<string>? ReadSubscriptions(string root) => Lines(root, "subscriptions") switch
     {
-        ["V\t2", .. var names] => [.. names.Select(name => ImapModifiedUtf7.DecodeLoosely(Encoding.UTF8.GetBytes(name.Replace('\t', '/'))))],
+        ["V\t2", .. var names] => [.. names.Select(name => MaildirNames.Unescaped(name.Replace('\t', '/')))],
         { } names => [.. names.Select(MaildirNames.Undotted)],
         null => Lines(root, "courierimapsubscribed")?.Select(
             name => MaildirNames.Undotted(name.StartsWith("INBOX.", StringComparison.Ordinal) ? name[6..] : name))
