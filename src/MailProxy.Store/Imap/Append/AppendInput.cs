@@ -26,7 +26,7 @@ internal sealed class AppendInput(ImapSession session, ReadOnlyMemory<byte> argu
             session.IsEnding = true;
         }
 
-        return rest.Command?.Arguments;
+        return rest.Command is { } command ? ExtraBlanks.Remove(command.Arguments) : (ReadOnlyMemory<byte>?)null;
     }
 
     public bool IsNext(string text) => _rest.Length >= text.Length && Ascii.EqualsIgnoreCase(_rest.Span[..text.Length], text);

@@ -57,6 +57,12 @@ internal sealed class ImapSessionLoop(ImapSession session)
 
     private async ValueTask ServeAsync(ImapCommand command)
     {
+        // Before login nothing is copied, because the arguments may hold a password.
+        if (session.Mail is not null && ExtraBlanks.Remove(command.Arguments) is var tidy && tidy.Length < command.Arguments.Length)
+        {
+            command = command with { Arguments = tidy };
+        }
+
         var entry = ImapCommandTable.Find(command.Verb);
         var reply = entry is null ? ImapReply.Bad("Unknown command.")
             : !entry.When.HasFlag(session.State) ? ImapReply.Bad($"Not allowed now: {StateText(entry)}.")
