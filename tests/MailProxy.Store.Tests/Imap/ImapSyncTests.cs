@@ -66,6 +66,11 @@ public sealed class ImapSyncTests
     {
         await using var scene = await ImapScene.StartAsync();
         await scene.RefuseAsync("NOTIFY SET (personal (AnnotationChange))", "NO [BADEVENT (MessageNew MessageExpunge FlagChange");
+        foreach (var group in (string[])["personal (MessageNew", "inboxes (MessageExpunge FlagChange", "selected (FlagChange", "selected (MailboxName"])
+        {
+            await scene.RefuseAsync($"NOTIFY SET ({group}))", "BAD MessageNew and");
+        }
+
         await scene.One.OkAsync(
             "NOTIFY SET (selected (MessageNew (UID RFC822.SIZE) MessageExpunge)) (mailboxes Junk NONE)"
             + " (personal (MessageNew MessageExpunge MailboxName SubscriptionChange))");

@@ -8,7 +8,14 @@ namespace MailProxy.Store.Imap.Notify;
 /// <param name="Items">The FETCH items to send for each new message in the selected mailbox.</param>
 internal sealed record EventGroup(string Filter, List<string> Names, NotifyEvents Events, List<FetchItem> Items)
 {
+    private const NotifyEvents NewAndExpunge = NotifyEvents.MessageNew | NotifyEvents.MessageExpunge;
+
     public bool IsSelected => Filter is "SELECTED" or "SELECTED-DELAYED";
+
+    /// <summary>RFC 5465 5 and 6.1 forbid the other combinations.</summary>
+    public bool HasValidEvents =>
+        (Events.HasFlag(NewAndExpunge) || (Events & (NewAndExpunge | NotifyEvents.FlagChange)) == 0)
+        && !(IsSelected && (Events & (NotifyEvents.MailboxName | NotifyEvents.SubscriptionChange)) != 0);
 
     // A Sieve script can deliver mail to any mailbox, so INBOXES covers all mailboxes (RFC 5465 6.3).
     public bool Covers(string name, bool isSubscribed) => Filter switch

@@ -25,6 +25,11 @@ internal static class NotifyCommand
             return ImapReply.No($"[BADEVENT ({string.Join(' ', Known)})] Only these events are supported.");
         }
 
+        if (!groups.TrueForAll(group => group.HasValidEvents))
+        {
+            return ImapReply.Bad("MessageNew and MessageExpunge go together, FlagChange needs both, and the selected mailbox has no other events.");
+        }
+
         session.Notifier = groups.Count == 0 ? null : new(session, groups);
         await (session.Notifier?.BeginAsync(wantsStatus) ?? ValueTask.CompletedTask);
         return ImapReply.Ok("NOTIFY completed.");
