@@ -23,6 +23,9 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     /// <summary>The reply that the client gets after the message, based on the store's answer. Null if the store has not answered yet.</summary>
     public RelayReply? Verdict { get; private set; }
 
+    /// <summary>True if the store refused the recipient or the message, because the mailbox is full.</summary>
+    public bool IsFull => (Verdict ?? Reply) is { IsFull: true };
+
     public DeliveryOutcome Outcome { get; private set; }
 
     /// <summary>For the log: the words with which the store refused the recipient or the message, or null if it refused neither.</summary>
@@ -60,16 +63,22 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     public void Settle(RelayReply verdict, DeliveryOutcome outcome) => (Verdict, Outcome) = (verdict, outcome);
 
     /// <summary>Returns the RCPT command for a store, with only those parameters that the store supports.</summary>
-    public string ToCommand(SmtpExtensions offers)
+    public string ToCommand(LmtpConnection connection)
     {
-        if (recipient is { Notify: null, OriginalRecipient: null } || !offers.Has("DSN"))
-        {
-            return $"RCPT TO:<{mailbox}>\r\n";
-        }
-
-        var notify = recipient.Notify is { } when ? $" NOTIFY={when}" : "";
-        var original = recipient.OriginalRecipient is { } who ? $" ORCPT={who}" : "";
+        var hasDsn = connection.Offers!.Has("DSN");
+        var notify = hasDsn && recipient.Notify is { } when ? $" NOTIFY={when}" : "";
+        var original = ((hasDsn ? recipient.OriginalRecipient : null) ?? AddressForFilters(connection)) is { } who ? $" ORCPT={who}" : "";
         return $"RCPT TO:<{mailbox}>{notify}{original}\r\n";
+    }
+
+    // Sieve's test "envelope" and its vacation need the alias or subaddress that the sender used. Dovecot takes ORCPT without offering DSN, but refuses the
+    // recipient if it cannot parse the address. So other stores than ours get only addresses of the plainest form.
+    private string? AddressForFilters(LmtpConnection connection)
+    {
+        var (address, offers) = (recipient.Address, connection.Offers!);
+        var isWanted = !isSmarthost && !address.Equals(mailbox, StringComparison.OrdinalIgnoreCase)
+            && (offers.Has(Xorcpt.Name) || ((offers.Has("DSN") || connection.IsDovecot) && MailboxText.IsPlain(address)));
+        return isWanted ? Xorcpt.ValueOf(address) : null;
     }
 }
 

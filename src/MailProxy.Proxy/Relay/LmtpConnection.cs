@@ -13,6 +13,12 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
     /// <summary>The extensions that the store offers, or null if it was not asked yet.</summary>
     public SmtpExtensions? Offers { get; set; }
 
+    /// <summary>The store's first greeting, or null if it was not read yet.</summary>
+    public SmtpReply? Greeting { get; set; }
+
+    /// <summary>True if the store is known to be a Dovecot. Its greeting can be changed, but it offers XRCPTFORWARD to the proxies that it trusts.</summary>
+    public bool IsDovecot => Offers!.Has("XRCPTFORWARD") || Greeting?.Lines[0].Contains(" Dovecot ", StringComparison.Ordinal) == true;
+
     /// <summary>True if the connection is being reused after an earlier transaction. The store may have closed the connection while it was idle.</summary>
     public bool WasUsed { get; set; }
 

@@ -71,6 +71,10 @@ internal static class MailboxText
         return text.Append(mailbox.AsSpan(end)).ToString();
     }
 
+    /// <summary>True for an ASCII address without quotes or an address literal.</summary>
+    public static bool IsPlain(string address) =>
+        Ascii.IsValid(address) && address.Split('@') is [var local, var domain] && IsDotString(local) && IsDotString(domain);
+
     /// <summary>Makes a mail address from the directory safe for the log: shortens it and replaces control characters.</summary>
     public static string ForLog(string address) =>
         string.Concat(address.Take(LogLimit).Select(static character => char.IsControl(character) ? '?' : character));

@@ -26,10 +26,12 @@ internal sealed class MessageVerdict
         var replies = new List<RelayReply>(recipients.Count);
         foreach (var recipient in recipients)
         {
-            replies.Add(recipient.Deliveries is [var only] ? only.Verdict! : Worst(recipient.Deliveries.ConvertAll(static delivery => delivery.Verdict!)));
+            replies.Add(recipient.Deliveries is [var only] ? only.Verdict!
+                : Worst(recipient.Deliveries.ConvertAll(static delivery => delivery.IsFull ? RelayReply.MemberFull : delivery.Verdict!)));
         }
 
-        var answer = replies.TrueForAll(reply => reply.Code / 100 == replies[0].Code / 100) ? Worst(replies) : TryAgain;
+        var answer = replies.TrueForAll(reply => reply.Code / 100 == replies[0].Code / 100) ? Worst(replies)
+            : replies.TrueForAll(static reply => reply.IsPositive || reply == RelayReply.MemberFull) ? RelayReply.MemberFull : TryAgain;
         return new(recipients, replies, answer.IsPositive ? Accepted(id) : answer);
     }
 

@@ -24,8 +24,13 @@ internal sealed class Recipient(string address)
     /// <summary>The reply with which this proxy itself refuses the recipient, or null if it does not refuse the recipient.</summary>
     public RelayReply? Refusal { get; private set; }
 
-    /// <summary>The answer to RCPT after all stores have been asked: the first refusal, or 250 if no store refused.</summary>
-    public RelayReply Reply => Refusal ?? Deliveries.Find(static delivery => delivery.Reply is not { IsPositive: true })?.Reply ?? RelayReply.Taken;
+    /// <summary>
+    /// The answer to RCPT after all stores have been asked: the first refusal, or 250 if no store refused. An alias is accepted although some members are full.
+    /// The client hears of them after the message (<see cref="MessageVerdict"/>).
+    /// </summary>
+    public RelayReply Reply => Refusal
+        ?? (Deliveries is [var only] ? only.Reply : Deliveries.Find(static delivery => delivery is { IsFull: false, Reply: not { IsPositive: true } })?.Reply)
+        ?? (Deliveries.Count > 1 && Deliveries.TrueForAll(static delivery => delivery.IsFull) ? RelayReply.MemberFull : RelayReply.Taken);
 
     public void Refuse(RelayReply reply) => (State, Refusal) = (RecipientState.Refused, reply);
 

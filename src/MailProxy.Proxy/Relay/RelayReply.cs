@@ -12,12 +12,18 @@ internal sealed record RelayReply(int Code, string Text)
 
     public static RelayReply TooLargeThere { get; } = new(552, $"{TooLargeStatus}The message is larger than the server that holds this mailbox takes.");
 
+    /// <summary>The reply for an alias with several members, if one of them has no room. It is temporary, so that this member gets the message later.</summary>
+    public static RelayReply MemberFull { get; } = new(452, "4.2.2 A member of this group has a full mailbox. That does not keep the message from the others.");
+
     // The code 552 can mean that the mailbox is full (RFC 5321 4.2.3) or that the message is too large (RFC 1870 6.1).
     private static RelayReply NoRoom { get; } = new(552, "5.2.0 The mailbox is full, or the message is larger than its server takes.");
 
     public bool IsPositive => Code < 300;
 
     public bool IsTemporary => Code is >= 400 and < 500;
+
+    /// <summary>True if the reply says that a mailbox is full (RFC 3463 3.3).</summary>
+    public bool IsFull => Code >= 400 && (this == NoRoom || Text.AsSpan(1).StartsWith(".2.2 ", StringComparison.Ordinal));
 
     public string Line => string.Create(CultureInfo.InvariantCulture, $"{Code} {Text}\r\n");
 

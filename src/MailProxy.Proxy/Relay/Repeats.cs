@@ -95,7 +95,7 @@ internal sealed class Repeats : IDisposable
             .SelectMany(static recipient => recipient.Deliveries).ToList();
         if (_policy.MaySeparate && repeated.Exists(static delivery => delivery.Outcome == DeliveryOutcome.Stored))
         {
-            Memory.Separate(Sender, MailboxesOf(repeated.Where(static delivery => delivery.Outcome == DeliveryOutcome.Refused)));
+            Memory.Separate(Sender, MailboxesOf(HopelessAndAlone()));
         }
 
         return PrepareAsync(repeated, isOpen: true);
@@ -131,6 +131,19 @@ internal sealed class Repeats : IDisposable
             await Task.WhenAll(stores.Select(store => TellAsync(store.Key, [.. MailboxesOf(store)], opener, isOpen)));
             await _session.Connection.ReturnHomeAsync();
         }
+    }
+
+    // Returns the deliveries that may fail for days, and whose recipients should therefore leave the transaction. A recipient must stay if it shares a stored
+    // copy with another one: the other's 250 would end the memory of that copy, and its user would get the message again.
+    private IEnumerable<Delivery> HopelessAndAlone()
+    {
+        var recipients = _transaction.Recipients;
+        var shared = Deliveries.Where(static delivery => delivery.Outcome == DeliveryOutcome.Stored).CountBy(static delivery => delivery)
+            .Where(static count => count.Value > 1).Select(static count => count.Key).ToHashSet();
+        return recipients
+            .SelectMany(static recipient => recipient.Deliveries.Where(
+                delivery => delivery.Outcome == DeliveryOutcome.Refused || (delivery.IsFull && recipient.Deliveries.Count > 1)))
+            .Except(recipients.Where(recipient => recipient.Deliveries.Exists(shared.Contains)).SelectMany(static recipient => recipient.Deliveries));
     }
 
     // If the store cannot be told in time, its users may get the message twice, which is better than not at all.

@@ -113,9 +113,10 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
     private async ValueTask<Outcome<StoreTransaction>> HelloAsync(LmtpConnection connection, StoreLeg leg, NextHop hop, CancellationToken cancellationToken)
     {
         var hello = hop.IsLmtp ? "LHLO" : "EHLO";
+        connection.Greeting ??= (await SmtpStoreOpening.ReadAsync(connection.Wire, cancellationToken)).Value?.Reply;
         var opened = connection.WasUsed
             ? await SmtpStoreOpening.IdentifyAsync(connection.Wire, leg, hello, connection.Offers!, hop.TellsClient, cancellationToken)
-            : await SmtpStoreOpening.OpenAsync(connection.Wire, leg, hello, hop.TellsClient, cancellationToken);
+            : await SmtpStoreOpening.OpenAsync(connection.Wire, connection.Greeting, leg, hello, hop.TellsClient, cancellationToken);
         if (!opened.IsDone)
         {
             return opened.As<StoreTransaction>();

@@ -74,7 +74,8 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
             count = isPipelined ? Math.Min(deliveries.Count - start, MaxPipelined) : 1;
             var commands = _isMailSent ? "" : mail;
             commands += count == 1
-                ? deliveries[start].ToCommand(_offers) : string.Concat(deliveries.Skip(start).Take(count).Select(delivery => delivery.ToCommand(_offers)));
+                ? deliveries[start].ToCommand(connection)
+                : string.Concat(deliveries.Skip(start).Take(count).Select(delivery => delivery.ToCommand(connection)));
             if (!await (_isMailSent ? connection.SendAsync(commands, "RCPT", cancellationToken) : SendMailAsync(commands, cancellationToken)))
             {
                 break;
@@ -105,7 +106,7 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     public async ValueTask TakeBackAsync(IReadOnlyCollection<Delivery> deliveries, CancellationToken cancellationToken)
     {
         Recipients.RemoveAll(deliveries.Contains);
-        foreach (var command in new[] { "RSET\r\n", mail }.Concat(Recipients.Select(delivery => delivery.ToCommand(_offers))))
+        foreach (var command in new[] { "RSET\r\n", mail }.Concat(Recipients.Select(delivery => delivery.ToCommand(connection))))
         {
             if (Fault is null
                 && !(await connection.SendAsync(command, "RSET", cancellationToken)

@@ -7,9 +7,13 @@ internal static class SmtpStoreOpening
 
     /// <summary>Runs the dialogue with the store until the proxy can send AUTH or MAIL. Returns the store's extensions.</summary>
     public static async ValueTask<Outcome<SmtpExtensions>> OpenAsync(
-        ProtocolConnection store, StoreLeg leg, string hello, bool tellClientAddress, CancellationToken cancellationToken)
+        ProtocolConnection store, StoreLeg leg, string hello, bool tellClientAddress, CancellationToken cancellationToken) =>
+        await OpenAsync(store, (await ReadAsync(store, cancellationToken)).Value?.Reply, leg, hello, tellClientAddress, cancellationToken);
+
+    /// <summary>Does the same after the caller has read the greeting, which is null if it was invalid.</summary>
+    public static async ValueTask<Outcome<SmtpExtensions>> OpenAsync(
+        ProtocolConnection store, SmtpReply? greeting, StoreLeg leg, string hello, bool tellClientAddress, CancellationToken cancellationToken)
     {
-        var greeting = (await ReadAsync(store, cancellationToken)).Value?.Reply;
         if (greeting is not { Code: 220 })
         {
             return Fault(greeting, "greeting");

@@ -20,9 +20,8 @@ public interface IStoreEngine : IAsyncDisposable
     ValueTask<IReadOnlyList<string>> DeliverAsync(IMessageDraft draft, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken);
 
     /// <summary>Like <see cref="DeliverAsync"/>, but each user's active Sieve script decides what happens to the message.</summary>
-    /// <param name="sender">The envelope's sender: a valid address, or an empty string.</param>
     ValueTask<IReadOnlyList<string>> FilterAndDeliverAsync(
-        IMessageDraft draft, string sender, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken);
+        IMessageDraft draft, FilterEnvelope envelope, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken);
 
     /// <summary>
     /// Announces that a sender will deliver a message again, because the sender did not get the reply. The store then ignores the next equal message for the
@@ -53,8 +52,19 @@ public interface IStoreEngine : IAsyncDisposable
     /// <summary>Returns a user's usage and quota, or null if the user has no quota. This method may wait for the disk.</summary>
     ValueTask<QuotaState?> ReadQuotaAsync(string user, CancellationToken cancellationToken);
 
+    /// <summary>False if the user's Sieve script redirects or discards all mail, so that new mail needs no room. This method may wait for the disk.</summary>
+    bool KeepsNewMail(string user);
+
     /// <summary>Opens a user's mail. The user's name must be canonical.</summary>
     ValueTask<IUserMail> OpenUserAsync(string user, CancellationToken cancellationToken);
+}
+
+/// <summary>What Sieve scripts see of a message's envelope.</summary>
+/// <param name="Sender">A valid address, or an empty string.</param>
+/// <param name="Originals">The alias or subaddress that the sender used, by user. A user who is missing was addressed by name.</param>
+public readonly record struct FilterEnvelope(string Sender, IReadOnlyDictionary<string, string>? Originals = null)
+{
+    public string AddressOf(string user) => Originals?.GetValueOrDefault(user) ?? user;
 }
 
 /// <summary>Identifies a delivered message, so that the store can recognize a repeated delivery.</summary>

@@ -2,6 +2,7 @@ using MailProxy.Store.Engine.Archive;
 using MailProxy.Store.Engine.Filters;
 using MailProxy.Store.Engine.Heap;
 using MailProxy.Store.Engine.Maildir;
+using MailProxy.Store.Sieve;
 
 namespace MailProxy.Store.Engine;
 
@@ -121,18 +122,18 @@ public sealed class StoreEngine : IStoreEngine
         DeliverAsync(draft, users, id, filtered: null, cancellationToken);
 
     public ValueTask<IReadOnlyList<string>> FilterAndDeliverAsync(
-        IMessageDraft draft, string sender, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken) =>
+        IMessageDraft draft, FilterEnvelope envelope, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken) =>
         users.Any(_mayHaveScript)
-            ? new(RunScriptsAndDeliverAsync(draft, sender, users, id, cancellationToken)) : DeliverAsync(draft, users, id, cancellationToken);
+            ? new(RunScriptsAndDeliverAsync(draft, envelope, users, id, cancellationToken)) : DeliverAsync(draft, users, id, cancellationToken);
 
     private async Task ReportLossAsync() =>
         _parts.Base.Logger.LogCritical("The store cannot use its database any more, and must start again: {Problem}", await _parts.Database.Lost);
 
     // Sieve scripts run on the thread pool, because they block on disk reads.
     private async Task<IReadOnlyList<string>> RunScriptsAndDeliverAsync(
-        IMessageDraft draft, string sender, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken)
+        IMessageDraft draft, FilterEnvelope envelope, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken)
     {
-        var filtered = new FilteredDelivery(_parts, (MessageDraft)draft, sender);
+        var filtered = new FilteredDelivery(_parts, (MessageDraft)draft, envelope);
         await Task.Run(() => filtered.BeginAsync(Distinct(users), id), cancellationToken);
         var repeats = await DeliverAsync(draft, users, id, filtered, cancellationToken);
         await Task.Run(() => filtered.EndAsync(repeats), CancellationToken.None);
@@ -243,6 +244,11 @@ public sealed class StoreEngine : IStoreEngine
     public bool HasQuota(string user) => _parts.Quotas.HasLimit(user);
 
     public ValueTask<QuotaState?> ReadQuotaAsync(string user, CancellationToken cancellationToken) => _parts.Quotas.ReadAsync(user, cancellationToken);
+
+    public bool KeepsNewMail(string user) =>
+        _parts.Filters.ReadScripts(user) is not { Active.Length: > 0 } scripts
+        || SieveScript.TryRead(scripts.Texts[scripts.Active], _parts.Options.Sieve.MaySend, out _) is not { } script
+        || !SieveForecast.StoresNothing(script.Commands);
 
     public void MustServe(string user)
     {

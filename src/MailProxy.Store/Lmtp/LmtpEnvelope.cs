@@ -1,9 +1,12 @@
+using MailProxy.Store.Sieve;
+
 namespace MailProxy.Store.Lmtp;
 
 /// <summary>Sender and recipients of a transaction.</summary>
 internal sealed class LmtpEnvelope
 {
     private readonly bool _isInternational;
+    private Dictionary<string, string>? _originals;
 
     private LmtpEnvelope(SmtpPath path)
     {
@@ -23,6 +26,8 @@ internal sealed class LmtpEnvelope
     /// reply.
     /// </summary>
     public List<string> Recipients { get; } = [];
+
+    public FilterEnvelope ForFilters => new(Sender, _originals);
 
     /// <summary>Reads the argument of MAIL. Returns null if the command is refused.</summary>
     public static LmtpEnvelope? TryBegin(in ReadOnlySequence<byte> argument, long sizeLimit, out LmtpReply reply)
@@ -46,10 +51,10 @@ internal sealed class LmtpEnvelope
             return new(501, status == ReadStatus.TooLong ? "5.1.3 The address is too long." : "5.1.3 RCPT takes TO:<address>.");
         }
 
-        if (path!.Parameters.Count > 0)
+        if (path!.Parameters.Count > 0 && path.Parameters.Keys.FirstOrDefault(name => name != "ORCPT") is { } unknown)
         {
-            // RCPT has no parameters here, because the server does not offer DSN.
-            return new(555, $"5.5.4 The parameter {path.Parameters.Keys.First()} is not supported.");
+            // RCPT has no other parameters here, because the server does not offer DSN.
+            return new(555, $"5.5.4 The parameter {unknown} is not supported.");
         }
 
         if (path.NeedsUtf8 && !_isInternational)
@@ -74,6 +79,13 @@ internal sealed class LmtpEnvelope
         catch (StoreFaultException fault)
         {
             return LmtpMessage.Describe(fault);
+        }
+
+        // An ORCPT without a usable address is ignored, because it is no reason to bounce a message.
+        if (path.Parameters.TryGetValue("ORCPT", out var value) && !Recipients.Contains(user) && Xorcpt.AddressOf(value) is { } original
+            && SieveAddress.TryRead(original) is not null)
+        {
+            (_originals ??= new(StringComparer.Ordinal))[user] = original;
         }
 
         Recipients.Add(user);

@@ -122,7 +122,7 @@ internal sealed class LmtpMessage(LineConnection peer, IStoreEngine engine, Lmtp
                 ValueTask<IReadOnlyList<string>> delivering;
                 using (peer.Connection.BeginFromHome())
                 {
-                    delivering = engine.FilterAndDeliverAsync(draft, envelope.Sender, recipients, copy, CancellationToken.None);
+                    delivering = engine.FilterAndDeliverAsync(draft, envelope.ForFilters, recipients, copy, CancellationToken.None);
                 }
 
                 Repeats = await delivering;

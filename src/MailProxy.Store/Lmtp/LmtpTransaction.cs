@@ -123,7 +123,8 @@ internal sealed class LmtpTransaction(LmtpSession session)
         await session.Peer.LeaveHomeAsync();
         try
         {
-            if (await session.Engine.ReadQuotaAsync(user, CancellationToken.None) is { } quota && quota.Used.Reaches(quota.Limit))
+            if (await session.Engine.ReadQuotaAsync(user, CancellationToken.None) is { } quota && quota.Used.Reaches(quota.Limit)
+                && session.Engine.KeepsNewMail(user))
             {
                 reply = new(552, "5.2.2 The mailbox is full.");
                 LmtpLog.Excluded(session.Logger, user, reply.Code, reply.Text);

@@ -58,7 +58,8 @@ internal sealed class ScriptCommands(StoreParts parts, string user)
 
     private string? FindError(string text) =>
         Encoding.UTF8.GetByteCount(text) > SieveScript.MaxOctets ? TooLarge
-        : SieveScript.TryRead(text, parts.Options.Sieve.MaySend, out var error) is null ? $"NO {SieveStringWriter.ForClient(error)}" : null;
+        : (SieveScript.TryRead(text, parts.Options.Sieve.MaySend, out var error) is { } script ? SieveForecast.FindTooManyRedirects(script.Commands) : error)
+            is { } problem ? $"NO {SieveStringWriter.ForClient(problem)}" : null;
 
     private async Task<string> ChangeAsync(Func<UserScripts, string?> findRefusal, Func<UserScripts, UserScripts> change)
     {

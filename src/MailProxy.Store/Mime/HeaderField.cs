@@ -41,6 +41,10 @@ internal sealed class HeaderField(HeaderId id, string name, byte[] raw)
     /// <summary>The unfolded and decoded value.</summary>
     public string Text => field ??= EncodedWords.Decode(Unfolded);
 
+    /// <summary>Like <see cref="Text"/>, but a fold with a tab becomes a blank, as in Dovecot's Sieve.</summary>
+    public string TextWithBlanks => field ??= raw.AsSpan().IndexOf("\n\t"u8) < 0 ? Text
+        : new HeaderField(id, name, Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(raw).Replace("\n\t", " ", StringComparison.Ordinal))).Text;
+
     public static HeaderId IdOf(ReadOnlySpan<char> name) => Ids.TryGetValue(name, out var known) ? known : HeaderId.Unknown;
 
     /// <summary>True for the fields that ENVELOPE or BODYSTRUCTURE shows.</summary>

@@ -13,9 +13,9 @@ internal static class SieveAddress
 
     /// <summary>
     /// Returns the address part that a tag such as <c>:domain</c> selects, or null if the address has no such part. The part <c>:detail</c> is the text after
-    /// the first <c>+</c> (RFC 5233).
+    /// the first delimiter (RFC 5233).
     /// </summary>
-    public static string? Part(string address, string? tag)
+    public static string? Part(string address, string? tag, string delimiters)
     {
         // The empty sender matches the empty string, whatever the part is (RFC 5228 5.4).
         if (tag is null or ":all" || address.Length == 0)
@@ -24,11 +24,13 @@ internal static class SieveAddress
         }
 
         var at = address.LastIndexOf('@');
+        var delimiter = address.AsSpan(0, Math.Max(at, 0)).IndexOfAny(delimiters);
         return at < 0 ? null : tag switch
         {
             ":domain" => address[(at + 1)..],
             ":localpart" => address[..at],
-            _ => address[..at].Split('+', 2).ElementAtOrDefault(tag == ":user" ? 0 : 1),
+            ":user" => address[..(delimiter < 0 ? at : delimiter)],
+            _ => delimiter < 0 ? null : address[(delimiter + 1)..at],
         };
     }
 }

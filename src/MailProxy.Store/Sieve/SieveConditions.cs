@@ -64,14 +64,14 @@ internal sealed class SieveConditions(SieveDelivery delivery, SieveMatcher match
         return names;
     }
 
-    private string? Envelope(string part) => part.ToLowerInvariant() switch { "from" => Message.Sender, "to" => delivery.User, _ => null };
+    private string? Envelope(string part) => part.ToLowerInvariant() switch { "from" => Message.Sender, "to" => delivery.Recipient, _ => null };
 
     // The match type :count does not count empty strings or the empty sender (RFC 5229 5, RFC 5231 4.2).
     private static IEnumerable<string> Counted(SieveNode test, IEnumerable<string> values) =>
         values.Where(value => value.Length > 0 || test.Tag("match") != ":count");
 
-    private static IEnumerable<string> Parts(SieveNode test, IEnumerable<string> addresses) =>
-        addresses.Select(address => SieveAddress.Part(address, test.Tag("part"))).OfType<string>();
+    private IEnumerable<string> Parts(SieveNode test, IEnumerable<string> addresses) =>
+        addresses.Select(address => SieveAddress.Part(address, test.Tag("part"), delivery.Delimiters)).OfType<string>();
 
     private List<string> Body(SieveNode test)
     {
@@ -80,8 +80,8 @@ internal sealed class SieveConditions(SieveDelivery delivery, SieveMatcher match
             return Message.RawBody is { } body ? [body] : [];
         }
 
-        var types = test.ValueOf("transform") is { } given ? variables.ExpandAll(test, given) : ["text"];
-        matcher.Spend(test, (long)types.Count * Message.Parts.Count * StepsOfAnOctet);
+        var types = test.ValueOf("transform") is { } given ? variables.ExpandAll(test, given) : null;
+        matcher.Spend(test, (long)(types?.Count ?? 1) * Message.Parts.Count * StepsOfAnOctet);
         return Message.Texts(types, octets => matcher.Spend(test, octets));
     }
 

@@ -128,7 +128,8 @@ internal sealed class SieveMatcher
             }
         }
 
-        Groups = groups.ConvertAll(group => Encoding.UTF8.GetString(original, group.Start, group.End - group.Start));
+        // The test "body" sets no variables (RFC 5173 6).
+        Groups = test.Name == "body" ? Groups : groups.ConvertAll(group => Encoding.UTF8.GetString(original, group.Start, group.End - group.Start));
         return true;
     }
 }

@@ -7,7 +7,7 @@ internal sealed class SieveMessage(string sender, long size, Func<Stream> open)
 {
     private (MimeHeader Header, long End)? _start;
     private bool? _hasBody;
-    private (string Types, List<string> Texts, bool IsCut)? _lastBody;
+    private (string? Types, List<string> Texts, bool IsCut)? _lastBody;
 
     public string Sender => sender;
 
@@ -33,7 +33,7 @@ internal sealed class SieveMessage(string sender, long size, Func<Stream> open)
     private ILookup<string, HeaderField> Lookup => field ??= Start.Header.Fields.ToLookup(one => one.Name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Returns the unfolded and decoded values of the fields with this name.</summary>
-    public IEnumerable<string> Values(string name) => Fields(name).Select(field => field.Text.Trim());
+    public IEnumerable<string> Values(string name) => Fields(name).Select(field => field.TextWithBlanks.Trim());
 
     /// <summary>The number of octets in the fields with this name.</summary>
     public int LengthOf(string name) => Fields(name).Sum(field => field.Raw.Length);
@@ -43,17 +43,18 @@ internal sealed class SieveMessage(string sender, long size, Func<Stream> open)
         .Where(address => address is { Host: not null, Mailbox.Length: > 0 }).Select(TextOf);
 
     /// <summary>Returns the decoded texts of the parts that have one of these types (RFC 5173 5.2). The last result is kept for the next test.</summary>
+    /// <param name="types">Null for the transform <c>:text</c>, which sees HTML both with and without its markup.</param>
     /// <param name="spend">Is told the number of octets that are about to be decoded.</param>
-    public List<string> Texts(List<string> types, Action<long> spend)
+    public List<string> Texts(List<string>? types, Action<long> spend)
     {
-        var key = string.Join('\0', types);
-        if (_lastBody?.Types != key)
+        var key = types is null ? null : string.Join('\0', types);
+        if (_lastBody is null || _lastBody.Value.Types != key)
         {
-            var parts = Parts.Where(part => types.Exists(type => IsOfType(part.Type ?? MimeType.PlainText, type))).ToList();
+            var parts = Parts.Where(part => (types ?? ["text"]).Exists(type => IsOfType(part.Type ?? MimeType.PlainText, type))).ToList();
             spend(Math.Min(parts.Sum(part => part.Size), MessageLimits.Text));
             using var content = open();
             var bodies = new PartTexts(content);
-            List<string> texts = [.. parts.SelectMany(part => TextsOf(part, bodies))];
+            List<string> texts = [.. parts.SelectMany(part => TextsOf(part, bodies, readsHtml: types is null))];
             _lastBody = (key, texts, bodies.IsCut || Parts.Any(part => part.IsCut));
         }
 
@@ -63,11 +64,12 @@ internal sealed class SieveMessage(string sender, long size, Func<Stream> open)
     private static bool IsOfType(MimeType type, string wanted) => wanted.Length == 0 || (wanted.IndexOf('/', StringComparison.Ordinal) is >= 0 and var slash
         ? type.Is(wanted[..slash], wanted[(slash + 1)..]) : type.Is(wanted));
 
-    private static string[] TextsOf(MimeNode part, PartTexts bodies) => part.Kind switch
+    private static string[] TextsOf(MimeNode part, PartTexts bodies, bool readsHtml) => part.Kind switch
     {
         MimeNodeKind.Multipart => [bodies.Between(part.HeaderEnd, part.PreambleEnd ?? part.End), bodies.Between(part.EpilogueBegin ?? part.End, part.End)],
         MimeNodeKind.Message => part.Children[0].Header is { IsCut: false } header
             ? [string.Join("\r\n", header.Fields.Select(field => $"{field.Name}: {field.Text}"))] : throw new CutViewException("the body"),
+        _ when readsHtml && part.Type?.Is("text", "html") == true && bodies.Of(part) is var html => [html, HtmlText.Of(html)],
         _ => [bodies.Of(part)],
     };
 

@@ -27,4 +27,6 @@ internal sealed record Filing(string Mailbox, IReadOnlyList<string> Flags, bool 
 internal sealed record Vacation(string Reason, int Days, string? Subject, string? From, IReadOnlyList<string> Addresses, bool IsMime, string Handle);
 
 /// <summary>The delivery for which a script runs.</summary>
-internal sealed record SieveDelivery(SieveMessage Message, string User, DateTimeOffset Now, Func<string, bool> HasMailbox);
+/// <param name="Recipient">The address that the sender used.</param>
+/// <param name="Delimiters">The characters that begin a subaddress.</param>
+internal sealed record SieveDelivery(SieveMessage Message, string Recipient, DateTimeOffset Now, Func<string, bool> HasMailbox, string Delimiters = "+");

@@ -12,6 +12,8 @@ internal sealed class SieveRun
     private const int DefaultDays = 7;
     private const int MaxDays = 365;
 
+    public static readonly string TooManyRedirects = $"a message can be redirected {MaxRedirects} times at most.";
+
     private readonly SieveOutcome _outcome = new();
     private readonly SieveMatcher _matcher = new();
     private readonly SieveVariables _variables;
@@ -108,7 +110,7 @@ internal sealed class SieveRun
 
         if (_outcome.Redirects.Count > MaxRedirects)
         {
-            throw new SieveException(command.Line, $"a message can be redirected {MaxRedirects} times at most.");
+            throw new SieveException(command.Line, TooManyRedirects);
         }
     }
 

@@ -12,10 +12,18 @@ internal static class VacationReply
     private static readonly string[] ListFields = ["List-Id", "List-Help", "List-Subscribe", "List-Unsubscribe", "List-Post", "List-Owner", "List-Archive"];
     private static readonly string[] RecipientFields = ["To", "Cc", "Bcc", "Resent-To", "Resent-Cc", "Resent-Bcc"];
 
+    /// <summary>
+    /// Returns the address from which the user answers. That is the alias or subaddress in the envelope if the header names it, so that a reply does not reveal
+    /// the user's name.
+    /// </summary>
+    public static string AddressFor(SieveMessage message, string user, string original) =>
+        !message.IsHeaderCut && SieveAddress.TryRead(original)?.Address is { } address
+        && RecipientFields.SelectMany(message.Addresses).Contains(address, StringComparer.OrdinalIgnoreCase) ? address : user;
+
     /// <summary>Returns the reason why a message must not get a vacation reply. Returns null if a reply is allowed (RFC 5230 4.5, 4.6).</summary>
-    public static string? FindObstacle(Vacation vacation, SieveMessage message, string user)
+    public static string? FindObstacle(Vacation vacation, SieveMessage message, params string[] ownAddresses)
     {
-        var own = vacation.Addresses.Select(text => SieveAddress.TryRead(text)?.Address).OfType<string>().Append(user)
+        var own = vacation.Addresses.Select(text => SieveAddress.TryRead(text)?.Address).OfType<string>().Concat(ownAddresses)
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
         return !CanonicalUser.TryParse(message.Sender, out var sender) ? "it has no sender"
             : message.IsHeaderCut ? "its header exceeds a limit"

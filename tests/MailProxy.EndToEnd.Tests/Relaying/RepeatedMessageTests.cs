@@ -68,6 +68,32 @@ public sealed class RepeatedMessageTests : IDisposable
     }
 
     [Fact]
+    public async Task A_group_with_a_full_member_gets_the_message_once()
+    {
+        ForeignProgram.Require("swaks");
+        await using var node = await RelayingNode.StartAsync(_folder, stores: 2, static _ => { }, bobsMessages: 1);
+        (await node.SendAsync(Messages.Make("fills"), "me@example.net", "bob@example.org")).Expect(0);
+        var message = Messages.Make("group");
+        for (var attempt = 0; attempt < 3; attempt++)
+        {
+            Assert.Contains("452 4.2.2", (await node.SendAsync(message, "me@example.net", "team@example.org")).Output, StringComparison.Ordinal);
+            Assert.Single(await node.InboxAsync("alice@example.org"));
+        }
+
+        await using (var bob = new DialogueClient(await new PortableTransport().ConnectAsync(new IPEndPoint(IPAddress.Loopback, node.Port("imap")))))
+        {
+            await bob.SendAsync("a LOGIN bob@example.org secret\r\nb SELECT INBOX\r\nc STORE 1 FLAGS \\Deleted\r\nd EXPUNGE\r\n");
+            await bob.ExpectUntilAsync("d OK *");
+        }
+
+        (await node.SendAsync(message, "me@example.net", "team@example.org")).Expect(0);
+        foreach (var user in new[] { "alice@example.org", "bob@example.org" })
+        {
+            Assert.Contains("line 4 of group", Assert.Single(await node.InboxAsync(user)), StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
     public async Task The_same_text_sent_twice_is_two_messages()
     {
         ForeignProgram.Require("swaks");

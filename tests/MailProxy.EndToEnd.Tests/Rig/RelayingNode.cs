@@ -23,7 +23,8 @@ internal sealed class RelayingNode : IAsyncDisposable
     /// <param name="folder">The folder for their files.</param>
     /// <param name="stores">The number of stores. They are named store-1, store-2 and so on.</param>
     /// <param name="configure">Changes the proxy's configuration.</param>
-    public static async Task<RelayingNode> StartAsync(TempDirectory folder, int stores, Action<JsonObject> configure)
+    /// <param name="bobsMessages">The number of messages with which Bob's mailbox is full, or 0 for no limit.</param>
+    public static async Task<RelayingNode> StartAsync(TempDirectory folder, int stores, Action<JsonObject> configure, int bobsMessages = 0)
     {
         var node = new RelayingNode();
         try
@@ -33,7 +34,7 @@ internal sealed class RelayingNode : IAsyncDisposable
             for (var i = 1; i <= stores; i++)
             {
                 places.Add(JsonSerializer.SerializeToNode(
-                    new { Id = $"store-{i}", Address = "127.0.0.1", Ports = await node.StartStoreAsync(folder, i), Tls = "none" }));
+                    new { Id = $"store-{i}", Address = "127.0.0.1", Ports = await node.StartStoreAsync(folder, i, bobsMessages), Tls = "none" }));
             }
 
             await node.StartProxyAsync(folder, places, configure);
@@ -100,13 +101,17 @@ internal sealed class RelayingNode : IAsyncDisposable
         return await ForeignProgram.RunAsync("swaks", ["--server", "127.0.0.1", "--port", port, "--from", from, "--to", to, .. more, "--data", "@" + file]);
     }
 
-    private async Task<Dictionary<string, int>> StartStoreAsync(TempDirectory folder, int number)
+    private async Task<Dictionary<string, int>> StartStoreAsync(TempDirectory folder, int number, int bobsMessages)
     {
         var file = folder.File($"store-{number}.json");
         await File.WriteAllTextAsync(file, JsonSerializer.Serialize(new Dictionary<string, object>
         {
             ["Node"] = new { Name = $"store-{number}", HostName = $"store-{number}.test" },
-            ["Store"] = new { Data = folder.File($"store-{number}") },
+            ["Store"] = new
+            {
+                Data = folder.File($"store-{number}"),
+                Quota = new { WarnPercent = 0, Rules = new[] { new { For = "bob@example.org", Messages = bobsMessages } } },
+            },
             ["Listeners"] = new[] { "imap", "lmtp" }.Select(protocol => new { Protocol = protocol, Address = "127.0.0.1", Port = 0, Tls = "none" }),
             ["Access"] = new { MasterUser = "proxy", MasterPasswordFile = folder.File("master"), AllowClearText = true },
             ["Consul"] = new { Address = "http://127.0.0.1:1" },
@@ -126,7 +131,11 @@ internal sealed class RelayingNode : IAsyncDisposable
         {
             domains = new[] { "example.org" },
             users = new[] { User("alice", "store-1"), User("bob", "store-2"), User("carol", "store-1") },
-            aliases = new Dictionary<string, string[]> { ["sales@example.org"] = ["alice@example.org"] },
+            aliases = new Dictionary<string, string[]>
+            {
+                ["sales@example.org"] = ["alice@example.org"],
+                ["team@example.org"] = ["alice@example.org", "bob@example.org"],
+            },
         }));
         var configuration = JsonSerializer.SerializeToNode(new Dictionary<string, object>
         {

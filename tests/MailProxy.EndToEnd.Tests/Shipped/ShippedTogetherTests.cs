@@ -46,7 +46,11 @@ public sealed class ShippedTogetherTests(ShippedCluster cluster) : IClassFixture
         using var folder = new TempDirectory();
         await File.WriteAllTextAsync(
             folder.File("a.sieve"),
-            "require [\"fileinto\", \"mailbox\"];\r\nif header :contains \"subject\" \"shipped\" { fileinto :create \"Filtered\"; }\r\n");
+            """
+            require ["envelope", "fileinto", "mailbox", "subaddress"];
+            if allof (header :contains "subject" "shipped", envelope :detail "to" "shop") { fileinto :create "Filtered"; }
+
+            """.ReplaceLineEndings("\r\n"));
         foreach (var action in new[] { "--upload", "--activate" })
         {
             (await ForeignProgram.RunAsync(
@@ -61,7 +65,7 @@ public sealed class ShippedTogetherTests(ShippedCluster cluster) : IClassFixture
         }
 
         await SeeAsync("\"Protocol\":\"sieve\"", "\"User\":\"carol@example.org\"");
-        (await SendAsync("carol@example.org", "127.0.0.61")).Expect(0);
+        (await SendAsync("carol+shop@example.org", "127.0.0.61")).Expect(0);
         await SeeAsync("\"Client\":\"127.0.0.61:", "\"Protocol\":\"mx\"");
         using var reader = await MailClients.ImapAsync(cluster, "carol@example.org");
         var filtered = await reader.GetFolderAsync("Filtered");

@@ -92,7 +92,7 @@ public abstract class PipelinedRecipientsSuite(RigTransport on)
         await accepted[0].TakeRecipientAsync("alice@example.org");
         await accepted[1].TakeRecipientAsync("bob@example.org");
         await accepted[2].ExpectAsync("RCPT TO:<carl@example.org>");
-        await accepted[2].SendLineAsync("452 4.2.2 full");
+        await accepted[2].SendLineAsync("450 4.2.1 busy");
 
         // The first store does not answer until the second is done.
         await accepted[0].ExpectAsync("RSET");
@@ -102,7 +102,7 @@ public abstract class PipelinedRecipientsSuite(RigTransport on)
         await accepted[1].SendLineAsync("250 OK");
         await accepted[0].SendLineAsync("451 4.3.0 not now");
         await client.ExpectAsync("250 2.1.0 *");
-        await client.ExpectAsync("452 4.2.2 full");
+        await client.ExpectAsync("450 4.2.1 busy");
         await accepted[0].ExpectGoneAsync();
         await client.SendLineAsync("RCPT TO:<bob@example.org>");
         await accepted[1].TakeRecipientAsync("bob@example.org");

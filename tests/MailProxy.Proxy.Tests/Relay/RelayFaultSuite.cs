@@ -34,12 +34,12 @@ public abstract class RelayFaultSuite(RigTransport on)
         var (one, two) = await StoreScripts.AcceptLmtpAsync(first, second);
         await one.TakeRecipientAsync("alice@example.org");
         await two.ExpectAsync("RCPT TO:<bob@example.org>");
-        await two.SendLineAsync("452 4.2.2 full");
+        await two.SendLineAsync("450 4.2.1 busy");
         await one.ExpectAsync("RSET");
         await one.SendLineAsync("250 OK");
         await one.ExpectAsync("MAIL FROM:<me@example.net>");
         await one.SendLineAsync("250 OK");
-        await client.ExpectAsync("452 4.2.2 full");
+        await client.ExpectAsync("450 4.2.1 busy");
         await client.SendLineAsync("DATA");
         await client.ExpectAsync("503 *");
         await client.SendLineAsync("RCPT TO:<alice@example.org>");

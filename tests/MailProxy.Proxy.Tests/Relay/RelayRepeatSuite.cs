@@ -93,7 +93,7 @@ public abstract class RelayRepeatSuite(RigTransport on)
         await two.SendLineAsync("452 4.2.2 over quota");
         await one.ExpectAsync($"XREPEAT {attempt} alice@example.org");
         await one.SendLineAsync("250 2.0.0 noted");
-        await client.ExpectAsync("452 4.2.2 over quota");
+        await client.ExpectAsync("452 4.2.2 A member *");
     }
 
     [Fact]

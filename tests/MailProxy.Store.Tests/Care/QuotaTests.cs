@@ -5,6 +5,7 @@ using MailProxy.Store.Tests.Imap;
 using MailProxy.Store.Tests.Lmtp;
 using MailProxy.Store.Tests.Moves;
 using MailProxy.Store.Tests.Serving;
+using MailProxy.Store.Tests.Sieve;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
@@ -42,6 +43,26 @@ public sealed class QuotaTests : LmtpServerFixture
             S: 250 2.1.5 <bob@example.org> delivered
             S: 250 2.1.5 <carol@example.org> delivered
             """);
+    }
+
+    [Theory]
+    [InlineData("redirect 'a@example.net';", "250")]
+    [InlineData("if true { redirect 'a@example.net'; stop; }", "250")]
+    [InlineData("vacation 'gone'; discard;", "250")]
+    [InlineData("redirect :copy 'a@example.net';", "552")]
+    [InlineData("redirect 'a@example.net'; if size :over 1 { keep; }", "552")]
+    [InlineData("if size :over 1 { stop; } redirect 'a@example.net';", "552")]
+    [InlineData("if size :over 1 { redirect 'a@example.net'; }", "552")]
+    [InlineData("no script", "552")]
+    public async Task A_full_user_whose_script_keeps_nothing_is_not_refused(string script, string code)
+    {
+        await using var store = await OpenAsync(
+            options => (options.RepeatWindow, options.Quota, options.Sieve.RelayHost) = (TimeSpan.Zero, new() { Messages = 1, WarnPercent = 0 }, "localhost"));
+        await store.DeliverAsync("one", Alice);
+        await store.SetScriptAsync(script);
+        await using var dialogue =
+            await Dialogue.WithTlsAsync(Server(new AccessOptions { TrustedClients = { "proxy-1" } }, engine: store.Engine).ServeAsync, Certificates.Proxy);
+        await dialogue.PlayAsync(Hello + $"C: MAIL FROM:<sender@example.net>\nS: 250 *\nC: RCPT TO:<alice@example.org>\nS: {code} *\n");
     }
 
     [Fact]

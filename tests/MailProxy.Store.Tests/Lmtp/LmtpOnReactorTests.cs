@@ -157,7 +157,7 @@ public sealed class LmtpOnReactorTests : IAsyncLifetime
             new Draft(await engine.BeginMessageAsync(cancellationToken), isOver, isReadAgain);
 
         public ValueTask<IReadOnlyList<string>> FilterAndDeliverAsync(
-            IMessageDraft draft, string sender, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken) =>
+            IMessageDraft draft, FilterEnvelope envelope, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken) =>
             DeliverAsync(draft, users, id, cancellationToken);
 
         public ValueTask<IReadOnlyList<string>> DeliverAsync(
@@ -172,6 +172,8 @@ public sealed class LmtpOnReactorTests : IAsyncLifetime
         public bool HasQuota(string user) => engine.HasQuota(user);
 
         public ValueTask<QuotaState?> ReadQuotaAsync(string user, CancellationToken cancellationToken) => engine.ReadQuotaAsync(user, cancellationToken);
+
+        public bool KeepsNewMail(string user) => engine.KeepsNewMail(user);
 
         public void MustServe(string user) => engine.MustServe(user);
 

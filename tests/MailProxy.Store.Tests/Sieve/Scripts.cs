@@ -21,7 +21,7 @@ internal static class Scripts
     public static async Task FilterAsync(this TestStore store, string content = Personal, string sender = "joe@example.net", DeliveryId? id = null)
     {
         await using var draft = await store.DraftAsync(content);
-        await store.Engine.FilterAndDeliverAsync(draft, sender, [Alice], id, Stop);
+        await store.Engine.FilterAndDeliverAsync(draft, new(sender), [Alice], id, Stop);
     }
 
     /// <summary>Returns the mailbox and the flags of each of a user's messages.</summary>

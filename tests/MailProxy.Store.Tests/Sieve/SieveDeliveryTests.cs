@@ -31,6 +31,42 @@ public sealed class SieveDeliveryTests : LmtpServerFixture
     }
 
     [Theory]
+    [InlineData("+", " ORCPT=rfc822;alice+2Bshop@example.org", "alice shop example.org")]
+    [InlineData("+", " orcpt=RFC822;Sales@example.net", "Sales none example.net")]
+    [InlineData("+", " ORCPT=rfc822;j+C3+B6rg+2Ba+2Bb@example.org", "jörg a+b example.org")]
+    [InlineData("+-", " ORCPT=rfc822;alice-shop@example.org", "alice shop example.org")]
+    [InlineData("", " ORCPT=rfc822;alice+2Bshop@example.org", "alice+shop none example.org")]
+    [InlineData("+", " ORCPT=rfc822;a+0D+0Ab@example.org", "alice none example.org")]
+    [InlineData("+", " ORCPT=x400;a", "alice none example.org")]
+    [InlineData("+", " ORCPT=rfc822;postmaster", "alice none example.org")]
+    [InlineData("+", "", "alice none example.org")]
+    public async Task A_script_sees_the_address_that_the_sender_used(string delimiters, string parameter, string seen)
+    {
+        await using var store = await OpenAsync(options => (options.RepeatWindow, options.Sieve.RecipientDelimiter) = (TimeSpan.Zero, delimiters));
+        await store.SetScriptAsync(
+            "set 'detail' 'none'; if envelope :matches :detail 'to' '*' { set 'detail' '${1}'; } if envelope :matches :user 'to' '*' { set 'user' '${1}'; }"
+            + "if envelope :matches :domain 'to' '*' { fileinto :create '${user} ${detail} ${1}'; }");
+        await using var dialogue =
+            await Dialogue.WithTlsAsync(Server(new AccessOptions { TrustedClients = { "proxy-1" } }, engine: store.Engine).ServeAsync, Certificates.Proxy);
+        await dialogue.PlayAsync(Hello + $"""
+            C: MAIL FROM:<sender@example.net>
+            S: 250 *
+            C: RCPT TO:<bob@example.org> ORCPT=rfc822;bob+2Bprivate@example.org
+            S: 250 *
+            C: RCPT TO:<alice@example.org>{parameter}
+            S: 250 *
+            C: DATA
+            S: 354 *
+            C: Subject: a
+            C: .
+            S: 250 *
+            S: 250 *
+            """);
+
+        Assert.Equal(seen, await store.PlacesAsync());
+    }
+
+    [Theory]
     [InlineData("discard;", "")]
     [InlineData("fileinto :flags '\\\\Deleted' 'Missing'; fileinto :create 'a//b';", "INBOX")]
     [InlineData("keep :flags 'a'; fileinto 'Missing'; fileinto :flags 'b \\\\Recent (c' 'inbox';", "INBOX b")]

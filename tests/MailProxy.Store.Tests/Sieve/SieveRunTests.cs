@@ -100,6 +100,14 @@ public sealed class SieveRunTests
     [InlineData("From: a@xn--mnchen-3ya.example\n\n", "address :domain 'from' 'münchen.example'")]
     [InlineData("From: Jörg <jörg@example.org>\n\n", "address :localpart 'from' 'jörg'")]
     [InlineData("From: \"unclosed <a@example.org>\n\n", "address 'from' 'a@example.org'")]
+    [InlineData("Subject: Invoice\n\t42\tb\n\n", "header :is 'subject' 'Invoice 42\tb'")]
+    [InlineData("Subject: =?utf-8?q?a?=\n\t=?utf-8?q?b?=\n\tc\n\n", "header :is 'subject' 'ab c'")]
+    [InlineData("To: <a@x>;<b@x>\n\n", "allof (address 'to' 'a@x', address 'to' 'b@x')")]
+    [InlineData("To: \"a\"@x\n\n", "address 'to' 'a@x'")]
+    [InlineData("Content-Type: text/html\n\nGr&uuml;&szlig;e&nbsp;&#x26; R&D<!-- <b> -->;", "body :text :is 'Grüße & R&D;'")]
+    [InlineData("Content-Type: text/html\n\nclick <b>here</b> if 1 < 2<br", "allof (body :is 'click here if 1 < 2', body :contains '<b>')")]
+    [InlineData("Content-Type: text/html\n\nclick <b>here</b>", "allof (body :contains 'click here', not body :content 'text' :contains 'click here')")]
+    [InlineData("Subject: a\n\nb", "allof (header :matches 'subject' '*', body :matches '*', string '${1}' 'a')")]
     [InlineData("A: 1\n", "not body :contains ''")]
     [InlineData("A: 1\n\n", "body :raw :is ''")]
     [InlineData("Content-Type: text\n\nword", "body :is 'word'")]
@@ -107,6 +115,15 @@ public sealed class SieveRunTests
     [InlineData("Content-Type: multipart/mixed; boundary=b\n\nbefore\n--b\n\n--b--\nafter", "body :content 'multipart' :is 'after'")]
     [InlineData("Content-Type: message/rfc822\n\nA: 1\n\nword", "allof (body :content 'message/rfc822' :is 'A: 1', body :is 'word')")]
     public void A_test_holds_for_an_odd_message(string mail, string test) => Assert.Empty(Run($"if {test.Replace('\'', '"')} {{ discard; }}", mail).Filings);
+
+    [Theory]
+    [InlineData("redirect 'a@x'; redirect 'b@x'; redirect 'c@x'; redirect 'd@x'; redirect 'e@x';", true)]
+    [InlineData("if size :over 1 { redirect 'a@x'; redirect 'b@x'; if true { redirect 'c@x'; redirect :copy 'd@x'; } redirect 'e@x'; }", true)]
+    [InlineData("redirect 'a@x'; redirect 'b@x'; redirect 'c@x'; redirect 'd@x'; redirect 'A@x'; stop; redirect 'e@x';", false)]
+    [InlineData("if size :over 1 { redirect 'a@x'; redirect 'b@x'; redirect 'c@x'; } else { redirect 'd@x'; redirect 'e@x'; }", false)]
+    public void Too_many_redirects_are_seen_before_the_script_runs(string script, bool isRefused) => Assert.Equal(
+        isRefused ? "line 1: a message can be redirected 4 times at most." : null,
+        SieveForecast.FindTooManyRedirects(SieveScript.TryRead(RequireAll + script.Replace('\'', '"'), maySend: true, out _)!.Commands));
 
     [Fact]
     public void Many_stars_take_few_steps()

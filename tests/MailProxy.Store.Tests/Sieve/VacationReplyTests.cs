@@ -27,6 +27,19 @@ public sealed class VacationReplyTests
     public void Only_personal_mail_is_answered(string sender, string header, bool isAnswered) =>
         Assert.Equal(isAnswered, VacationReply.FindObstacle(Away, SieveRunTests.MessageOf(header + "\n\n", sender), Alice) is null);
 
+    [Theory]
+    [InlineData("To: Sales@example.org", "sales@example.org", "sales@example.org")]
+    [InlineData("Cc: alice+shop@example.org", "alice+shop@example.org", "alice+shop@example.org")]
+    [InlineData("To: alice@example.org", "sales@example.org", Alice)]
+    [InlineData("To: all@example.org", "sales@example.org", null)]
+    public void Mail_to_an_alias_is_answered_from_the_alias(string header, string original, string? from)
+    {
+        var message = SieveRunTests.MessageOf(header + "\n\n", Joe);
+        var address = VacationReply.AddressFor(message, Alice, original);
+
+        Assert.Equal(from, VacationReply.FindObstacle(Away, message, Alice, address) is null ? address : null);
+    }
+
     [Fact]
     public void A_reply_refers_to_the_message_and_takes_no_fields_from_its_subject()
     {

@@ -43,10 +43,10 @@ public class StoreLegOptions
     /// list instead.
     /// </summary>
     /// <remarks>
-    /// Some mail programs cannot edit Sieve scripts if the server lists no extensions. By default, clients see the extensions that both Dovecot and Cyrus know.
+    /// Some mail programs cannot edit Sieve scripts if the server lists no extensions. The default has those that Dovecot, Cyrus and our store know.
     /// </remarks>
     public string SieveExtensions { get; set; } =
-        "body comparator-i;ascii-numeric copy date envelope fileinto imap4flags index mailbox reject relational subaddress vacation variables";
+        "body comparator-i;ascii-numeric copy date envelope fileinto imap4flags mailbox relational subaddress vacation variables";
 
     /// <summary>Settings for stores that fail: when an address counts as down, how the proxy tests it, and how fast users return to it.</summary>
     [RestartOnly]

@@ -6,15 +6,17 @@ namespace MailProxy.Store.Engine.Filters;
 /// Runs the recipients' Sieve scripts for the delivery of one message. Redirects are sent before the commit, so that the message can still go into the user's
 /// mailbox if a redirect fails. Vacation replies are sent after the commit, so that only delivered mail is answered.
 /// </summary>
-internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, string sender)
+internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, FilterEnvelope envelope)
 {
     private const string RedirectField = "X-Sieve-Redirected-From";
 
     // A message with more than this many Received fields counts as a mail loop. Postfix has the same limit.
     private const int MaxHops = 50;
 
-    private readonly SieveMessage _message = new(sender, draft.Size, draft.OpenContent);
+    private readonly SieveMessage _message = new(envelope.Sender, draft.Size, draft.OpenContent);
     private readonly Dictionary<string, SieveOutcome> _outcomes = new(StringComparer.Ordinal);
+
+    private string Sender => envelope.Sender;
 
     private SieveOptions Options => parts.Options.Sieve;
 
@@ -74,7 +76,7 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, str
             }
             catch (Exception error)
             {
-                Logger.LogWarning(error, "The vacation reply of {User} to <{Sender}> failed", user, sender);
+                Logger.LogWarning(error, "The vacation reply of {User} to <{Sender}> failed", user, Sender);
             }
         }
     }
@@ -86,7 +88,8 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, str
             // A script that came from another store may use redirect or vacation, although this store has no relay. The script is accepted anyway, so that its
             // other actions still run.
             return SieveScript.TryRead(scripts.Texts[scripts.Active], maySend: true, out var error) is { } script
-                ? SieveRun.Run(script, new(_message, user, parts.Base.Time.GetLocalNow(), name => HasMailbox(user, name)))
+                ? SieveRun.Run(
+                    script, new(_message, envelope.AddressOf(user), parts.Base.Time.GetLocalNow(), name => HasMailbox(user, name), Options.RecipientDelimiter))
                 : SieveOutcome.Failed(error);
         }
         catch (Exception error)
@@ -107,19 +110,19 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, str
             await using var content = draft.OpenContent();
 
             // The Return-Path field that this store added is left out of the redirect, because only the final delivery adds this field (RFC 5321 4.4).
-            var first = Encoding.UTF8.GetBytes($"Return-Path: <{sender}>\r\n");
+            var first = Encoding.UTF8.GetBytes($"Return-Path: <{Sender}>\r\n");
             var start = new byte[first.Length];
             await content.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, CancellationToken.None);
             content.Position = start.AsSpan().SequenceEqual(first) ? first.Length : 0;
             var head = Encoding.UTF8.GetBytes($"{RedirectField}: {user}\r\n");
-            if ((obstacle ?? await RelayClient.SendAsync(Options, sender, address, head, content, stop)) is { } problem)
+            if ((obstacle ?? await RelayClient.SendAsync(Options, Sender, address, head, content, stop)) is { } problem)
             {
                 Logger.LogWarning("A message for {User} was not redirected to <{Address}>, so it goes to INBOX: {Problem}", user, address, problem);
                 outcome.Filings.Insert(0, Filing.Keep);
             }
             else
             {
-                Logger.LogInformation("A message for {User} from <{Sender}> was redirected to <{Address}>", user, sender, address);
+                Logger.LogInformation("A message for {User} from <{Sender}> was redirected to <{Address}>", user, Sender, address);
             }
         }
     }
@@ -139,14 +142,15 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, str
 
     private async Task ReplyAsync(string user, Vacation vacation, CancellationToken stop)
     {
-        if ((Options.MaySend ? VacationReply.FindObstacle(vacation, _message, user) : "Store:Sieve:RelayHost is not set") is { } obstacle)
+        var address = VacationReply.AddressFor(_message, user, envelope.AddressOf(user));
+        if ((Options.MaySend ? VacationReply.FindObstacle(vacation, _message, user, address) : "Store:Sieve:RelayHost is not set") is { } obstacle)
         {
-            Logger.LogInformation("A message for {User} from <{Sender}> gets no vacation reply: {Reason}", user, sender, obstacle);
+            Logger.LogInformation("A message for {User} from <{Sender}> gets no vacation reply: {Reason}", user, Sender, obstacle);
             return;
         }
 
-        var (now, id) = (parts.Base.Time.GetLocalNow(), AnsweredSenders.IdOf(sender, vacation.Handle));
-        var reply = VacationReply.Write(vacation, _message, user, now);
+        var (now, id) = (parts.Base.Time.GetLocalNow(), AnsweredSenders.IdOf(Sender, vacation.Handle));
+        var reply = VacationReply.Write(vacation, _message, address, now);
 
         // The reply is recorded first, so that neither a crash nor a parallel delivery causes a second reply.
         if (!await parts.FilterChanges.ChangeAnsweredAsync(
@@ -156,13 +160,13 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, str
         }
 
         // The empty sender keeps other programs from answering the reply (RFC 5230 5.1).
-        if (await RelayClient.SendAsync(Options, "", sender, reply, Stream.Null, stop) is { } problem)
+        if (await RelayClient.SendAsync(Options, "", Sender, reply, Stream.Null, stop) is { } problem)
         {
-            Logger.LogWarning("The vacation reply of {User} to <{Sender}> was not sent: {Problem}", user, sender, problem);
+            Logger.LogWarning("The vacation reply of {User} to <{Sender}> was not sent: {Problem}", user, Sender, problem);
             await parts.FilterChanges.ChangeAnsweredAsync(user, list => AnsweredSenders.Without(list, id));
             return;
         }
 
-        Logger.LogInformation("{User} sent a vacation reply to <{Sender}>", user, sender);
+        Logger.LogInformation("{User} sent a vacation reply to <{Sender}>", user, Sender);
     }
 }

@@ -23,6 +23,9 @@ public sealed class SieveOptions
     [Range(typeof(TimeSpan), "00:00:01", "00:05:00")]
     public TimeSpan RelayTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>Characters that begin a subaddress, which scripts see as :detail. Use the same as in the proxies' Directory:RecipientDelimiter.</summary>
+    public string RecipientDelimiter { get; set; } = "+";
+
     internal bool MaySend => RelayHost.Length > 0;
 
     internal IEnumerable<string> Validate(string path) => SettingRanges.Validate(this, path).Concat(
