@@ -74,9 +74,10 @@ internal sealed class BulkMoveReport(TextWriter output, bool isJson, TimeProvide
     public void End(bool isDone, IReadOnlyCollection<(string User, string Reason)> failed, IReadOnlyCollection<string> remarks)
     {
         var sum = Sum;
+        var size = sum.OctetsDone == 0 ? "" : $", {Size(sum.OctetsDone)}";
         var total = string.Create(
             CultureInfo.InvariantCulture,
-            $"{sum.Done} users, {Size(sum.OctetsDone)} moved in {Span(sum.Elapsed)}; no login waited longer than {_longestHold.TotalSeconds:0.0} s.");
+            $"{sum.Done} users{size} moved in {Span(sum.Elapsed)}; no login waited longer than {_longestHold.TotalSeconds:0.0} s.");
         Tell(
             string.Join('\n', [total, .. failed.Select(one => $"  not moved: {one.User}: {one.Reason}"), .. remarks]),
             new
@@ -108,10 +109,13 @@ internal sealed class BulkMoveReport(TextWriter output, bool isJson, TimeProvide
         var left = sum.Remaining;
         var end = sum.Left == 0 ? "no users are left" : left is { } rest
             ? $"about {Span(rest)} left, until {(time.GetLocalNow() + rest).ToString("HH:mm", CultureInfo.InvariantCulture)}" : "no estimate yet";
+
+        // The sizes are unknown if a command copies the mail.
+        var size = sum.Octets == 0 ? "" : $"{Size(sum.OctetsDone)} of {Size(sum.Octets)}; ";
         Tell(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{sum.Elapsed.TotalSeconds,7:0.0} s  {sum.Done} of {sum.Users} users, {sum.Left} left, {sum.Failed} failed; {Size(sum.OctetsDone)} of {Size(sum.Octets)}; {sum.PerMinute:0} users/min; {end}"),
+                $"{sum.Elapsed.TotalSeconds,7:0.0} s  {sum.Done} of {sum.Users} users, {sum.Left} left, {sum.Failed} failed; {size}{sum.PerMinute:0} users/min; {end}"),
             new
             {
                 moved = sum.Done,

@@ -103,6 +103,7 @@ public sealed class StoresDrainTests
 
         var output = await cluster.RunAsync(0, "stores", "drain", "store-1", "--to", "store-3", "--users", folder.File("users"), "--via", copier.Path);
 
+        Assert.DoesNotContain("KiB", output, StringComparison.Ordinal);
         foreach (var number in Enumerable.Range(1, 4))
         {
             Assert.Contains($"copier runs for {ManyCluster.NameOf(number)} from store-1 to store-3", output, StringComparison.Ordinal);
