@@ -90,6 +90,8 @@ spec:
             - {name: files, mountPath: /etc/mailproxy, readOnly: true}
             - {name: state, mountPath: /var/lib/mailproxy}
             - {name: temporary, mountPath: /tmp}
+            # Kerberos keeps its replay cache here.
+            - {name: temporary, mountPath: /var/tmp}
       volumes:
         # Mount this volume without subPath. Only then does Kubernetes update changed files, which the proxy then reloads.
         - name: files

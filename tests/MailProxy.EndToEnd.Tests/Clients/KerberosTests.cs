@@ -22,7 +22,8 @@ public sealed class KerberosTests(DevClusterFixture cluster) : IDisposable
         ForeignProgram.Require("krb5kdc", "kadmin.local", "kinit", "curl", "gsasl");
         var (user, other, pop3, submission) = (cluster.TakeUser().Split('@')[0], cluster.TakeUser(), HeldPort.Take(), HeldPort.Take());
         await using var kdc = await StartKdcAsync(user, $"{user}/admin", "stranger");
-        await using var proxy = await SecondProxy.StartAsync(
+        await using var proxy = await SecondProxy.StartWithinAsync(
+            ["env", $"KRB5RCACHEDIR={System.IO.Directory.CreateDirectory(_folder.File("replays")).FullName}"],
             cluster, _folder, "kerberos", "Authentication:Mechanisms:0=GSSAPI", "Authentication:Kerberos:KeytabFile=mail.keytab",
             "Authentication:Kerberos:Realms:0=AD.EXAMPLE.ORG=example.org", "Limits:FailureDelay=0s",
             "Listeners:1:Protocol=pop3", $"Listeners:1:Port={pop3}", "Listeners:2:Protocol=submission", $"Listeners:2:Port={submission}");
@@ -46,14 +47,21 @@ public sealed class KerberosTests(DevClusterFixture cluster) : IDisposable
 
         // The service gets a new key in the KDC. The proxy does not know that key until its keytab is written again.
         (await RunAsync($"kadmin.local cpw -randkey imap/localhost; echo secret | kinit {user}; {imap}")).Expect(67);
-        await proxy.Process.SeeAsync("the Kerberos ticket is refused");
+        await proxy.Process.SeeAsync("the Kerberos ticket is refused: Request ticket server imap/localhost@AD.EXAMPLE.ORG kvno 3 not found in keytab");
         (await RunAsync($"kadmin.local ktadd -k mail.keytab -norandkey imap/localhost; {imap}")).Expect(0);
+
+        // The proxy's own faults are temporary failures.
+        Assert.Contains("NO [UNAVAILABLE]", (await RunAsync($"mv mail.keytab away; {imap} -v 2>&1 || mv away mail.keytab")).Output, StringComparison.Ordinal);
+        await proxy.Process.SeeAsync("Check Authentication:Kerberos:KeytabFile");
+        Assert.Contains("NO [UNAVAILABLE]", (await RunAsync($"rm -r replays; {imap} -v 2>&1 || mkdir replays")).Output, StringComparison.Ordinal);
+        await proxy.Process.SeeAsync("must be able to write its replay cache");
+        (await RunAsync(imap)).Expect(0);
 
         await using var client = await proxy.ConnectAsync();
         foreach (var nonsense in new[] { "=", "AAAA", "TlRMTVNTUAABAAAAB4IIogAAAAAAAAAAAAAAAAAAAAAGAbEdAAAADw==" })
         {
             await client.SendLineAsync($"a AUTHENTICATE GSSAPI {nonsense}");
-            Assert.Matches("^a (NO|BAD) ", await client.ReadLineAsync());
+            Assert.Matches(@"^a (NO(?! \[UNAVAILABLE)|BAD) ", await client.ReadLineAsync());
         }
     }
 

@@ -18,7 +18,12 @@ internal sealed class SecondProxy(DevClusterFixture cluster, string name, MailPr
     public int Port => port;
 
     /// <summary>Starts the proxy, and waits until it is ready.</summary>
-    public static async Task<SecondProxy> StartAsync(DevClusterFixture cluster, TempDirectory folder, string name, params string[] overrides)
+    public static Task<SecondProxy> StartAsync(DevClusterFixture cluster, TempDirectory folder, string name, params string[] overrides) =>
+        StartWithinAsync([], cluster, folder, name, overrides);
+
+    /// <param name="wrapper">A command that execs the proxy.</param>
+    public static async Task<SecondProxy> StartWithinAsync(
+        string[] wrapper, DevClusterFixture cluster, TempDirectory folder, string name, params string[] overrides)
     {
         var configuration = JsonNode.Parse(await System.IO.File.ReadAllTextAsync(Path.Combine(cluster.Data, "proxy.json")))!;
         configuration["Node"]!["Name"] = name;
@@ -30,7 +35,7 @@ internal sealed class SecondProxy(DevClusterFixture cluster, string name, MailPr
         configuration["Http"] = new JsonObject();
         var file = folder.File($"{name}.json");
         await System.IO.File.WriteAllTextAsync(file, configuration.ToJsonString());
-        var process = MailProxyProcess.Start(["proxy", "--config", file, .. overrides.SelectMany(setting => new[] { "--set", setting })]);
+        var process = MailProxyProcess.StartWithin(wrapper, ["proxy", "--config", file, .. overrides.SelectMany(setting => new[] { "--set", setting })]);
         try
         {
             await process.SeeAsync("serves imap");

@@ -25,11 +25,11 @@ internal static class GssapiExchange
         // The Kerberos library reads the keytab and writes its replay cache file. The library is called on the thread pool, so that this I/O does not block the
         // session's thread.
         using var context = new NegotiateAuthentication(new NegotiateAuthenticationServerOptions { Package = "Kerberos" });
-        var (proof, status) = await Task.Run(() => (context.GetOutgoingBlob(ticket, out var code), code), CancellationToken.None);
+        var (proof, fault) = await Task.Run(() => Accept(context, ticket), CancellationToken.None);
         await settings.Session.Connection.ReturnHomeAsync();
-        if (status != NegotiateAuthenticationStatusCode.Completed || context.Package != "Kerberos")
+        if (fault is not null)
         {
-            return (Refused("", $"the Kerberos ticket is refused ({status}): check the keytab's principals and key versions, and the clocks"), default);
+            return (new LoginAttempt("", "", new Secret([]), Mechanism) { Fault = fault }, default);
         }
 
         // If the client asked for mutual authentication, the proxy sends its own proof. The client answers with an empty response.
@@ -51,6 +51,12 @@ internal static class GssapiExchange
             && (name.IsEmpty || CredentialText.TryName(name.ToArray(), out wanted))
             ? (Attempt(context.RemoteIdentity.Name ?? "", wanted, settings.Offers.Mechanisms.Kerberos!), default)
             : (null, SaslExchange.Refusal.Malformed);
+    }
+
+    private static (byte[]? Proof, FailureReport? Fault) Accept(NegotiateAuthentication context, byte[] ticket)
+    {
+        var proof = context.GetOutgoingBlob(ticket, out var status);
+        return (proof, status == NegotiateAuthenticationStatusCode.Completed && context.Package == "Kerberos" ? null : KerberosFault.Of(ticket));
     }
 
     private static LoginAttempt Attempt(string principal, string wanted, KerberosAcceptor kerberos)

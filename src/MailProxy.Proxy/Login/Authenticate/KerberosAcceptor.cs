@@ -9,7 +9,7 @@ namespace MailProxy.Proxy.Login.Authenticate;
 /// </param>
 public sealed class KerberosAcceptor(IEnumerable<string> realms)
 {
-    private const string Library = "libgssapi_krb5.so.2";
+    internal const string Library = "libgssapi_krb5.so.2";
 
     private readonly Dictionary<string, string> _domains = realms.Select(realm => realm.Split('=', 2, StringSplitOptions.TrimEntries))
         .DistinctBy(parts => parts[0]).ToDictionary(parts => parts[0], parts => parts[^1].ToLowerInvariant(), StringComparer.Ordinal);
