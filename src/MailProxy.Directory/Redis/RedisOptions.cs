@@ -57,7 +57,7 @@ public sealed class RedisOptions
             yield return $"{path}:{nameof(KeyFile)}: the first line of '{KeyFile}' has {key.Length} characters; give at least {ShortestKey}, as 'openssl rand -base64 32' writes.";
         }
 
-        if (PasswordFile.Length > 0 && (FirstLine(PasswordFile, out var password) ?? (password.Length == 0 ? "its first line is empty" : null)) is { } trouble)
+        if (PasswordFile.Length > 0 && SecretFile.FindProblem(PasswordFile) is { } trouble)
         {
             yield return $"{path}:{nameof(PasswordFile)}: {trouble}; it has to be the server's password.";
         }
@@ -81,7 +81,7 @@ public sealed class RedisOptions
 
         try
         {
-            line = System.IO.File.ReadLines(path).FirstOrDefault("").Trim();
+            line = SecretFile.Line(path).Trim();
             return null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)

@@ -1,3 +1,5 @@
+using MailProxy.Configuration;
+
 namespace MailProxy.Store.Access;
 
 /// <summary>
@@ -8,26 +10,36 @@ internal sealed class MasterAccount
     private readonly byte[] _name;
     private readonly byte[] _password;
 
-    private MasterAccount(string name, ReadOnlySpan<byte> password)
+    // The file's first line octet for octet, for clients other than the proxy that send it so.
+    private readonly byte[] _line;
+
+    private MasterAccount(string name, ReadOnlySpan<byte> password, ReadOnlySpan<byte> line)
     {
         _name = SHA256.HashData(Encoding.UTF8.GetBytes(name));
-        _password = SHA256.HashData(password);
+        _password = SHA256.HashData(password.IsEmpty ? line : password);
+        _line = SHA256.HashData(line.IsEmpty ? password : line);
     }
 
-    /// <summary>Reads the master account's password from the first line of a file.</summary>
-    /// <exception cref="InvalidDataException">The file's first line is empty.</exception>
+    /// <summary>Reads the master account's password from a file, as the proxy does.</summary>
+    /// <exception cref="InvalidDataException">The file has no password.</exception>
     public static MasterAccount Load(string name, string passwordFile)
     {
+        var password = SecretFile.Password(passwordFile);
         var octets = File.ReadAllBytes(passwordFile);
         var end = octets.AsSpan().IndexOfAny((byte)'\r', (byte)'\n');
-        var password = end < 0 ? octets : octets.AsSpan(0, end);
-        if (password.IsEmpty)
+        var line = end < 0 ? octets : octets.AsSpan(0, end);
+
+        // A line of blanks, or a byte order mark alone, must not open the account.
+        line = line.ContainsAnyExcept((ReadOnlySpan<byte>)[0, (byte)' ', (byte)'\t', 0xBB, 0xBF, 0xEF, 0xFE, 0xFF]) ? line : [];
+        var text = SecretFile.IsText(password) ? Encoding.UTF8.GetBytes(password) : [];
+        if (line.IsEmpty && text.Length == 0)
         {
             throw new InvalidDataException($"'{passwordFile}' is empty; put the master account's password on its first line.");
         }
 
-        var account = new MasterAccount(name, password);
+        var account = new MasterAccount(name, text, line);
         CryptographicOperations.ZeroMemory(octets);
+        CryptographicOperations.ZeroMemory(text);
         return account;
     }
 
@@ -51,7 +63,7 @@ internal sealed class MasterAccount
         SHA256.HashData(Encoding.UTF8.GetBytes(name), digest);
         var isName = CryptographicOperations.FixedTimeEquals(digest, _name);
         SHA256.HashData(password, digest);
-        var isPassword = CryptographicOperations.FixedTimeEquals(digest, _password);
+        var isPassword = CryptographicOperations.FixedTimeEquals(digest, _password) | CryptographicOperations.FixedTimeEquals(digest, _line);
         return isName & isPassword;
     }
 }

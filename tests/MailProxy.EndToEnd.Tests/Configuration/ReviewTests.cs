@@ -67,7 +67,7 @@ public sealed class ReviewTests : IDisposable
 
     [Theory]
     [InlineData("")]
-    [InlineData("\nsecret\n")]
+    [InlineData("\n \n")]
     public void An_empty_secret_is_an_error(string text)
     {
         File.WriteAllText(_folder.File("master.password"), text);

@@ -36,7 +36,7 @@ internal sealed class ConsulToken(ConsulOptions options)
                     ConsulFault.Denied, $"the token file {options.TokenFile} is larger than {MaxTokenBytes} octets: is it the right file?");
             }
 
-            return File.ReadAllText(options.TokenFile).Trim();
+            return SecretFile.Text(options.TokenFile);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using MailProxy.Configuration;
 using MailProxy.Store.Engine.Maildir;
 
 namespace MailProxy.Store.Engine.Archive;
@@ -28,7 +29,7 @@ internal sealed class ArchiveBucket : IDisposable
     /// <exception cref="IOException">The credentials cannot be read.</exception>
     public ArchiveBucket(ArchiveOptions options)
     {
-        if (File.ReadAllText(options.CredentialsFile).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) is not [var id, var secret])
+        if (SecretFile.Text(options.CredentialsFile).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) is not [var id, var secret])
         {
             throw new IOException($"{options.CredentialsFile} must have two lines: the id of the access key, and the secret key.");
         }

@@ -1,3 +1,4 @@
+using MailProxy.Configuration;
 using Npgsql;
 
 namespace MailProxy.Store.Engine.Postgres;
@@ -67,9 +68,30 @@ public sealed class PostgresOptions
 
         if (PasswordFile.Length > 0)
         {
-            settings.Password = File.ReadLines(PasswordFile).FirstOrDefault();
+            // Blanks at the end of the line belong to the password only if the server accepts them.
+            settings.Password = SecretFile.Line(PasswordFile);
+            if (SecretFile.Password(PasswordFile) is var usual && usual != settings.Password && RefusesPassword(settings))
+            {
+                settings.Password = usual;
+            }
         }
 
         return new NpgsqlDataSourceBuilder(settings.ConnectionString).Build();
+    }
+
+    private static bool RefusesPassword(NpgsqlConnectionStringBuilder settings)
+    {
+        try
+        {
+            using var source = new NpgsqlDataSourceBuilder(settings.ConnectionString).Build();
+            source.OpenConnection().Dispose();
+            return false;
+        }
+        catch (NpgsqlException error)
+        {
+            // With several hosts, the error contains the errors of all hosts.
+            Exception?[] causes = error.InnerException is AggregateException all ? [.. all.InnerExceptions] : [error, error.InnerException];
+            return causes.Any(cause => cause is PostgresException { SqlState: PostgresErrorCodes.InvalidPassword });
+        }
     }
 }

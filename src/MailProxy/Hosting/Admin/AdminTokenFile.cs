@@ -35,7 +35,7 @@ internal static class AdminTokenFile
                 throw new CertificateFileException($"'{path}' is too long for a token.");
             }
 
-            var text = File.ReadAllText(path).Trim();
+            var text = SecretFile.Text(path);
             return AdminToken.Problem(text) is { } problem ? throw new CertificateFileException($"'{path}': {problem}.") : AdminToken.Of(text);
         }
         catch (Exception exception) when (exception is UnauthorizedAccessException or IOException and not CertificateFileException)

@@ -1,0 +1,36 @@
+namespace MailProxy.Configuration;
+
+/// <summary>
+/// Reads files with passwords and tokens: UTF-8, or UTF-16 with a byte order mark, and any line ends. This source file is compiled into each project that
+/// reads such files, so that both ends of a connection get the same secret from the same file.
+/// </summary>
+internal static class SecretFile
+{
+    /// <summary>Returns the whole text, without white space around it.</summary>
+    public static string Text(string path) => File.ReadAllText(path).Trim();
+
+    /// <summary>Returns the first line that is not blank, with all its blanks. Returns an empty string if there is no such line.</summary>
+    public static string Line(string path) => File.ReadLines(path).FirstOrDefault(line => !string.IsNullOrWhiteSpace(line), "");
+
+    /// <summary>Returns <see cref="Line"/> without the blanks at its end, which nobody sees in an editor.</summary>
+    public static string Password(string path) => Line(path).TrimEnd();
+
+    /// <summary>Returns false for what was read from a file in another encoding, or from a file of random octets.</summary>
+    public static bool IsText(string secret) => !secret.AsSpan().ContainsAny('\uFFFD', '\0');
+
+    /// <summary>Returns why the file gives no password, as a sentence without its full stop. Returns null if it gives one.</summary>
+    public static string? FindProblem(string path)
+    {
+        try
+        {
+            var password = Password(path);
+            return password.Length == 0 ? $"'{path}' is empty: its first line is the password"
+                : IsText(password) ? null
+                : $"'{path}' is not text in UTF-8: save it as UTF-8";
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return $"'{path}' cannot be read: {exception.Message}";
+        }
+    }
+}
