@@ -10,11 +10,11 @@ internal static class CsvTable
 {
     private const string SeparatorLine = "sep=";
 
-    /// <summary>Returns the rows, each with the number of its first line. Blank rows are left out.</summary>
+    /// <summary>Returns the rows, each with the number of its first line, and with which fields were in quotation marks. Blank rows are left out.</summary>
     /// <param name="unclosed">
     /// The number of the line that begins a row with an unclosed quotation mark, or 0 if there is no such row. That row contains the whole rest of the file.
     /// </param>
-    public static List<(int Line, string[] Fields)> Read(string text, out int unclosed)
+    public static List<(int Line, string[] Fields, bool[] Quoted)> Read(string text, out int unclosed)
     {
         unclosed = 0;
         text = text.ReplaceLineEndings("\n");
@@ -25,31 +25,34 @@ internal static class CsvTable
             (divider, at, line) = (text[SeparatorLine.Length], text.IndexOf('\n', StringComparison.Ordinal) is var end and >= 0 ? end + 1 : text.Length, 2);
         }
 
-        var rows = new List<(int, string[])>();
+        var rows = new List<(int, string[], bool[])>();
         while (at < text.Length)
         {
-            var (begins, fields) = (line, new List<string>());
+            var (begins, fields, quoted) = (line, new List<string>(), new List<bool>());
             do
             {
-                fields.Add(ReadField(text, divider, ref at, ref line, out var isClosed));
+                fields.Add(ReadField(text, divider, ref at, ref line, out var isClosed, out var hasQuotes));
+                quoted.Add(hasQuotes);
                 unclosed = isClosed ? unclosed : begins;
             }
             while (at < text.Length && text[at++] == divider);
 
             line++;
-            if (fields.Exists(field => field.Length > 0))
+            if (fields.Exists(field => !string.IsNullOrWhiteSpace(field)))
             {
-                rows.Add((begins, [.. fields]));
+                rows.Add((begins, [.. fields], [.. quoted]));
             }
         }
 
         return rows;
     }
 
-    private static string ReadField(string text, char divider, ref int at, ref int line, out bool isClosed)
+    // Blanks outside of the quotation marks are not part of a quoted field.
+    private static string ReadField(string text, char divider, ref int at, ref int line, out bool isClosed, out bool hasQuotes)
     {
         var field = new StringBuilder();
-        var isQuoted = false;
+        var (isQuoted, isBlank, end) = (false, true, 0);
+        hasQuotes = false;
         for (; at < text.Length; at++)
         {
             var character = text[at];
@@ -58,9 +61,10 @@ internal static class CsvTable
                 field.Append('"');
                 at++;
             }
-            else if (character == '"' && (isQuoted || field.Length == 0))
+            else if (character == '"' && (isQuoted || isBlank))
             {
-                isQuoted = !isQuoted;
+                field.Length = isQuoted ? field.Length : 0;
+                (isQuoted, isBlank, hasQuotes, end) = (!isQuoted, false, true, field.Length);
             }
             else if (!isQuoted && (character == divider || character == '\n'))
             {
@@ -70,11 +74,13 @@ internal static class CsvTable
             {
                 line += character == '\n' ? 1 : 0;
                 field.Append(character);
+                isBlank &= char.IsWhiteSpace(character);
+                end = isQuoted || !char.IsWhiteSpace(character) ? field.Length : end;
             }
         }
 
         isClosed = !isQuoted;
-        return field.ToString();
+        return field.ToString(0, hasQuotes ? end : field.Length);
     }
 
     // Returns the separator that occurs most often in the first line. Separators in quotation marks do not count.
@@ -82,7 +88,7 @@ internal static class CsvTable
     {
         var counts = new Dictionary<char, int> { [','] = 0, [';'] = 0, ['\t'] = 0 };
         var isQuoted = false;
-        foreach (var character in text.TrimStart('\n').TakeWhile(character => character != '\n' || isQuoted))
+        foreach (var character in text.TrimStart().TakeWhile(character => character != '\n' || isQuoted))
         {
             isQuoted ^= character == '"';
             if (!isQuoted && counts.TryGetValue(character, out var count))

@@ -16,7 +16,7 @@ public static class CsvUsersReader
     {
         var text = ImportText.Decode(octets);
         var users = new ImportedUsers(options, text);
-        if (CsvTable.Read(text.Text, out var unclosed) is not [var (first, headings), .. var rows])
+        if (CsvTable.Read(text.Text, out var unclosed) is not [var (first, headings, _), .. var rows])
         {
             users.Error(1, "the file is empty");
             return users.ToFile();
@@ -40,7 +40,10 @@ public static class CsvUsersReader
         var isPassdb = headings.Any(heading => heading.Trim() is "proxy" or "proxy_maybe" or "director_tag");
         string Heading(int column) => column < headings.Length ? headings[column].Trim() : "";
         bool IsField(int column) => isPassdb && ProxyFields.IsKnown(Heading(column));
-        foreach (var (line, fields) in rows)
+
+        // Headings with blanks around them show a table that was typed with blanks for the eye.
+        var isPadded = Array.Exists(headings, heading => heading != heading.Trim());
+        foreach (var (line, fields, quoted) in rows)
         {
             string Written(int column) => column >= 0 && column < fields.Length ? fields[column] : "";
             string Field(int column) => NoValue.Strip(Written(column));
@@ -52,8 +55,15 @@ public static class CsvUsersReader
             var extra = Enumerable.Range(0, headings.Length).Where(IsField).Select(column => KeyValuePair.Create(Heading(column), Field(column)))
                 .Where(field => field.Value.Length > 0).ToArray();
             var proxy = ProxyFields.Read(extra, user.Name);
-            if (users.WithPassword(user, Written(password), usual: null, proxy.HasNoPassword || proxy.Host is not null) is not { } known)
+            var secret = Written(password).Length > 0 && quoted[password] ? Written(password) : Written(password).Trim();
+            if (users.WithPassword(user, secret, usual: null, proxy.HasNoPassword || proxy.Host is not null) is not { } known)
             {
+                continue;
+            }
+
+            if (!isPadded && secret != Written(password) && IsClear(known))
+            {
+                users.Error(line, "the password begins or ends with a blank. Remove the blank, or put the password in quotation marks to keep it");
                 continue;
             }
 
@@ -77,6 +87,9 @@ public static class CsvUsersReader
 
         return users.ToFile();
     }
+
+    private static bool IsClear(ImportedUser user) =>
+        user.ClearPassword is not null || (user.Password?.Split('{', '}') is ["", var scheme, ..] && PasswordParser.IsClear(scheme));
 
     // Tries the names in order, until one matches a heading. Returns the index of that column, or -1 if no name matches. The comparison ignores case, blanks,
     // "-" and "_".

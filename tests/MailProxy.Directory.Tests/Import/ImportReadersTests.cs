@@ -26,6 +26,8 @@ public sealed class ImportReadersTests
             { "sep=", Encoding.UTF8.GetBytes("sep=;\r\n" + table) },
             { "quoted", Encoding.UTF8.GetBytes(
                 "\"E-Mail\",\"Name\",\"Password\",\"Store\"\r\n\"alice@example.org\",\"Alice, \"\"Al\"\"\r\nof Sales\",\"{PLAIN}a\",\"store-1\"\r\n\"bob\",\"Bob\",\"{PLAIN}b\",\"\"") },
+            { "blanks after the separators", Encoding.UTF8.GetBytes(table.Replace(";", ", ", StringComparison.Ordinal)) },
+            { "lines of blanks", Encoding.UTF8.GetBytes(" \t\r\n" + table + "  \r\n ; ;\r\n") },
             { "a code page", Encoding.Latin1.GetBytes(table.Replace("Bob", "Böb", StringComparison.Ordinal)) },
             { "blank lines and columns", Encoding.UTF8.GetBytes("\r\n" + table.Replace("\r\n", ";;\r\n", StringComparison.Ordinal) + ";;;;;\r\n") },
         };
@@ -64,6 +66,7 @@ public sealed class ImportReadersTests
     [InlineData("user,password\na,{PLAIN}x\n\nA,{PLAIN}x", "line 4: a@example.org is in line 2 already; keep one")]
     [InlineData("user,password\na b,{PLAIN}x", "line 2: 'a b' is not a name of the form user@domain")]
     [InlineData("user,password\n,{PLAIN}x", "line 2: has no name")]
+    [InlineData("user,password\na,{PLAIN}secret ", "line 2: the password begins or ends with a blank")]
     [InlineData("user,password\na,", "line 2: has no password")]
     [InlineData("user,password\na,{NEW}secret", "line 2: the password has a scheme that is not known here")]
     [InlineData("user,password,disabled\na,{PLAIN}x,perhaps", "line 2: 'perhaps' in the column disabled is neither yes nor no")]
@@ -73,6 +76,23 @@ public sealed class ImportReadersTests
         var file = CsvUsersReader.Read(Encoding.UTF8.GetBytes(text), Usual);
         Assert.StartsWith(error, Assert.Single(file.Errors), StringComparison.Ordinal);
         Assert.DoesNotContain("secret", file.Errors[0], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("user, password\na, se cret", "se cret")]
+    [InlineData("user ; password ; home\na    ; secret   ; store-1", "secret")]
+    [InlineData("user,\tpassword\na,\tsecret\u00A0", "secret")]
+    [InlineData("user, password\na, \" se,cret \" ", " se,cret ")]
+    [InlineData("\"user\", \"password\"\n\"a\", \"secret\"", "secret")]
+    [InlineData("user, password\na, {PLAIN}secret ", "{PLAIN}secret")]
+    [InlineData("user,password\na, " + Hash + " ", Hash)]
+    [InlineData("user,password\na, secret", null)]
+    [InlineData("user\tpassword\na\tsecret ", null)]
+    public void Blanks_around_a_password_are_kept_only_in_quotation_marks_and_are_an_error_if_in_doubt(string text, string? password)
+    {
+        var file = CsvUsersReader.Read(Encoding.UTF8.GetBytes(text), Usual with { Scheme = "PLAIN" });
+        Assert.Equal(password is null ? 1 : 0, file.Errors.Count);
+        Assert.Equal(password, file.Users.Select(user => user.ClearPassword ?? user.Password).SingleOrDefault());
     }
 
     [Fact]
@@ -159,7 +179,7 @@ public sealed class ImportReadersTests
             var rows = Enumerable.Range(0, random.Next(1, 5))
                 .Select(_ => Enumerable.Range(0, 3)
                     .Select(_ => string.Concat(Enumerable.Range(0, random.Next(6)).Select(_ => signs[random.Next(signs.Length)]))).ToArray())
-                .Where(row => row.Any(field => field.Length > 0)).Prepend(["one", "two", "three"]).ToArray();
+                .Where(row => row.Any(field => field.Trim().Length > 0)).Prepend(["one", "two", "three"]).ToArray();
             var lines = rows.Select(
                 row => string.Join(
                     divider, row.Select(
