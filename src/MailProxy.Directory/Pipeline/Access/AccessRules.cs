@@ -105,6 +105,12 @@ internal static class AccessRules
                 return null;
             }
 
+            // MariaDB's type INET6 writes IPv4 as ::ffff:192.0.2.7.
+            if (network is { BaseAddress.IsIPv4MappedToIPv6: true, PrefixLength: >= 96 })
+            {
+                network = new IPNetwork(network.BaseAddress.MapToIPv4(), network.PrefixLength - 96);
+            }
+
             isWithin |= address is not null && network.Contains(address);
         }
 

@@ -46,6 +46,10 @@ internal static class MySqlSettings
             // MySqlConnector would read TINYINT(1) columns as Booleans, but mailcow stores the numbers 0 to 2 in them.
             TreatTinyAsBoolean = false,
 
+            // MySqlConnector would fail on a CHAR(36) that is no GUID, and on the date 0000-00-00.
+            GuidFormat = MySqlGuidFormat.None,
+            ConvertZeroDateTime = true,
+
             // After a timeout, the connection is simply closed. With CancellationTimeout = -1, MySqlConnector does not open a second connection to cancel the
             // query.
             ConnectionTimeout = seconds,

@@ -71,15 +71,7 @@ internal static class SqlAnswers
     /// Reads the rows of the DomainQuery. The domain is local if the first column of any row has a value other than false, 0 or NULL. This allows queries such
     /// as <c>SELECT EXISTS (...)</c> and <c>SELECT count(*)</c>.
     /// </summary>
-    public static bool IsOurs(SqlRows rows) => rows.Values.Any(values => values.Length > 0 && values[0] switch
-    {
-        null => false,
-        bool flag => flag,
-        int number => number != 0,
-        long number => number != 0,
-        decimal number => number != 0,
-        _ => true,
-    });
+    public static bool IsOurs(SqlRows rows) => rows.Values.Any(values => values is [{ } first, ..] && (first is "" || SqlUserRow.Truth(first) != false));
 
     private static SqlCandidate Candidate(SqlUserRow row, string protocol)
     {

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using NpgsqlTypes;
 
 namespace MailProxy.Directory.Providers.Sql;
 
@@ -62,7 +63,7 @@ internal static class SqlReading
         value = null;
         try
         {
-            value = reader.IsDBNull(index) ? null : reader.GetValue(index);
+            value = reader.IsDBNull(index) ? null : ValueOf(reader, index);
             return null;
         }
         catch (Exception exception) when (exception is InvalidCastException or NotSupportedException or OverflowException)
@@ -70,4 +71,16 @@ internal static class SqlReading
             return reader.GetDataTypeName(index);
         }
     }
+
+    // Npgsql's usual type for inet has no mask. PostgreSQL fills values of the type character(n) with blanks, which have no meaning.
+    private static object ValueOf(DbDataReader reader, int index) => reader.GetValue(index) switch
+    {
+        IPAddress => NetworkOf(reader.GetFieldValue<NpgsqlInet>(index)),
+        IPAddress[] => Array.ConvertAll(reader.GetFieldValue<NpgsqlInet?[]>(index), one => one is { } inet ? NetworkOf(inet) : null),
+        string text when text.EndsWith(' ') && reader.GetDataTypeName(index).Split('(')[0] is "character" or "bpchar" => text.TrimEnd(' '),
+        var value => value,
+    };
+
+    private static string NetworkOf(NpgsqlInet inet) =>
+        inet.Netmask == inet.Address.GetAddressBytes().Length * 8 ? inet.Address.ToString() : $"{inet.Address}/{inet.Netmask}";
 }

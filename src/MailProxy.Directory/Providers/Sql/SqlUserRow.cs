@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Text.Unicode;
 
 namespace MailProxy.Directory.Providers.Sql;
 
@@ -45,25 +46,44 @@ internal readonly struct SqlUserRow(SqlRows rows, object?[] values)
     public bool? Flag(string column) => Value(column) switch
     {
         null => null,
+        var value => Truth(value) ?? throw new SqlRowException(
+            value is string ? $"column {column} is neither true nor false" : $"column {column} is of type {value.GetType().Name}; it has to be boolean"),
+    };
+
+    /// <summary>Returns null if the value is neither a Boolean, a number, nor a word for yes or no.</summary>
+    public static bool? Truth(object value) => value switch
+    {
         bool flag => flag,
-        sbyte or byte or short or int or long or decimal => Convert.ToDecimal(Value(column), CultureInfo.InvariantCulture) != 0,
-        string text => text.Trim().ToUpperInvariant() switch
+        BitArray bits => bits.HasAnySet(),
+        sbyte or byte or short or ushort or int or uint or long or ulong or float or double or decimal =>
+            Convert.ToDouble(value, CultureInfo.InvariantCulture) != 0,
+        string or char => Write(value).Trim().ToUpperInvariant() switch
         {
             "TRUE" or "T" or "YES" or "Y" or "ON" or "1" => true,
             "FALSE" or "F" or "NO" or "N" or "OFF" or "0" or "" => false,
-            _ => throw new SqlRowException($"column {column} is neither true nor false"),
+            _ => null,
         },
-        var other => throw new SqlRowException($"column {column} is of type {other.GetType().Name}; it has to be boolean"),
+        _ => null,
     };
 
     /// <summary>Returns the elements of an array or the words of a text. Returns null if the value is NULL or the column is missing.</summary>
     public IReadOnlyList<string>? Words(string column) => Value(column) switch
     {
         null => null,
-        string text => text.Split(Separators, StringSplitOptions.RemoveEmptyEntries),
-        IEnumerable list and not byte[] => [.. list.Cast<object?>().Where(one => one is not null).Select(one => Write(one!))],
+        string text => Unwrapped(text).Split(Separators, StringSplitOptions.RemoveEmptyEntries),
+        IEnumerable list and not byte[] => [.. list.Cast<object?>().Where(one => one is not null).Select(one => Write(one!).Trim())],
         var other => throw new SqlRowException($"column {column} is of type {other.GetType().Name}; it has to be text or an array of text"),
     };
+
+    // An array comes as text from a JSON column, ["a", "b"], or if PostgreSQL has cast it, {a,b}. This returns the elements with commas between them. No
+    // element has a quotation mark or a backslash, but PHP writes "/" as "\/". Any other text, such as a JSON object, is returned as it is.
+    private static string Unwrapped(string text) =>
+        text.Trim() is (['[', .., ']'] or ['{', not '"', .., '}'] or ['"', .., '"']) and { Length: > 2 } list
+            ? list[1..^1].Replace("\"", "", StringComparison.Ordinal).Replace("\\/", "/", StringComparison.Ordinal)
+            : text;
+
+    // Text comes as octets from columns such as VARBINARY, bytea and BLOB.
+    private static object? Decoded(object? value) => value is byte[] octets && Utf8.IsValid(octets) ? Encoding.UTF8.GetString(octets) : value;
 
     // The name is returned as the database writes it, because the stores know the user by this name.
     private DirectoryUser User(string name) => AddressName.Parse(name, null) is null
@@ -92,7 +112,7 @@ internal readonly struct SqlUserRow(SqlRows rows, object?[] values)
         {
             if (rows.Columns[index] == column)
             {
-                return values[index];
+                return Decoded(values[index]);
             }
         }
 
@@ -106,7 +126,9 @@ internal readonly struct SqlUserRow(SqlRows rows, object?[] values)
         {
             if (!Known.Contains(rows.Columns[index]) && values[index] is { } value)
             {
-                (attributes ??= [])[rows.Columns[index]] = Write(value);
+                var name = rows.Columns[index];
+                var isRule = AccessRules.Is(name, AccessRules.Nets) || AccessRules.Is(name, AccessRules.Protocols);
+                (attributes ??= [])[name] = isRule ? Unwrapped(Write(Decoded(value)!)) : Write(value);
             }
         }
 

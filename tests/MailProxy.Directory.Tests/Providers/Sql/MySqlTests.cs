@@ -23,6 +23,31 @@ public sealed class MySqlTests(MariaDbServer server) : IClassFixture<MariaDbServ
     }
 
     [Fact]
+    public async Task Columns_of_all_usual_types_are_understood()
+    {
+        var options = await server.CreateAsync(Users + """
+            CREATE TABLE kinds (
+              six INET6, nets JSON, octets VARBINARY(40), services SET('imap', 'pop3'), off BIT(1), onn BIT(1), tiny TINYINT(1), plus INT UNSIGNED,
+              answer ENUM('n', 'y'), store CHAR(36), never DATETIME);
+            INSERT INTO kinds VALUES ('::ffff:192.0.2.7', '["::1", "192.0.2.0\\/24"]', '192.0.2.0/24', 'imap,pop3', 0, 1, 0, 0, 'n', 'store-1', '0000-00-00')
+            """);
+        await SqlColumns.MeanTheSameAsync(
+            change =>
+            {
+                change(options);
+                return MariaDbServer.OpenAsync(options);
+            },
+            "FROM kinds",
+            [
+                "six AS allow_nets", "nets AS allow_nets", "octets AS allow_nets", "services AS protocols", "off AS disabled", "plus AS disabled",
+                "answer AS disabled", "never",
+            ],
+            ["onn AS disabled", "JSON_ARRAY('10.0.0.0/8') AS allow_nets"],
+            ["off", "tiny", "plus", "answer"],
+            ["BINARY @user AS name, BINARY '{PLAIN}secret' AS password, BINARY store AS home", "@user AS name, '{PLAIN}secret' AS password, store AS home"]);
+    }
+
+    [Fact]
     public async Task Logins_fail_temporarily_while_the_server_is_away_and_the_next_host_is_tried()
     {
         var options = await server.CreateAsync(Users);

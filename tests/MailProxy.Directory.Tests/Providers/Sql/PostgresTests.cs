@@ -27,6 +27,30 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
         await SqlContract.HoldsAsync(directory);
     }
 
+    [Fact]
+    public async Task Columns_of_all_usual_types_are_understood()
+    {
+        await Server.ExecuteAsync("CREATE DOMAIN net AS inet; CREATE TYPE answer AS ENUM ('n', 'y')");
+        await SqlColumns.MeanTheSameAsync(
+            StartAsync, "",
+            [
+                "'192.0.2.0/24'::inet AS allow_nets", "'192.0.2.99/24'::inet AS allow_nets", "'192.0.2.7'::inet AS allow_nets", "'192.0.2.0/24'::net AS allow_nets",
+                "'{::1,NULL,192.0.2.0/24}'::inet[] AS allow_nets", "'{192.0.2.0/24}'::net[] AS allow_nets", "'{192.0.2.0/24}'::cidr[] AS allow_nets",
+                "'{::1,192.0.2.0/24}'::inet[]::text AS allow_nets", "'::ffff:192.0.2.0/120'::inet AS allow_nets",
+                "jsonb_build_array('::1', '192.0.2.0/24') AS allow_nets", "json_build_array('pop3', 'imap') AS protocols", "'{imap}'::char(9)[] AS protocols",
+                "'n'::answer AS disabled", "'n'::\"char\" AS disabled", "B'0' AS disabled",
+            ],
+            [
+                "'192.0.2.8/29'::inet AS allow_nets", "'2001:db8::/32'::inet AS allow_nets", "'{}'::inet[] AS allow_nets", "'[]'::jsonb AS protocols",
+                "jsonb_build_array('pop3') AS protocols", "jsonb_build_object('imap', false) AS protocols", "'y'::answer AS disabled", "1::real AS disabled",
+            ],
+            ["0::smallint", "'n'::answer"],
+            [
+                "@user::char(40) AS name, '{PLAIN}secret'::char(40) AS password, 'store-1'::char(40) AS home",
+                "convert_to(@user, 'UTF8') AS name, '{PLAIN}secret'::bytea AS password, 'store-1'::bytea AS home",
+            ]);
+    }
+
     // A checksum of the users, which changes whenever a row is added, changed or deleted.
     private const string Everything = "SELECT md5(string_agg(u::text, ',' ORDER BY name)) FROM mailproxy.users u WHERE name LIKE '%@example.org'";
 
@@ -102,7 +126,7 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
     }
 
     [Theory]
-    [InlineData("SELECT @user AS name, '{PLAIN}x'::bytea AS password", "column password is of type Byte[]; it has to be text")]
+    [InlineData("SELECT @user AS name, '\\xff'::bytea AS password", "column password is of type Byte[]; it has to be text")]
     [InlineData("SELECT @local AS name, '{PLAIN}x' AS password", "column name is not a name of the form user@domain")]
     [InlineData("SELECT NULL AS name, '{PLAIN}x' AS password WHERE @user = @user", "column name is NULL")]
     [InlineData("SELECT @user AS name, '{PLAIN}x' AS password, 'perhaps' AS disabled", "column disabled is neither true nor false")]

@@ -27,6 +27,14 @@ public sealed class SqliteTests : IDisposable
     }
 
     [Fact]
+    public Task Columns_of_all_usual_types_are_understood() => SqlColumns.MeanTheSameAsync(
+        StartAsync, "",
+        ["json_array('::1', '192.0.2.0/24') AS allow_nets", "CAST('192.0.2.7' AS BLOB) AS allow_nets", "json_array('imap') AS protocols", "0.0 AS disabled"],
+        ["json_array('pop3') AS protocols", "1.0 AS disabled"],
+        ["0.0", "'0'", "'false'"],
+        ["CAST(@user AS BLOB) AS name, CAST('{PLAIN}secret' AS BLOB) AS password, CAST('store-1' AS BLOB) AS home"]);
+
+    [Fact]
     public async Task A_star_lets_a_user_act_as_everybody()
     {
         SqliteFile.Execute(Database, "UPDATE users SET may_act_as = '*' WHERE name = 'alice@example.org';");
