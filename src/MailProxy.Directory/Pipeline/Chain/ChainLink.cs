@@ -1,3 +1,5 @@
+using MailProxy.Directory.Providers.OAuth;
+
 namespace MailProxy.Directory.Pipeline.Chain;
 
 internal sealed class ChainLink
@@ -10,6 +12,7 @@ internal sealed class ChainLink
         Provider = provider;
         Name = options.EffectiveName;
         Users = options.IsOAuth && options.OAuth.Users.Length > 0 ? options.OAuth.Users : null;
+        TokenNames = Users is null ? null : new TokenUser(options.OAuth);
         string[] domains = [.. options.Domains.Select(domain => DomainForms.ToAscii(LowerCase.Of(domain)))];
         _domains = domains.Where(domain => !domain.StartsWith('*')).ToHashSet(StringComparer.Ordinal);
         _parents = [.. domains.Where(domain => domain.StartsWith('*')).Select(domain => domain[1..])];
@@ -21,6 +24,9 @@ internal sealed class ChainLink
     /// If this provider only verifies tokens: the name of another provider, which looks up the users. Null if this provider looks up its users itself.
     /// </summary>
     public string? Users { get; }
+
+    /// <summary>Completes and compares names as the issuer's settings say. Null if <see cref="Users"/> is null.</summary>
+    public TokenUser? TokenNames { get; }
 
     public IDirectoryProvider Provider { get; }
 

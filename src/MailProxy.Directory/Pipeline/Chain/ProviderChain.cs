@@ -38,6 +38,9 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
         foreach (var link in Asked(request))
         {
             var traced = request.Trace is { } trace ? request with { Trace = step => trace($"{link.Name}: {step}") } : request;
+
+            // Only the provider with the users knows their aliases, so AdmitAsync checks the names that come with a token.
+            traced = link.Users is null ? traced : traced with { AuthenticationId = "", AuthorizationId = "" };
             result = await link.Provider.AuthenticateAsync(traced, cancellationToken);
             traced.Trace?.Invoke($"{result.Outcome}{(result.Detail.Length > 0 ? $" ({result.Detail})" : "")}");
             result = result with { Detail = $"{link.Name}: {result.Detail}" };
@@ -101,23 +104,30 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
             return new AuthenticationResult(AuthenticationOutcome.NotAuthorized, Detail: $"{link.Name}: it is not configured for the domain of {user.Name}");
         }
 
-        if (links.FirstOrDefault(other => link.Users is not null && other.Name == link.Users) is not { } knowing)
+        if (link.TokenNames is not { } names)
         {
             return result;
         }
 
-        using var nothing = new Secret([]);
-        var known = await knowing.Provider.AuthenticateAsync(
-            request with
+        var knowing = links.First(other => other.Name == link.Users && other.Provider.Takes.HasFlag(CredentialKinds.Passwords));
+        var known = await VouchAsync(knowing, user.Name, request, cancellationToken);
+
+        // The client's names never choose the account. They only must mean the token's user.
+        foreach (var written in new[] { request.AuthenticationId, request.AuthorizationId }.Where(written => !names.IsSame(written, user.Name)))
+        {
+            var meant = known.User is null ? known : await VouchAsync(knowing, names.Canonical(written) ?? written, request, cancellationToken);
+            if (meant.Outcome == AuthenticationOutcome.TemporarilyUnavailable)
             {
-                AuthenticationId = user.Name,
-                AuthorizationId = "",
-                Secret = nothing,
-                IsVouched = true,
-                Trace = request.Trace is { } trace ? step => trace($"{knowing.Name}: {step}") : null,
-            },
-            cancellationToken);
-        request.Trace?.Invoke($"{knowing.Name}: {known.Outcome}{(known.Detail.Length > 0 ? $" ({known.Detail})" : "")}");
+                return meant with { User = null, Detail = $"{result.Detail}; {knowing.Name}: {meant.Detail}" };
+            }
+
+            if (meant.User is null || meant.User.Name != known.User?.Name)
+            {
+                return new AuthenticationResult(
+                    AuthenticationOutcome.NotAuthorized, Detail: $"{link.Name}: the token is {user.Name}'s, and the client asked for another user");
+            }
+        }
+
         return known with
         {
             User = known.User is { Home: null, Address: null } homeless ? homeless with { Home = user.Home } : known.User,
@@ -127,6 +137,24 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
             // A login is checked against the access rules of both User and Actor. If the token has rules of its own, they are passed on as Actor.
             Actor = user.Attributes.Count > 0 ? user : null,
         };
+    }
+
+    private static async ValueTask<AuthenticationResult> VouchAsync(
+        ChainLink knowing, string name, AuthenticationRequest request, CancellationToken cancellationToken)
+    {
+        using var nothing = new Secret([]);
+        var known = await knowing.Provider.AuthenticateAsync(
+            request with
+            {
+                AuthenticationId = name,
+                AuthorizationId = "",
+                Secret = nothing,
+                IsVouched = true,
+                Trace = request.Trace is { } trace ? step => trace($"{knowing.Name}: {step}") : null,
+            },
+            cancellationToken);
+        request.Trace?.Invoke($"{knowing.Name}: {known.Outcome}{(known.Detail.Length > 0 ? $" ({known.Detail})" : "")}");
+        return known;
     }
 
     private async ValueTask<LookupResult> FindAsync(string address, CancellationToken cancellationToken)

@@ -106,12 +106,18 @@ public sealed class HttpUserDirectory : IDirectoryProvider
         var found = await LookUpAsync(request.AuthenticationId, cancellationToken);
         return found switch
         {
+            { Outcome: LookupOutcome.Found, Users: [var user] } when request.Kind == CredentialKinds.Tokens && OnlyGetsMailOf(user, request.AuthenticationId) =>
+                new AuthenticationResult(AuthenticationOutcome.NotAuthorized, user, $"the name only forwards mail to {user.Name}; {found.Detail}"),
             { Outcome: LookupOutcome.Found, Users: [var user] } =>
                 new AuthenticationResult(AuthenticationOutcome.Authenticated, user, $"password not checked; {found.Detail}"),
             { Outcome: LookupOutcome.TemporarilyUnavailable } => new AuthenticationResult(AuthenticationOutcome.TemporarilyUnavailable, Detail: found.Detail),
             _ => new AuthenticationResult(AuthenticationOutcome.NoSuchUser, Detail: found.Detail),
         };
     }
+
+    // A lookup also follows forwardings, catch-all addresses and "+detail". A token for such an address must not open the mailbox that gets its mail.
+    private bool OnlyGetsMailOf(DirectoryUser user, string name) => _domains.OneForm(UserBehind(user.Name, name)) != _domains.OneForm(name)
+        && (user is { Home: null, Address: null } || user.Name == _domains.OneForm(_domains.UserOf(name, _delimiters)));
 
     // Repeats the request while the service answers "WAIT". The caller gets only the final answer.
     private async Task<(HttpAnswer Answer, string Url)> AskAsync(

@@ -53,7 +53,8 @@ internal sealed class TokenUser(OAuthOptions options)
     public static IReadOnlyDictionary<string, string> RulesOf(TokenClaims claims) =>
         new[] { AccessRules.Nets, AccessRules.Protocols }.Where(claims.Has).ToFrozenDictionary(rule => rule, rule => string.Join(',', claims.Words(rule)));
 
-    private string? Canonical(string text)
+    /// <summary>Returns a name in the form in which <see cref="NameOf"/> returns names, or null if it is no valid name.</summary>
+    public string? Canonical(string text)
     {
         var name = _domains.OneForm(text.Contains('@', StringComparison.Ordinal) || options.Domain.Length == 0 ? text : $"{text}@{options.Domain}");
         var at = name.LastIndexOf('@');

@@ -301,15 +301,25 @@ public sealed class SqlUserDirectory : IDirectoryProvider
             return new AuthenticationResult(AuthenticationOutcome.Authenticated, owner.User, how);
         }
 
-        // The client wants to act as another user. The refusal is the same whether or not that user exists, so that nobody can find out who has an account. The
-        // other user is looked up only if the client has the right to act as that user.
+        // The name is an alias of the user, or the client wants to act as another user. The refusal is the same whether or not that user exists, so that
+        // nobody can find out who has an account.
         var refused = new AuthenticationResult(AuthenticationOutcome.NotAuthorized, Detail: $"{owner.User.Name} may not act as the requested user");
-        if (wanted is null || !owner.MayBe(wanted.ToString()))
+        if (wanted is null)
         {
             return refused;
         }
 
         var (others, fault) = await FindAsync(wanted, request, isOwner: false, cancellationToken);
+        if (others is [var first, ..] && first.User.Name == owner.User.Name)
+        {
+            return new AuthenticationResult(AuthenticationOutcome.Authenticated, owner.User, how);
+        }
+
+        if (!owner.MayBe(wanted.ToString()) && fault is null or { HasAnswered: true })
+        {
+            return refused;
+        }
+
         if (fault is not null)
         {
             return Unavailable(fault);

@@ -2,7 +2,9 @@ using System.Text;
 using System.Text.Json;
 using MailProxy.Directory.Pipeline.Cache;
 using MailProxy.Directory.Pipeline.Chain;
+using MailProxy.Directory.Providers.AuthHttp;
 using MailProxy.Directory.Providers.OAuth;
+using MailProxy.Directory.Tests.Providers.Sql;
 using MailProxy.Testing;
 using MailProxy.Testing.OAuth;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -28,6 +30,7 @@ public sealed class TokenChainTests : IAsyncLifetime
             users = new object[]
             {
                 new { name = "alice@example.org", password = "{PLAIN}secret", home = "store-7", aliases = new[] { "al@example.org" } },
+                new { name = "root@example.org", password = "{PLAIN}secret", mayActAs = new[] { "alice@example.org" } },
                 new { name = "bob@example.org", password = "{PLAIN}secret", disabled = true },
                 new { name = "carol@example.org", password = "{PLAIN}secret", expired = true },
                 new { name = "dave@example.org", password = "{PLAIN}secret", attributes = new { protocols = "pop3" } },
@@ -57,6 +60,59 @@ public sealed class TokenChainTests : IAsyncLifetime
         if (user.StartsWith("al", StringComparison.Ordinal))
         {
             Assert.Equal(("alice@example.org", "store-7"), (result.User!.Name, result.User.Home));
+        }
+    }
+
+    [Theory]
+    [InlineData("alice@example.org", "AL@example.org", true)]
+    [InlineData("al@example.org", "alice@example.org", true)]
+    [InlineData("alice@example.org", "al", true)]
+    [InlineData("alice@example.org", "carol@example.org", false)]
+    [InlineData("alice@example.org", "bob@example.org", false)]
+    [InlineData("alice@example.org", "eve@example.org", false)]
+    [InlineData("alice@example.org", "alice+x@example.org", false)]
+    [InlineData("carol@example.org", "al@example.org", false)]
+    [InlineData("root@example.org", "alice@example.org", false)]
+    [InlineData("eve@example.org", "alice@example.org", false)]
+    [InlineData("eve@example.org", "mallory@example.org", false)]
+    public async Task The_name_beside_a_token_may_be_any_name_of_the_same_user(string owner, string written, bool isSame)
+    {
+        var sql = Chain();
+        SqliteFile.Create(_folder.File("users.db"));
+        sql.Chain[1] = new ChainLinkOptions { Name = "staff", Provider = "sqlite", Sql = new() { Path = _folder.File("users.db"), DefaultDomain = "example.org" } };
+        sql.Chain[1].Sql.UserQuery = "SELECT name, password FROM users WHERE name = replace(@user, 'al@', 'alice@')";
+        var token = _issuer.Token(user: owner);
+        foreach (var options in new[] { Chain(), sql })
+        {
+            await using var directory = await StartAsync(options);
+
+            // The first login puts the token into the cache.
+            await ByTokenAsync(directory, token);
+            var result = await ByTokenAsync(directory, token, written);
+            Assert.Equal(isSame ? (AuthenticationOutcome.Authenticated, "alice@example.org") : (AuthenticationOutcome.NotAuthorized, null), (result.Outcome, result.User?.Name));
+        }
+    }
+
+    [Theory]
+    [InlineData("alice@example.org", "alice+x@example.org", AuthenticationOutcome.Authenticated)]
+    [InlineData("alice+x@example.org", "", AuthenticationOutcome.NotAuthorized)]
+    [InlineData("alice+x@example.org", "alice@example.org", AuthenticationOutcome.NotAuthorized)]
+    [InlineData("bob@example.org", "alice@example.org", AuthenticationOutcome.NotAuthorized)]
+    public async Task A_token_for_an_address_does_not_open_the_mailbox_that_gets_its_mail(string owner, string written, AuthenticationOutcome expected)
+    {
+        // The service has a catch-all address that leads to alice.
+        _issuer.Instead = context =>
+        {
+            (context.Response.Headers["Auth-Status"], context.Response.Headers["Auth-User"]) = ("OK", "alice@example.org");
+            return Task.FromResult(context.Request.Path == "/auth");
+        };
+        foreach (var lookUp in new[] { HttpLookUp.None, HttpLookUp.Auth })
+        {
+            var options = Chain();
+            options.Chain[1] = new ChainLinkOptions { Name = "staff", Provider = "http" };
+            options.Chain[1].HttpAuth = new() { Urls = [_issuer.Url + "/auth"], Domains = ["example.org"], LookUp = lookUp };
+            await using var directory = await StartAsync(options);
+            Assert.Equal(expected, (await ByTokenAsync(directory, _issuer.Token(user: owner), written)).Outcome);
         }
     }
 

@@ -35,6 +35,15 @@ public sealed class SqliteTests : IDisposable
         ["CAST(@user AS BLOB) AS name, CAST('{PLAIN}secret' AS BLOB) AS password, CAST('store-1' AS BLOB) AS home"]);
 
     [Fact]
+    public async Task A_user_may_name_an_own_alias_as_the_user_to_act_as()
+    {
+        await using var directory =
+            await StartAsync(options => options.UserQuery = "SELECT name, password FROM users WHERE name = replace(@user, 'al@', 'alice@')");
+        Assert.Equal("alice@example.org", (await directory.LogInAsync("alice@example.org", "secret", authorizationId: "al@example.org")).User?.Name);
+        Assert.Equal(AuthenticationOutcome.NotAuthorized, await directory.OutcomeAsync("bob@example.org", "bob", authorizationId: "al@example.org"));
+    }
+
+    [Fact]
     public async Task A_star_lets_a_user_act_as_everybody()
     {
         SqliteFile.Execute(Database, "UPDATE users SET may_act_as = '*' WHERE name = 'alice@example.org';");
