@@ -88,6 +88,13 @@ public sealed class SystemdTests
             """);
         (await node.Machine.TryAsync("systemctl start mailproxy-proxy")).Expect(1);
         await node.Machine.WaitAsync($"journalctl -u mailproxy-proxy | grep -q 'systemd listens on 127.0.0.1:{unused}, but no listener'");
+
+        // The machine does not have this address yet.
+        await node.RunAsync($"""
+            systemctl stop mailproxy-proxy.socket mailproxy-proxy
+            {DropIn("socket", $"[Socket]\\nListenStream=\\nListenStream=192.0.2.8:{unused}")}
+            systemctl start mailproxy-proxy.socket
+            """);
     }
 
     private static string DropIn(string kind, string text) =>
