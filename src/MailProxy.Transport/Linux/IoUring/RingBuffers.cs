@@ -19,7 +19,9 @@ internal sealed unsafe class RingBuffers : IDisposable
     private const int LengthAt = 8;
     private const int NumberAt = 12;
     private const int EndAt = 14;
-    private const int PageSize = 4096;
+
+    // The kernel wants the ring at the start of a page. On arm64, pages can have 16 or 64 KiB.
+    private static readonly nuint PageSize = (nuint)Environment.SystemPageSize;
 
     private readonly byte* _entries = (byte*)NativeMemory.AlignedAlloc(Count * EntrySize, PageSize);
     private readonly byte* _octets = (byte*)NativeMemory.AlignedAlloc(Count * Size, PageSize);
