@@ -1,4 +1,5 @@
 # Three proxies behind a load balancer. deploy/README.md says what to change, and which secrets they need.
+# If the pods have IPv6, give each listener "Address": "::", and set Http:Admin to "[::]:8081".
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -14,7 +15,7 @@ data:
       ],
       "Tls": { "Certificate": "tls/tls.crt", "Key": "tls/tls.key" },
       "Directory": { "Provider": "file", "File": { "Path": "secrets/users.json" } },
-      "Consul": { "Address": "${HOST_IP}:8500" },
+      "Consul": { "Address": "[${HOST_IP}]:8500" },
       "Routing": { "LastGood": { "File": "/var/lib/mailproxy/routing.json" } },
       "Stores": { "Login": "master", "MasterUser": "mailproxy", "MasterPasswordFile": "secrets/master.password" },
       "Http": { "Admin": "0.0.0.0:8081" },

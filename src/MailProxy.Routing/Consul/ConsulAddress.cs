@@ -29,6 +29,9 @@ public sealed record ConsulAddress(Uri BaseUri, string? SocketPath)
         }
 
         var url = text.Contains("://", StringComparison.Ordinal) ? text : "http://" + text;
+
+        // An IPv4 address may be in brackets too, so that a template such as [${HOST_IP}]:8500 works with both versions of IP.
+        url = url.Split('[', ']') is [var before, var host, var after] && Uri.CheckHostName(host) == UriHostNameType.IPv4 ? before + host + after : url;
         if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || uri.Scheme is not ("http" or "https") || uri.Host.Length == 0
             || uri.PathAndQuery is not ("/" or "") || uri.UserInfo.Length != 0)
         {

@@ -23,6 +23,7 @@ public sealed class ContainerTests : IDisposable
             mkdir tls secrets; issue tls/tls ec mail.example.org; echo secret > secrets/master.password
             cp {ShippedFile.Path("config", "users.example.json")} secrets/users.json
             POD_NAME=mailproxy-0 POD_IP=192.0.2.11 HOST_IP=192.0.2.1 {string.Join(' ', MailProxyProcess.Command)} check proxy.json
+            POD_NAME=mailproxy-0 POD_IP=2001:db8::11 HOST_IP=2001:db8::1 {string.Join(' ', MailProxyProcess.Command)} check proxy.json
             """);
         Assert.Matches("(?s)preStart is unknown.*a valid proxy configuration", output);
     }

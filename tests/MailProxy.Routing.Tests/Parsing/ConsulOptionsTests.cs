@@ -10,6 +10,7 @@ public sealed class ConsulOptionsTests
     [InlineData("consul.example:8500", "http://consul.example:8500/", null)]
     [InlineData("http://10.0.0.1:8500", "http://10.0.0.1:8500/", null)]
     [InlineData("https://consul.example", "https://consul.example/", null)]
+    [InlineData("[10.0.0.1]:8500", "http://10.0.0.1:8500/", null)]
     [InlineData("[::1]:8500", "http://[::1]:8500/", null)]
     [InlineData("unix:///run/consul.sock", "http://consul.socket/", "/run/consul.sock")]
     public void All_notations_of_addresses_are_read(string text, string uri, string? socket)
