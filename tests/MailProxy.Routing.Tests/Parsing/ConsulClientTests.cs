@@ -48,6 +48,15 @@ public sealed class ConsulClientTests
         Assert.Contains("""needs key_prefix "mailproxy/users/" { policy = "write" }""", error.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true, "/v1/txn?consistent")]
+    [InlineData(false, "/v1/txn")]
+    public async Task A_key_that_is_read_in_a_transaction_is_read_in_the_mode_that_was_asked_for(bool isConsistent, string expected)
+    {
+        using var consul = Client(url => url == expected ? (200, """{"Results":[{"KV":{"Key":"p/a@b","ModifyIndex":7}}]}""") : (400, url));
+        Assert.Equal(7UL, (await consul.Kv.GetAsync("p/a@b", new ConsulQuery(Consistent: isConsistent), None)).Index);
+    }
+
     [Fact]
     public async Task A_denied_key_names_the_missing_rule()
     {

@@ -19,8 +19,8 @@ public sealed class ConsulClient : IConsulClient
         }
 
         _http = new ConsulHttp(handler ?? ConsulHandler.Create(address, options), address, options, new ConsulToken(options), time);
-        Txn = new TxnEndpoint(_http);
-        Kv = new KvEndpoint(_http, Txn);
+        var txn = new TxnEndpoint(_http);
+        (Txn, Kv) = (txn, new KvEndpoint(_http, txn));
         Health = new HealthEndpoint(_http);
         Agent = new AgentEndpoint(_http);
         Session = new SessionEndpoint(_http);

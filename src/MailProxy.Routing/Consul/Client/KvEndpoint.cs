@@ -4,7 +4,7 @@ namespace MailProxy.Routing.Consul.Client;
 /// Consul's HTTP endpoint <c>/v1/kv</c>. Some releases of Consul refuse certain keys in a URL (see <see cref="ConsulKey.IsPlain"/>). For these keys, this class
 /// uses transactions.
 /// </summary>
-internal sealed class KvEndpoint(ConsulHttp http, IConsulTxn txn) : IConsulKv
+internal sealed class KvEndpoint(ConsulHttp http, TxnEndpoint txn) : IConsulKv
 {
     // Consul refuses values above this size with status 413.
     private const int MaxValueBytes = 512 * 1024;
@@ -15,7 +15,7 @@ internal sealed class KvEndpoint(ConsulHttp http, IConsulTxn txn) : IConsulKv
         // the URL.
         if (!ConsulKey.IsPlain(key) && query.Index == 0)
         {
-            return await GetByTxnAsync(key, cancellationToken);
+            return await GetByTxnAsync(key, query.Consistent, cancellationToken);
         }
 
         var reply = await http.ReadAsync(Path(key), "", query, cancellationToken);
@@ -80,11 +80,11 @@ internal sealed class KvEndpoint(ConsulHttp http, IConsulTxn txn) : IConsulKv
     private static string Folder(string prefix) =>
         prefix.EndsWith('/') ? prefix : throw new ArgumentException($"the prefix '{prefix}' must end with a slash", nameof(prefix));
 
-    private async Task<ConsulAnswer<KvPair?>> GetByTxnAsync(string key, CancellationToken cancellationToken)
+    private async Task<ConsulAnswer<KvPair?>> GetByTxnAsync(string key, bool isConsistent, CancellationToken cancellationToken)
     {
         // The verb "get" is not used here: it fails for a missing key, and its error text differs between Consul releases. "get-tree" matches by prefix, so its
         // answer may also contain longer keys.
-        var answer = await txn.ApplyAsync([new TxnKvOperation { Verb = "get-tree", Key = key }], cancellationToken);
+        var answer = await txn.ApplyAsync([new TxnKvOperation { Verb = "get-tree", Key = key }], isConsistent, cancellationToken);
         var found = answer.Results?.Select(r => r.Kv).FirstOrDefault(p => p.Key == key);
         if (found is null)
         {

@@ -5,7 +5,11 @@ internal sealed class TxnEndpoint(ConsulHttp http) : IConsulTxn
 {
     private const int Conflict = 409;
 
-    public async Task<TxnAnswer> ApplyAsync(IReadOnlyList<TxnKvOperation> operations, CancellationToken cancellationToken)
+    public Task<TxnAnswer> ApplyAsync(IReadOnlyList<TxnKvOperation> operations, CancellationToken cancellationToken) =>
+        ApplyAsync(operations, isConsistent: false, cancellationToken);
+
+    /// <param name="isConsistent">For a transaction that only reads: the same as <see cref="ConsulQuery.Consistent"/>.</param>
+    public async Task<TxnAnswer> ApplyAsync(IReadOnlyList<TxnKvOperation> operations, bool isConsistent, CancellationToken cancellationToken)
     {
         if (operations.Count > IConsulTxn.MaxOperations)
         {
@@ -23,7 +27,7 @@ internal sealed class TxnEndpoint(ConsulHttp http) : IConsulTxn
 
         List<TxnOperation> list = [.. operations.Select(o => new TxnOperation(o))];
         var body = JsonSerializer.SerializeToUtf8Bytes(list, ConsulJson.Default.ListTxnOperation);
-        var reply = await http.SendAsync(HttpMethod.Put, "txn", "", body, cancellationToken);
+        var reply = await http.SendAsync(HttpMethod.Put, "txn", isConsistent ? "consistent" : "", body, cancellationToken);
         var answer = (reply.Status == Conflict ? reply : reply.Require()).Json(ConsulJson.Default.TxnAnswer);
         return answer.Errors?.FirstOrDefault(e => ConsulFaults.IsDenied(e.What)) is { } denied ? throw Denied(reply, denied, operations) : answer;
     }
