@@ -24,6 +24,7 @@ public sealed class DirectoryOptionsTests : IDisposable
         Assert.StartsWith(
             "Directory:File:Path: '/nowhere/users.json' cannot be read", Assert.Single(Options("/nowhere/users.json").Validate("Directory")),
             StringComparison.Ordinal);
+        Assert.EndsWith("mailproxy user add NAME", Assert.Single(Options(_folder.File("none.json")).Validate("Directory")), StringComparison.Ordinal);
         Assert.StartsWith("Directory:File:Path: ", Assert.Single(Options(_folder.Path).Validate("Directory")), StringComparison.Ordinal);
     }
 

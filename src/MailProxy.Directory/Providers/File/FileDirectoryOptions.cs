@@ -38,7 +38,8 @@ public sealed class FileDirectoryOptions
         using var content = FileContent.Open(Path);
         if (content.Stream is null)
         {
-            return [$"{path}:{nameof(Path)}: {content.Problem}"];
+            var advice = System.IO.Path.Exists(Path) ? "" : " To make the file with its first user, run: mailproxy user add NAME";
+            return [$"{path}:{nameof(Path)}: {content.Problem}{advice}"];
         }
 
         try
