@@ -23,7 +23,7 @@ internal sealed class FirstSetup(InitAnswers answers, SetupFolder folder)
             ? ReferenceStoreSetup.Make(answers, folder)
             : ForeignStoreSetup.Make(answers, await StoreSurvey.TakeAsync(answers.StoreAddress, stop), folder);
         AddOwnFiles();
-        folder.Add(SetupFolder.Proxy, ProxyTemplate.Text(answers, store));
+        folder.Add(SetupFolder.Proxy, ProxyTemplate.Text(answers, store, folder));
         var written = await folder.WriteAsync(stop);
         Terminal.Out.WriteLine($"Checked and written to {folder.Path}: {(written.Count == 0 ? "nothing new" : string.Join(", ", written))}.");
 

@@ -16,7 +16,7 @@ internal static class ProxyTemplate
         ("mx", 25, "starttls", ["lmtp"]),
     ];
 
-    public static string Text(InitAnswers answers, StoreSetup store)
+    public static string Text(InitAnswers answers, StoreSetup store, SetupFolder folder)
     {
         var address = answers.ListenAddress is { } own ? $"\"Address\": {Quoted(own)}, " : "";
         var listeners = Listeners.Where(listener => listener.Services.Any(store.Ports.ContainsKey))
@@ -37,7 +37,7 @@ internal static class ProxyTemplate
               ],
 
               // The certificate that mail programs get: {{FirstSetup.SharedFolder}}docs/tls.md
-              {{TlsOf(answers)}},
+              {{TlsOf(answers, folder.KeepsData(SetupFolder.Proxy, "acme") ? ", \"Folder\": \"acme\"" : "")}},
 
               // Who may log in. For LDAP, SQL and OAuth: {{FirstSetup.SharedFolder}}docs/directory.md
               "Directory": {{directory}},
@@ -62,10 +62,10 @@ internal static class ProxyTemplate
             """;
     }
 
-    private static string TlsOf(InitAnswers answers) => answers.Certificate switch
+    private static string TlsOf(InitAnswers answers, string acmeFolder) => answers.Certificate switch
     {
         InitAnswers.SelfSigned => """ "Tls": { "Certificate": "tls.crt", "Key": "tls.key" } """.Trim(),
-        InitAnswers.Acme => $$""" "Acme": { "Server": {{Quoted(answers.AcmeServer!)}}, "AcceptTerms": true, "KeyFile": "acme.key" } """.Trim(),
+        InitAnswers.Acme => $$""" "Acme": { "Server": {{Quoted(answers.AcmeServer!)}}, "AcceptTerms": true, "KeyFile": "acme.key"{{acmeFolder}} } """.Trim(),
         _ => $$""" "Tls": { "Certificate": {{Quoted(answers.Certificate)}}, "Key": {{Quoted(answers.Key ?? answers.Certificate)}} } """.Trim(),
     };
 

@@ -26,6 +26,7 @@ internal static class ReferenceStoreSetup
         Add(folder, "proxy-client", issuer.IssueClient("proxy", from, from + Lifetime));
 
         var (listen, offset) = answers.IsStoreLocal ? (isNumber ? address : "127.0.0.1", LocalOffset) : ("0.0.0.0", 0);
+        var data = answers.IsStoreLocal && folder.KeepsData(SetupFolder.Store, "mail") ? "mail" : "/var/lib/mailproxy";
         folder.Add(SetupFolder.Store, $$"""
             // A reference store, written by mailproxy init. {{FirstSetup.SharedFolder}}docs/settings.md lists all settings.
             {
@@ -33,7 +34,7 @@ internal static class ReferenceStoreSetup
               "Node": { "Name": "store-1", "HostName": "{{address}}" },
 
               // The mail. Its file system must have hard links, as ext4 and XFS do.
-              "Store": { "Data": "/var/lib/mailproxy" },
+              "Store": { "Data": "{{data}}" },
 
               "Listeners": [
                 { "Protocol": "imap", "Address": "{{listen}}", "Port": {{offset + 993}}, "Tls": "implicit" },

@@ -15,6 +15,13 @@ internal sealed class SetupFolder(string path, bool mayReplace)
 
     public string PathOf(string name) => System.IO.Path.Combine(path, name);
 
+    /// <summary>
+    /// True if a node's data belongs into a subfolder of this folder, because an ordinary user cannot make /var/lib/mailproxy. False for the service, and if
+    /// the configuration that is replaced does not name this subfolder.
+    /// </summary>
+    public bool KeepsData(string configuration, string subfolder) => PathOf(Proxy) != DefaultFile.OfSystem
+        && (!File.Exists(PathOf(configuration)) || File.ReadAllText(PathOf(configuration)).Contains($"\"{subfolder}\"", StringComparison.Ordinal));
+
     /// <exception cref="IOException">The folder has a configuration that must not be replaced.</exception>
     public void RequireFree()
     {

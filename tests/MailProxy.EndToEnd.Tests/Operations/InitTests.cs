@@ -35,6 +35,18 @@ public sealed class InitTests : IDisposable
     }
 
     [Fact]
+    public async Task Data_goes_into_the_chosen_folder_unless_the_replaced_configuration_had_it_elsewhere()
+    {
+        var init = $"{Program} init --folder . {Flags} --store reference --users file --certificate acme --acme-server https://ca.example/directory";
+        var output = await _files.RunAsync($"""
+            {init} < /dev/null > /dev/null; grep -h -e '"Data"' -e '"Acme"' store.json proxy.json
+            sed -i 's|"mail"|"/var/lib/mailproxy"|' store.json
+            {init} --replace < /dev/null > /dev/null; grep -h -e '"Data"' -e '"Acme"' store.json proxy.json
+            """);
+        Assert.Matches("""(?s)"Data": "mail".*"Folder": "acme".*"Data": "/var/lib/mailproxy".*"Folder": "acme" """, output);
+    }
+
+    [Fact]
     public async Task A_web_server_on_the_port_for_acme_is_a_warning()
     {
         ForeignProgram.Require("unshare", "python3");
