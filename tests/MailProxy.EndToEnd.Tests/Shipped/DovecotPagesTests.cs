@@ -2,10 +2,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
-/// <summary>
-/// Compares the documentation pages for Dovecot 2.3 and 2.4. The page for 2.4 cannot be tested, because Debian 12 has no Dovecot 2.4. Instead, the parts that
-/// both pages share must be identical.
-/// </summary>
+/// <summary>The parts that the pages for Dovecot 2.3 and 2.4 share must be identical. The script tests/dovecot-2.4 runs the page for 2.4.</summary>
 public sealed class DovecotPagesTests
 {
     [Fact]
