@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace MailProxy.Store.Sieve;
 
 /// <summary>Finds the words that a reader of HTML sees (RFC 5173 5.3). The time is proportional to the length, however the tags are nested.</summary>
