@@ -74,6 +74,10 @@ public struct ImapConversation : IConversation, IConversationSteps
     private int ReadTag(ReadOnlySpan<byte> octets)
     {
         var end = octets.IndexOfAny((byte)' ', (byte)'\n');
+
+        // The tag may arrive in pieces. Until its end, ClientNumber is 0 for no octet, 1 for only a CR, and 2 for anything else.
+        var piece = end < 0 ? octets : octets[..end];
+        _state.ClientNumber = piece.IsEmpty ? _state.ClientNumber : _state.ClientNumber == 0 && piece is [(byte)'\r'] ? 1UL : 2;
         if (end < 0)
         {
             return octets.Length;
@@ -81,14 +85,14 @@ public struct ImapConversation : IConversation, IConversationSteps
 
         if (octets[end] == ' ')
         {
-            _state.Client = LinePlace.Verb;
+            (_state.Client, _state.ClientNumber) = (LinePlace.Verb, 0);
             return end + 1;
         }
 
         _state.Client = LinePlace.LineStart;
 
         // A line with only a tag counts as a command, because servers answer it. Servers do not answer an empty line.
-        if (end > 1 || (end == 1 && octets[0] != '\r'))
+        if (_state.ClientNumber == 2)
         {
             _state.CountCommand();
         }

@@ -20,6 +20,8 @@ public sealed class ImapConversationTests
     [InlineData("S: * X {12345678901234567890}\\r\\n", "B")]
     [InlineData("S: * X {}\\r\\n\nS: * X {+}\\r\\n\nS: * X {1+2}\\r\\n\nS: * X {1} \\r\\n\nS: * X {1\\r\\n\nS: * X 1}\\r\\n", "BBBBBB")]
     [InlineData("S: * X {0000000000000000003}\\r\\n\nS: abc\nS: \\r\\n", "--B")]
+    // A line with only a tag is answered. An empty line is not.
+    [InlineData("C: abc\\r\\n\nS: abc BAD\\r\\n\nC: a\\n\nS: a BAD\\r\\n\nC: \\r\\r\\n\nS: x BAD\\r\\n\nC: \\r\\n\\n", "-B-B-BB")]
     // Free text announces no literal.
     [InlineData("S: * OK see {5}\\r\\n\nS: * NO {5}\\r\\n\nS: * BAD {5}\\r\\n\nS: * ok {5}\\r\\n\nS: + {5}\\r\\n", "BBBBB")]
     [InlineData("C: a X\\r\\n\nS: a NO {5}\\r\\n", "-B")]
