@@ -64,8 +64,9 @@ public static class ImapCommandReader
         }
     }
 
+    // Slice(0, end) would throw if end is in an empty segment at the start.
     private static ImapCommandFrame Frame(in ReadOnlySequence<byte> buffer, SequencePosition end, int literals) =>
-        new(buffer.Slice(0, end), end, literals, -1, false);
+        new(buffer.Slice(buffer.Start, end), end, literals, -1, false);
 
     // Checks a line whose LF has been removed. A valid line ends in CR, and has no other CR and no NUL.
     private static bool IsLine(in ReadOnlySequence<byte> line)

@@ -127,6 +127,10 @@ public sealed class ImapCommandReaderTests
         AssertStatus(ImapReadStatus.TooLong, "a {1}\r\nz{1}\r\nz{1}\r\nz{1}\r\n");
     }
 
+    [Fact]
+    public void A_buffer_of_empty_segments_needs_more() =>
+        Assert.Equal(ImapReadStatus.NeedMore, ImapCommandReader.TryRead(Cuts.Join([[], [], []]), Limits, out _));
+
     private static void AssertStatus(ImapReadStatus expected, string input)
     {
         foreach (var buffer in Cuts.Of(input))
