@@ -81,33 +81,35 @@ public ref struct ImapArgumentReader(ReadOnlySpan<byte> arguments)
     // quoted = DQUOTE *QUOTED-CHAR DQUOTE. 8-bit octets are accepted, because RFC 9051 allows UTF-8 in quoted strings.
     private bool TryReadQuoted(out byte[] value)
     {
+        // The string is measured first. A buffer for the whole rest would make a list of strings cost the square of its length.
+        value = [];
         var rest = Rest;
-        var text = new byte[rest.Length];
-        var length = 0;
-        for (var i = 1; i < rest.Length; i++)
+        var (end, length) = (1, 0);
+        for (; end < rest.Length && rest[end] != '"'; end++, length++)
         {
-            switch (rest[i])
+            if (rest[end..] is [(byte)'\\', (byte)'"' or (byte)'\\', ..])
             {
-                case (byte)'"':
-                    value = text[..length];
-                    _position += i + 1;
-                    Array.Clear(text);
-                    return true;
-                case (byte)'\\' when i + 1 < rest.Length && rest[i + 1] is (byte)'"' or (byte)'\\':
-                    text[length++] = rest[++i];
-                    break;
-                case (byte)'\\' or (byte)'\r' or (byte)'\n' or 0:
-                    i = rest.Length;
-                    break;
-                default:
-                    text[length++] = rest[i];
-                    break;
+                end++;
+            }
+            else if (rest[end] is (byte)'\\' or (byte)'\r' or (byte)'\n' or 0)
+            {
+                return false;
             }
         }
 
-        Array.Clear(text);
-        value = [];
-        return false;
+        if (end == rest.Length)
+        {
+            return false;
+        }
+
+        value = new byte[length];
+        for (var (from, to) = (1, 0); to < length; from++, to++)
+        {
+            value[to] = rest[rest[from] == '\\' ? ++from : from];
+        }
+
+        _position += end + 1;
+        return true;
     }
 
     private bool TryReadLiteral(out byte[] value)

@@ -6,6 +6,8 @@ namespace MailProxy.Protocols.Imap;
 /// </summary>
 public static class ImapModifiedUtf7
 {
+    private static readonly SearchValues<byte> Base64Octets = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+,"u8);
+
     public static string Encode(string name)
     {
         var text = new StringBuilder(name.Length);
@@ -82,8 +84,10 @@ public static class ImapModifiedUtf7
         {
             text.Append(encoding.GetString(octets[..shift]));
             octets = octets[shift..];
-            var close = octets.IndexOf((byte)'-');
-            if (close > 0 && TryDecodeShift(octets[1..close], text))
+
+            // The search ends with the base64, so that many ampersands before one "-" are not read again and again.
+            var close = 1 + octets[1..].IndexOfAnyExcept(Base64Octets);
+            if (close > 0 && octets[close] == '-' && TryDecodeShift(octets[1..close], text))
             {
                 octets = octets[(close + 1)..];
             }

@@ -126,6 +126,25 @@ public sealed class ImapArgumentReaderTests
         Assert.Equal(first, (char)writer.WrittenSpan[0]);
     }
 
+    [Theory]
+    [InlineData("\"\" ")]
+    [InlineData("\"a\\\"\" ")]
+    [InlineData("{1}\r\na ")]
+    [InlineData("a ")]
+    public void Many_strings_take_memory_in_proportion_to_the_command(string piece)
+    {
+        var reader = new ImapArgumentReader(Cuts.Octets(string.Concat(Enumerable.Repeat(piece, 5_000))));
+        var (before, count) = (GC.GetAllocatedBytesForCurrentThread(), 0);
+
+        while (reader.TryReadAstring(out _) && reader.TryReadSpace())
+        {
+            count++;
+        }
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 100 * 5_000);
+        Assert.Equal(5_000, count);
+    }
+
     private static byte[] Write(byte[] value, bool asServer)
     {
         var writer = new ArrayBufferWriter<byte>();

@@ -1,6 +1,7 @@
 using System.Text;
 using CsCheck;
 using MailProxy.Protocols.Imap;
+using MailProxy.Protocols.Tests.Lines;
 using Xunit;
 
 namespace MailProxy.Protocols.Tests.Imap;
@@ -65,4 +66,22 @@ public sealed class ImapModifiedUtf7Tests
         });
 
     private static string Decode(string wire) => ImapModifiedUtf7.TryDecode(Encoding.Latin1.GetBytes(wire), out var name) ? name : "";
+
+    [Theory]
+    [InlineData("&", "-")]
+    [InlineData("&", "")]
+    [InlineData("&A", "-")]
+    [InlineData("& ", "-")]
+    [InlineData("&APw", "x-")]
+    public void Many_ampersands_take_memory_in_proportion_to_the_name(string piece, string end)
+    {
+        var name = string.Concat(Enumerable.Repeat(piece, 5_000)) + " " + end;
+        var octets = Cuts.Octets(name);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        var decoded = ImapModifiedUtf7.DecodeLoosely(octets);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 100 * name.Length);
+        Assert.Equal(name, decoded);
+    }
 }
