@@ -67,8 +67,9 @@ internal static class VacationReply
         local is "mailer-daemon" or "listserv" or "majordomo" or "noreply" or "no-reply"
         || local.StartsWith("owner-", StringComparison.Ordinal) || local.EndsWith("-request", StringComparison.Ordinal);
 
-    private static IEnumerable<string> Ids(SieveMessage message, string name) =>
-        message.Values(name).SelectMany(MimeUtils.EnumerateReferences).Where(id => id.Length <= MaxField && id.All(one => one is > ' ' and <= '~'));
+    // MimeKit finds some ids that it refuses to write, such as the empty one.
+    private static IEnumerable<string> Ids(SieveMessage message, string name) => message.Values(name).SelectMany(MimeUtils.EnumerateReferences)
+        .Where(id => id.Length is > 0 and <= MaxField && id.All(one => one is > ' ' and <= '~') && MimeUtils.ParseMessageId(id) == id);
 
     private static MimeEntity BodyOf(Vacation vacation)
     {

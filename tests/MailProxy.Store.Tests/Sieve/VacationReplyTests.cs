@@ -51,6 +51,18 @@ public sealed class VacationReplyTests
         Assert.Equal((0, Away.Reason), (reply.Bcc.Count, reply.TextBody!.TrimEnd()));
     }
 
+    [Theory]
+    [InlineData("Message-ID: <>", null)]
+    [InlineData("Message-ID: <<@x>", null)]
+    [InlineData("Message-ID: <> <2@x>", "2@x")]
+    [InlineData("Message-ID: <2@x>\nReferences: <> <<@x>", "2@x")]
+    public void An_invalid_message_id_is_left_out_of_the_reply(string header, string? id)
+    {
+        using var reply = Reply(Away, header);
+
+        Assert.Equal((id, id is null ? "" : $"<{id}>"), (reply.InReplyTo, reply.References.ToString()));
+    }
+
     [Fact]
     public void A_script_cannot_add_fields_to_a_reply()
     {
