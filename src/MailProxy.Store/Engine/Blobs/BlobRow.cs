@@ -9,7 +9,7 @@ namespace MailProxy.Store.Engine.Blobs;
 /// <param name="Digest">The blob's key in the table <c>instances</c>, or an empty array if the blob cannot be shared.</param>
 internal readonly record struct BlobRow(long Uses, int Length, BlobCompression Compression, HeapPlace Place, byte[] Digest)
 {
-    private const int FixedOctets = 13 + HeapPlace.Octets;
+    public const int FixedOctets = 13 + HeapPlace.Octets;
 
     public static BlobRow Read(ReadOnlySpan<byte> value) => new(
         BinaryPrimitives.ReadInt64LittleEndian(value), BinaryPrimitives.ReadInt32LittleEndian(value[8..]), (BlobCompression)value[12],

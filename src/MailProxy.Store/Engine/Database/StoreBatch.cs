@@ -72,6 +72,12 @@ internal sealed class StoreBatch : IDisposable
 
         public BatchWrite Current { get; private set; }
 
+        public readonly bool IsAtEnd => _rest.IsEmpty;
+
+        /// <summary>False at the end, and if the rest is no write, at which <see cref="MoveNext"/> would throw.</summary>
+        public readonly bool HasWholeWrite => _rest.Length >= HeadOctets && BinaryPrimitives.ReadInt32LittleEndian(_rest[3..]) is >= -1 and var valueLength
+            && Math.Max(0, valueLength) <= _rest.Length - HeadOctets - BinaryPrimitives.ReadUInt16LittleEndian(_rest[1..]);
+
         public readonly BatchReader GetEnumerator() => this;
 
         public bool MoveNext()

@@ -27,9 +27,11 @@ internal sealed record HeapBatch(List<(long Offset, HeapRecord? Record)> Blobs, 
                 batch.Blobs.Add((at, null));
                 batch = batch with { IsBeyondCrash = (reader.SkipBadHeader() && !reader.IsAtEnd) || batch.IsBeyondCrash };
             }
-            else if (reader.Record.Kind == HeapRecordKind.Rows)
+            else if (reader.Record.Kind != HeapRecordKind.Blob)
             {
-                yield return reader.TryReadPayload(out var rows) ? batch with { Rows = rows.ToArray() } : batch with { DamagedAt = batch.DamagedAt ?? at };
+                // No crash leaves unreadable rows with a right checksum.
+                yield return reader.TryReadRows(out var rows) ? batch with { Rows = rows.ToArray() }
+                    : batch with { DamagedAt = batch.DamagedAt ?? at, IsBeyondCrash = batch.IsBeyondCrash || reader.Record.Matches(rows) };
                 batch = new([], null, null, false);
             }
             else if (reader.Record is not { Blob: 0, Length: < DirectFile.BlockOctets }

@@ -61,7 +61,7 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
         using var reader = new RecordReader(files.Disk, path);
         while (reader.MoveNext())
         {
-            Apply(reader.TryReadPayload(out var rows) ? rows : throw Damaged(path, reader.Offset));
+            Apply(reader.TryReadRows(out var rows) ? rows : throw Damaged(path, reader.Offset));
         }
 
         return reader.IsAtEnd ? new(number, 0) : throw Damaged(path, reader.End);
@@ -89,7 +89,7 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
 
             // A batch that is followed by more data, or by an orderly stop, must have been synced and acknowledged. Such a batch is applied even if one of
             // its blobs is damaged. The damage is reported when the message is read.
-            if (!reader.TryReadPayload(out var rows) || (!hasAllBlobs && reader.IsAtEnd && !new HeapPlace(from.Segment, end).IsBefore(reached)))
+            if (!reader.TryReadRows(out var rows) || (!hasAllBlobs && reader.IsAtEnd && !new HeapPlace(from.Segment, end).IsBefore(reached)))
             {
                 break;
             }
@@ -146,9 +146,7 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
 
     private void Apply(ReadOnlySpan<byte> rows)
     {
-        using var batch = new StoreBatch();
-        batch.Append(rows);
-        database.Write(batch, durable: false);
+        HeapRows.Apply(rows, database);
         _batches++;
     }
 

@@ -93,9 +93,7 @@ internal sealed class HeapSalvage(HeapFiles files, RocksDatabase database, Loose
         foreach (var batch in HeapBatch.ReadAll(files.Disk, path, from.Offset))
         {
             NextBlob = Math.Max(NextBlob, batch.Blobs.Max(blob => blob.Record?.Blob + 1) ?? 0);
-            using var rows = new StoreBatch();
-            rows.Append(batch.Rows);
-            database.Write(rows, durable: false);
+            HeapRows.Apply(batch.Rows, database);
             if (batch.DamagedAt is { } offset)
             {
                 Lose($"{path} is damaged at octet {offset}.");

@@ -3,8 +3,14 @@ namespace MailProxy.Store.Engine.Heap;
 /// <summary>Reads the records of a file one after the other.</summary>
 internal sealed class RecordReader(DiskFiles files, string path, long offset = 0) : IDisposable
 {
+    // A search for the end of a bad header's payload may go through the whole file. After this many searches in vain, the next good header is believed.
+    private const int MaxLongSearches = 16;
+
     private readonly SafeFileHandle _file = files.Open(path);
     private byte[] _payload = [];
+    private byte[]? _rest;
+    private long _restOffset;
+    private int _longSearches;
 
     public HeapRecord Record { get; private set; }
 
@@ -47,14 +53,13 @@ internal sealed class RecordReader(DiskFiles files, string path, long offset = 0
             return true;
         }
 
-        var rest = new byte[Math.Min(length - start, Array.MaxLength)];
-        files.Read(_file, rest, start);
+        var rest = ReadRest(start, length);
         (int? first, var crc, var summed) = (null, 0u, 0);
-        for (var at = 0; at <= rest.Length; at++)
+        for (var at = 0; at <= rest.Length && (first is null || _longSearches < MaxLongSearches); at++)
         {
-            if (at == rest.Length || (rest[at] is (byte)'B' or (byte)'R' && HeapRecord.Read(rest.AsSpan(at)) is not null))
+            if (at == rest.Length || (rest[at] is (byte)'B' or (byte)'R' && HeapRecord.Read(rest[at..]) is not null))
             {
-                (first, crc, summed) = (first ?? at, Crc32C.Of(rest.AsSpan(summed..at), crc), at);
+                (first, crc, summed) = (first ?? at, Crc32C.Of(rest[summed..at], crc), at);
                 if (crc == checksum && at > 0)
                 {
                     End = start + at;
@@ -63,6 +68,7 @@ internal sealed class RecordReader(DiskFiles files, string path, long offset = 0
             }
         }
 
+        _longSearches++;
         End = start + first!.Value;
         return false;
     }
@@ -72,14 +78,29 @@ internal sealed class RecordReader(DiskFiles files, string path, long offset = 0
     {
         if (_payload.Length < Record.Length)
         {
-            _payload = new byte[Math.Max(Record.Length, Blobs.Piece.MaxOctets)];
+            _payload = new byte[Math.Max(Record.Length, Math.Min(2 * _payload.Length, Blobs.Piece.MaxOctets))];
         }
 
         payload = _payload.AsSpan(0, files.Read(_file, _payload.AsSpan(0, Record.Length), Offset + HeapRecord.HeadOctets));
         return Record.Matches(payload);
     }
 
+    /// <summary>Like <see cref="TryReadPayload"/>, but also returns false if the record has no rows that the index can take.</summary>
+    public bool TryReadRows(out ReadOnlySpan<byte> rows) => TryReadPayload(out rows) && Record.Kind == HeapRecordKind.Rows && HeapRows.AreReadable(rows);
+
     public void Dispose() => _file.Dispose();
+
+    // The file's rest is read once, however many headers are bad.
+    private ReadOnlySpan<byte> ReadRest(long start, long length)
+    {
+        if (_rest is null || start >= _restOffset + _rest.Length)
+        {
+            (_rest, _restOffset) = (new byte[Math.Min(length - start, Array.MaxLength)], start);
+            files.Read(_file, _rest, start);
+        }
+
+        return _rest.AsSpan((int)(start - _restOffset));
+    }
 
     private byte[] ReadHead(long at)
     {
