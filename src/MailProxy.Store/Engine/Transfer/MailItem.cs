@@ -35,6 +35,23 @@ public abstract record MailItem
         ArchivedItem item => item.User ?? before,
         _ => before,
     };
+
+    /// <summary>False if the item's JSON lacked a member, or had a value that no store writes.</summary>
+    internal bool IsWhole() => this switch
+    {
+        MailboxItem item => item is { User: not null, Name: not null } && Enum.IsDefined(item.SpecialUse),
+        MessageItem item => AreFlags(item.Flags, item.Keywords),
+        SubscriptionsItem item => item is { User: not null, Names: not null } && item.Names.All(name => name is not null),
+        ScriptsItem item => item is { User: not null, Scripts: not null },
+        ArchivedItem item => item is { Id: not null, Place: not null, Time.Year: < 9999 },
+        FlagsItem item => item is { User: not null, Messages: not null } && item.Messages.All(one => one is not null && AreFlags(one.Flags, one.Keywords)),
+        DamagedItem item => item is { User: not null, Mailbox: not null, Problem: not null },
+        SetAsideItem { Path: null } or ProblemItem { Text: null } or ProgressItem { Counts: null } or EndItem { Counts: null } => false,
+        _ => true,
+    };
+
+    private static bool AreFlags(MessageFlags flags, IReadOnlyList<string>? keywords) =>
+        Enum.GetValues<MessageFlags>().Aggregate(flags, (rest, known) => rest & ~known) == 0 && keywords?.All(keyword => keyword is not null) == true;
 }
 
 /// <param name="UidValidity">The mailbox's UIDVALIDITY, or 0 if it has none yet.</param>

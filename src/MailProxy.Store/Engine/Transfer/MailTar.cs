@@ -84,7 +84,7 @@ public static class MailTar
     }
 
     // A mailbox's folder never begins with a dot, so it cannot collide with the file ".scripts".
-    private static string FolderOf(MailboxItem mailbox) => $"{MaildirNames.OfUser(mailbox.User)}/{MaildirNames.Shorten(MaildirNames.Dotted(mailbox.Name))}";
+    internal static string FolderOf(MailboxItem mailbox) => $"{MaildirNames.OfUser(mailbox.User)}/{MaildirNames.Shorten(MaildirNames.Dotted(mailbox.Name))}";
 
     private static PaxTarEntry EntryOf(MailItem item, string folder, string mark = "")
     {
@@ -115,8 +115,7 @@ public static class MailTar
     {
         try
         {
-            return JsonSerializer.Deserialize(json, TransferJson.Default.MailItem) is var item
-                && item is not (MailboxItem { User: null } or MailboxItem { Name: null } or MessageItem { Keywords: null }) ? item : null;
+            return JsonSerializer.Deserialize(json, TransferJson.Default.MailItem) is { } item && item.IsWhole() ? item : null;
         }
         catch (Exception error) when (error is JsonException or NotSupportedException)
         {

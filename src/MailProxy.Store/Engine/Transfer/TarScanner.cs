@@ -17,6 +17,9 @@ internal sealed class TarScanner(Stream input)
     // A file without an entry in this many blocks is no backup.
     private const int FirstBlocks = 8;
 
+    // Most messages are smaller, and are read in one step.
+    private const int FirstOctets = 1024 * 1024;
+
     private string? _mark;
     private long _position;
     private long _entryEnd;
@@ -38,7 +41,7 @@ internal sealed class TarScanner(Stream input)
 
         for (Skipped = 0; _mark is null ? Skipped < FirstBlocks * Block : Skipped == 0 || _mark.Length > 0; Skipped = _position - _entryEnd)
         {
-            if (await TryReadHeadersAsync(stop) is { } entry && entry.GroupName == (_mark ??= entry.GroupName))
+            if (await TryReadHeadersAsync(stop) is { Length: >= 0 and < long.MaxValue / 2 } entry && entry.GroupName == (_mark ??= entry.GroupName))
             {
                 _entryEnd = _position + Padded(entry.Length);
                 return entry;
@@ -50,8 +53,15 @@ internal sealed class TarScanner(Stream input)
 
     public async Task<byte[]> ReadAsync(int octets, CancellationToken stop)
     {
-        var read = new byte[octets];
-        await input.ReadExactlyAsync(read, stop);
+        // The number may come from a damaged header. So memory is taken only as the octets arrive.
+        byte[] read = [];
+        while (read.Length < octets)
+        {
+            var known = read.Length;
+            Array.Resize(ref read, (int)Math.Min(octets, Math.Max(FirstOctets, 4L * known)));
+            await input.ReadExactlyAsync(read.AsMemory(known), stop);
+        }
+
         _position += octets;
         return read;
     }
