@@ -11,13 +11,37 @@ namespace MailProxy.Testing.Fuzzing;
 /// <param name="words">Tokens of the grammar, which are inserted as a whole.</param>
 public sealed class Fuzzer(IReadOnlyList<string> seeds, IReadOnlyList<string> words)
 {
+    /// <summary>The longest input of a check. The oracles are too slow for much longer ones.</summary>
+    public const int LengthLimit = 2_048;
+
     // With this many rounds, all fuzz targets of a project together take a few seconds.
     private const int Rounds = 20_000;
     private const int CorpusLimit = 2_000;
-    private const int LengthLimit = 2_048;
 
     private static readonly string[] Edges =
         ["\r", "\n", "\r\n", ".", "\r\n.\r\n", "\0", " ", "\t", "\x7F", "\x80", "\xFF", "\xC2\x85", "\xC3\xA9", "\xED\xA0\x80", "\xF0\x9F\x98\x80", "\x1A"];
+
+    private static readonly AsyncLocal<Action<Fuzzer, Func<byte[], Random, string>>?> Collector = new();
+
+    public IReadOnlyList<string> Seeds => seeds;
+
+    public IReadOnlyList<string> Words => words;
+
+    /// <summary>Returns the checks that a test would run, so that a fuzzer which is guided by coverage can use them.</summary>
+    public static List<(Fuzzer Fuzzer, Func<byte[], Random, string> Check)> Collect(Action test)
+    {
+        List<(Fuzzer, Func<byte[], Random, string>)> checks = [];
+        Collector.Value = (fuzzer, check) => checks.Add((fuzzer, check));
+        try
+        {
+            test();
+            return checks;
+        }
+        finally
+        {
+            Collector.Value = null;
+        }
+    }
 
     /// <param name="check">
     /// Compares parser and oracle, and throws if they differ. Returns a text that describes the outcome. The check can use its Random argument to cut the input
@@ -25,6 +49,12 @@ public sealed class Fuzzer(IReadOnlyList<string> seeds, IReadOnlyList<string> wo
     /// </param>
     public void Run(Func<byte[], Random, string> check)
     {
+        if (Collector.Value is { } collect)
+        {
+            collect(this, check);
+            return;
+        }
+
         var seed = Number("MAILPROXY_FUZZ_SEED", 1);
         var random = new Random(seed);
         var corpus = seeds.Select(Encoding.Latin1.GetBytes).ToList();
