@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Net.WebSockets;
 using System.Text;
 using MailProxy.Routing.Catalog;
+using MailProxy.Testing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -37,6 +38,26 @@ public abstract class ClearStoreSuite : HttpTierFixture
             Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
             Assert.Equal(body, await answer.Content.ReadAsByteArrayAsync().WaitAsync(Patience));
         }));
+    }
+
+    [Fact]
+    public async Task Connections_of_clients_and_to_stores_probe_a_silent_peer()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "The test asks Linux for the options of sockets.");
+        using var clear = new TcpListener(IPAddress.Loopback, 0);
+        clear.Start();
+        Router.SetStore("store-1", (IPEndPoint)clear.LocalEndpoint, StoreTlsMode.None);
+        await AnswerAsync(await SendAsync(Request(new Uri(User, "/v1/me"), "bob@example.org")));
+        await Client.GetStringAsync(new Uri(Admin, "/livez"));
+        var waiting = SendAsync(Request(new Uri(User, "/v1/me"), Alice));
+        using var accepted = await clear.AcceptSocketAsync();
+        await accepted.ReceiveAsync(new byte[4096]);
+
+        int[] ports = [User.Port, Admin.Port, Second!.EndPoint.Port, ((IPEndPoint)clear.LocalEndpoint).Port];
+        Assert.All(ports, port => Assert.Contains(KernelSockets.KeptAlive, KernelSockets.TimersAt(port)));
+
+        await accepted.SendAsync("HTTP/1.1 204 No Content\r\n\r\n"u8.ToArray());
+        (await waiting).Dispose();
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using MailProxy.Transport.Connections;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -48,6 +49,8 @@ internal sealed class KestrelHost : IAsyncDisposable
 
         // After each read or write, a request continues on the same thread, which saves a thread switch. This is safe because requests never block a thread.
         builder.Services.Configure<SocketTransportOptions>(static sockets => sockets.UnsafePreferInlineScheduling = true);
+        builder.Services.Configure<SocketTransportOptions>(
+            static sockets => sockets.CreateBoundListenSocket = static address => SocketTransportOptions.CreateDefaultBoundListenSocket(address).KeptAlive());
         builder.WebHost.UseKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;

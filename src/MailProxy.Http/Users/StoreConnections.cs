@@ -101,7 +101,7 @@ internal sealed class StoreConnections : IDisposable
                 }
             },
             null);
-        return (await connected.Task).AsStream();
+        return (await connected.Task).KeptAlive().AsStream();
     }
 
     private static async ValueTask<Stream> ConnectAsync(DnsEndPoint address, SslClientAuthenticationOptions? tls, CancellationToken cancellationToken)
@@ -111,7 +111,7 @@ internal sealed class StoreConnections : IDisposable
         try
         {
             await socket.ConnectAsync(address, cancellationToken);
-            stream = new NetworkStream(socket, ownsSocket: true);
+            stream = new NetworkStream(socket.KeptAlive(), ownsSocket: true);
             if (tls is null)
             {
                 return stream;

@@ -90,6 +90,9 @@ internal static class UserTrafficHost
                 kestrel.RequestHeaderEncodingSelector = static _ => Encoding.Latin1;
                 kestrel.ResponseHeaderEncodingSelector = static _ => Encoding.Latin1;
                 kestrel.Limits.MinRequestBodyDataRate = SlowestBody;
+
+                // By default, Kestrel cuts a client that stops reading long before Http:IdleTimeout. The grace period must be longer than a second.
+                kestrel.Limits.MinResponseDataRate = new(bytesPerSecond: 240, gracePeriod: options.IdleTimeout + TimeSpan.FromSeconds(1));
                 kestrel.Limits.MaxRequestBodySize = options.MaxBodyBytes;
                 kestrel.Limits.MaxConcurrentConnections = options.MaxConnections;
                 kestrel.Limits.MaxConcurrentUpgradedConnections = options.MaxConnections;

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using MailProxy.Store.Moves;
+using MailProxy.Transport.Connections;
 using MailProxy.Transport.Serving;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -43,8 +44,8 @@ public sealed class StoreHttpServer : IAsyncDisposable
         // The other builders read appsettings.json, and watch every folder below the working folder for changes.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers).AddRoutingCore();
-        builder.WebHost.UseSockets(sockets => sockets.CreateBoundListenSocket = Bind).UseKestrelCore().UseKestrelHttpsConfiguration()
-            .ConfigureKestrel(options =>
+        builder.WebHost.UseSockets(sockets => sockets.CreateBoundListenSocket = address => Bind(address).KeptAlive())
+            .UseKestrelCore().UseKestrelHttpsConfiguration().ConfigureKestrel(options =>
         {
             options.AddServerHeader = false;
             options.Limits.MaxRequestBodySize = BodyLimit;

@@ -25,7 +25,7 @@ public sealed class ImapServerOptions
     public TimeSpan IdleLimit { get; set; } = TimeSpan.FromMinutes(35);
 
     /// <summary>The time limit for a client to read waiting responses, or to send the next octets of a literal.</summary>
-    public TimeSpan StallLimit { get; set; } = TimeSpan.FromMinutes(5);
+    public TimeSpan StallLimit { get; set; } = TimeSpan.FromMinutes(30);
 
     /// <summary>A connection ends after this many failed logins.</summary>
     public int FailedLogins { get; set; } = 3;

@@ -16,10 +16,10 @@ public sealed record LmtpServerOptions
     public int RecipientLimit { get; init; } = 1_000;
 
     /// <summary>The longest allowed silence between two commands. RFC 5321 4.5.3.2.7 requires at least 5 minutes.</summary>
-    public TimeSpan IdleLimit { get; init; } = TimeSpan.FromMinutes(5);
+    public TimeSpan IdleLimit { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>The longest allowed silence within a message. RFC 5321 4.5.3.2.5 allows 3 minutes for a block of data.</summary>
-    public TimeSpan DataIdleLimit { get; init; } = TimeSpan.FromMinutes(3);
+    /// <summary>The longest allowed silence within a message. It is longer than the 5 minutes for which a proxy waits for the sender.</summary>
+    public TimeSpan DataIdleLimit { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>The time limit for a client to read waiting replies.</summary>
     public TimeSpan WriteLimit { get; init; } = TimeSpan.FromMinutes(1);

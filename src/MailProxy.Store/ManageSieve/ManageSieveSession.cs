@@ -17,7 +17,7 @@ internal sealed class ManageSieveSession(
     private const int SaslMessageLimit = 9_216;
 
     private static readonly TimeSpan LoginLimit = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan WriteLimit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan WriteLimit = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan HandshakeLimit = TimeSpan.FromSeconds(30);
 
     // RFC 5804 1.2 requires an idle timeout of at least 30 minutes after login.

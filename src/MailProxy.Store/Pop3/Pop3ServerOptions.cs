@@ -19,8 +19,8 @@ public sealed record Pop3ServerOptions
     /// </summary>
     public TimeSpan LoginLimit { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>The time limit for a client to read a piece of output. RFC 5321 4.5.3.2.5 allows 3 minutes for a block of data.</summary>
-    public TimeSpan WriteLimit { get; init; } = TimeSpan.FromMinutes(3);
+    /// <summary>The time limit for a client to read a piece of output. A client that pauses gets as long as an idle one.</summary>
+    public TimeSpan WriteLimit { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>The time limit of a TLS handshake, which needs a few round trips.</summary>
     public TimeSpan HandshakeLimit { get; init; } = TimeSpan.FromSeconds(30);

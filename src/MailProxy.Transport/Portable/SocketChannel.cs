@@ -10,7 +10,7 @@ internal sealed class SocketChannel : ByteChannel
     /// <summary>Takes ownership of a connected socket.</summary>
     public SocketChannel(Socket socket)
     {
-        _socket = socket;
+        _socket = socket.KeptAlive();
         // Mail commands are small writes. With Nagle's algorithm, each write would wait for a round trip.
         socket.NoDelay = true;
         LocalEndPoint = socket.LocalEndPoint;

@@ -133,7 +133,7 @@ public sealed class ImapLoginTests
         await using var client = await server.LogInAsync();
         await client.SendAsync("a IDLE\r\n");
         await client.ReadLineAsync();
-        await time.AdvanceBehindAsync(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(30));
+        await time.AdvanceBehindAsync(TimeSpan.FromMinutes(30), TimeSpan.FromMinutes(30));
         Assert.Equal("* BYE Idle for too long.\r\n", await EndAsync(client, time, TimeSpan.FromMinutes(6)));
     }
 

@@ -18,7 +18,7 @@ public sealed class DeadlineTests : IAsyncLifetime
     private const string Mail = "S: 220 *\nC: LHLO x\nC: MAIL FROM:<>\nC: RCPT TO:<alice@example.org>\n";
 
     // The timeouts for sending replies. The clock must not be advanced past them while a reply is being sent.
-    private static readonly TimeSpan Pop3Write = new Pop3ServerOptions { HostName = "" }.WriteLimit;
+    private static readonly TimeSpan Pop3Write = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan LmtpWrite = new LmtpServerOptions { HostName = "" }.WriteLimit;
 
     private readonly WatchedTime _time = new();
@@ -79,7 +79,7 @@ public sealed class DeadlineTests : IAsyncLifetime
     {
         await using var dialogue = await Dialogue.WithTlsAsync(ServeLmtpAsync, Certificates.Proxy);
         await dialogue.PlayAsync("S: 220 *");
-        await _time.AdvanceBehindAsync(LmtpWrite, TimeSpan.FromMinutes(5));
+        await _time.AdvanceBehindAsync(LmtpWrite, TimeSpan.FromMinutes(10));
         await dialogue.PlayAsync("S: 421 4.4.2 *\nEND");
     }
 
@@ -92,7 +92,7 @@ public sealed class DeadlineTests : IAsyncLifetime
         {
         }
 
-        _time.Advance(TimeSpan.FromMinutes(3));
+        _time.Advance(TimeSpan.FromMinutes(10));
         await dialogue.PlayAsync("END");
         Assert.Empty(_store.DraftFiles());
         await using var inbox = await _store.MailboxAsync(TestStore.Alice);
@@ -101,7 +101,8 @@ public sealed class DeadlineTests : IAsyncLifetime
 
     private Task ServePop3Async(ConnectionContext connection, CancellationToken stop) => Pop3.ServeAsync(connection, stop);
 
-    private Pop3Server Pop3 => field ??= new(_store.Engine, _access, new Pop3ServerOptions { HostName = "store.test" }, NullLogger.Instance, _time);
+    private Pop3Server Pop3 =>
+        field ??= new(_store.Engine, _access, new Pop3ServerOptions { HostName = "store.test", WriteLimit = Pop3Write }, NullLogger.Instance, _time);
 
     private Task ServeLmtpAsync(ConnectionContext connection, CancellationToken stop) =>
         new LmtpServer(_store.Engine, _access, new LmtpServerOptions { HostName = "store.test" }, NullLogger.Instance, _time).ServeAsync(connection, stop);

@@ -62,6 +62,9 @@ internal static unsafe class ListeningSocket
         Require(Libc.Control(descriptor, Libc.SetStatusFlags, Libc.NonBlocking) == 0);
         SocketOptions.NoDelay(descriptor);
         SocketOptions.KeepAlive(descriptor);
+
+        // The socket outlives the processes that use it, so it may still have a time limit that another version has set.
+        _ = Libc.TrySetOption(descriptor, Libc.IpTcp, Libc.TcpUserTimeout, 0);
         return bound;
     }
 
