@@ -67,9 +67,12 @@ public sealed class ConsulOptions
     public string StoreServiceName { get; set; } = "mail-store";
 
     /// <summary>How long a blocking query may wait. A blocking query is a request that Consul answers when the data changes.</summary>
-    /// <remarks>After Consul was restored from a snapshot, proxies may need this long to notice a change.</remarks>
+    /// <remarks>
+    /// After Consul was restored from a snapshot, proxies may need this long to notice a change. Consul adds up to a sixteenth. The sum must stay below 30 s,
+    /// after which some releases of Consul, and many balancers, drop the answer.
+    /// </remarks>
     [Range(typeof(TimeSpan), "00:00:01", "00:01:00")]
-    public TimeSpan WaitTime { get; set; } = TimeSpan.FromSeconds(30);
+    public TimeSpan WaitTime { get; set; } = TimeSpan.FromSeconds(25);
 
     /// <summary>Timeout of requests to Consul that do not wait for a change.</summary>
     /// <remarks>The default is above 7 s, because a Consul server without a quorum takes that long to answer.</remarks>

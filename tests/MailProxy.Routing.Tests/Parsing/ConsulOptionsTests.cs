@@ -33,6 +33,10 @@ public sealed class ConsulOptionsTests
     }
 
     [Fact]
+    public void A_blocking_query_with_Consuls_jitter_ends_before_a_write_timeout_of_30_seconds() =>
+        Assert.InRange((new ConsulOptions().WaitTime * 17 / 16).TotalSeconds, 1, 28);
+
+    [Fact]
     public void Every_mistake_is_reported_at_once_with_its_setting()
     {
         var options = new ConsulOptions
