@@ -4,7 +4,14 @@ namespace MailProxy.Proxy.Relay;
 /// <param name="node">The store, as it was in the catalog when the connection was made.</param>
 internal sealed class LmtpConnection(StoreNode node, StoreConnection connection) : IAsyncDisposable
 {
+    private int _waits;
+    private volatile int _wait;
+    private volatile bool _isCutOff;
+
     public StoreNode Node => node;
+
+    /// <summary>The number of the read or write that is under way, or 0 if there is none. Any thread may read it.</summary>
+    public int Wait => _wait;
 
     public StoreConnection Connection => connection;
 
@@ -44,6 +51,7 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
     /// <summary>Sends bytes. Returns false and sets <see cref="Fault"/> if sending fails.</summary>
     public async ValueTask<bool> SendAsync(ReadOnlyMemory<byte> octets, string what, CancellationToken cancellationToken)
     {
+        _wait = ++_waits;
         try
         {
             if (await Wire.SendAsync(octets, cancellationToken))
@@ -57,6 +65,10 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
         {
             Break(ProxyFailure.StoreTimeout, $"it does not read {what}");
         }
+        finally
+        {
+            _wait = 0;
+        }
 
         return false;
     }
@@ -67,6 +79,7 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
     /// </summary>
     public async ValueTask<SmtpReply?> ReadReplyAsync(string command, CancellationToken cancellationToken)
     {
+        _wait = ++_waits;
         try
         {
             return (await SmtpStoreOpening.ReadAsync(Wire, cancellationToken)).Value?.Reply;
@@ -76,6 +89,17 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
             Break(ProxyFailure.StoreTimeout, $"no answer to {command} in time");
             return null;
         }
+        finally
+        {
+            _wait = 0;
+        }
+    }
+
+    /// <summary>Makes the read or write that is under way fail. Any thread may call this.</summary>
+    public void AbortAsCutOff()
+    {
+        _isCutOff = true;
+        connection.Connection.Abort();
     }
 
     /// <summary>Marks the connection as broken. Only the first fault is kept.</summary>
@@ -83,6 +107,7 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
     {
         if (Fault is null)
         {
+            (failure, reason) = _isCutOff ? (ProxyFailure.StoreUnreachable, "its machine stopped answering during the transaction") : (failure, reason);
             Fault = RelayReply.Of(failure);
             FaultReport = new(failure, reason, null) { Store = node.Id, Address = connection.Endpoint.ToString() };
         }

@@ -141,6 +141,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
         return new StoreTransaction(connection, hop.IsLmtp, MailFor(offers, hop.IsLmtp), services.IdleConnections, services.Time)
         {
             Watch = DeliveryWatch.Of(connection, services),
+            CutOffTimer = CutOffWatch.Start(connection, hop.Connector.Health, services.Time),
         };
     }
 

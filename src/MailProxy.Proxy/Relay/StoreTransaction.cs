@@ -18,6 +18,9 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     /// <summary>Null unless the store has each user on one server.</summary>
     public DeliveryWatch? Watch { get; init; }
 
+    /// <summary>The timer of <see cref="CutOffWatch"/>, which ends with this transaction.</summary>
+    public ITimer? CutOffTimer { private get; init; }
+
     public string Name => connection.Node.Id;
 
     public LmtpConnection Connection => connection;
@@ -185,6 +188,7 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     /// </summary>
     public async ValueTask DisposeAsync()
     {
+        CutOffTimer?.Dispose();
         if (!IsDone)
         {
             await connection.CutAsync();

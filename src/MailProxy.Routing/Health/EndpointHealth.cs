@@ -37,6 +37,11 @@ public sealed class EndpointHealth(string address, int port)
     /// </summary>
     internal bool IsSilent => _isSilent;
 
+    /// <summary>
+    /// True if the last probe got no packet back, not even a refusal. A server that is busy or stopping refuses or stays silent, but its machine still answers.
+    /// </summary>
+    public bool IsCutOff { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Says whether the server does its work at this port after the greeting.</summary>
     public ServiceRecord Work { get; } = new();
 

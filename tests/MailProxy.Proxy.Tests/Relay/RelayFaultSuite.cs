@@ -1,4 +1,6 @@
 using MailProxy.Proxy.Tests.Rig;
+using MailProxy.Routing.Catalog;
+using MailProxy.Routing.Health;
 using MailProxy.Testing;
 using Xunit;
 
@@ -192,6 +194,41 @@ public abstract class RelayFaultSuite(RigTransport on)
         await stopped;
     }
 
+    [Theory]
+    [InlineData(true, "451 *")]
+    [InlineData(false, "250 *")]
+    public async Task A_delivery_at_a_store_that_is_down_ends_only_if_the_stores_machine_is_cut_off(bool isCutOff, string verdict)
+    {
+        await using var rig = new ProxyRig(on);
+        var (client, one, two) = await OpenAsync(rig);
+        rig.Node.Health.ProbeWith(new FailingProbe(isCutOff));
+        await client.SendLineAsync("DATA");
+        var data = Task.WhenAll(one.TakeDataAsync(), two.TakeDataAsync());
+        await client.ExpectAsync("354 *");
+        await client.SendAsync("Subject: x\r\n\r\nbody\r\n.\r\n");
+        await data;
+        var answer = client.ExpectAsync(verdict);
+        while (rig.Node.Health.Down.Count < 2 || (isCutOff && !answer.IsCompleted))
+        {
+            Assert.False(answer.IsFaulted, answer.Exception?.Message);
+            rig.Time.Advance(TimeSpan.FromSeconds(0.2));
+            await Beat.WaitAsync(2);
+        }
+
+        if (isCutOff)
+        {
+            await rig.Log.SeeAsync("its machine stopped answering");
+        }
+        else
+        {
+            rig.Time.Advance(TimeSpan.FromSeconds(15));
+            await one.SendLineAsync("250 OK");
+            await two.SendLineAsync("250 OK");
+        }
+
+        await answer;
+    }
+
     private static async Task HelloAsync(DialogueClient client)
     {
         await client.ExpectAsync("220 *");
@@ -207,5 +244,14 @@ public abstract class RelayFaultSuite(RigTransport on)
         await HelloAsync(client);
         var (one, two) = await rig.NameAliceAndBobAsync(client);
         return (client, one, two);
+    }
+
+    private sealed class FailingProbe(bool isCutOff) : IStoreProbe
+    {
+        public Task<string?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken)
+        {
+            endpoint.IsCutOff = isCutOff;
+            return Task.FromResult<string?>("no greeting");
+        }
     }
 }

@@ -13,7 +13,7 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
         {
             foreach (var endPoint in await StoreResolver.ResolveAsync(endpoint, cancellationToken))
             {
-                problem = await TryAsync(await transport.ConnectAsync(endPoint, cancellationToken), store, service, endpoint, cancellationToken);
+                problem = await TryAsync(await ConnectAsync(endPoint, endpoint, cancellationToken), store, service, endpoint, cancellationToken);
                 if (problem is null)
                 {
                     return null;
@@ -26,6 +26,25 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
         }
 
         return problem;
+    }
+
+    private async Task<ConnectionContext> ConnectAsync(EndPoint address, EndpointHealth endpoint, CancellationToken cancellationToken)
+    {
+        var isCutOff = false;
+        try
+        {
+            return await transport.ConnectAsync(address, cancellationToken);
+        }
+        catch (Exception exception) when (exception is OperationCanceledException
+            or SocketException { SocketErrorCode: SocketError.TimedOut or SocketError.HostUnreachable or SocketError.NetworkUnreachable })
+        {
+            isCutOff = true;
+            throw;
+        }
+        finally
+        {
+            endpoint.IsCutOff = isCutOff;
+        }
     }
 
     private async Task<string?> TryAsync(
