@@ -47,6 +47,11 @@ public sealed class RoutingService : IRoutingSource
 
     public IRouter Router => _router;
 
+    /// <summary>The reason why this proxy should get no users although it has routes: it alone reaches no store. Otherwise null.</summary>
+    public string? Isolation => Reach?.Unreadiness;
+
+    internal StoreReach? Reach => _membership?.Reach;
+
     public IReadOnlyList<string> Problems =>
         [.. FeedProblems.Of(_feeds, _consul.Address), .. new[] { _membership?.Problem, _confirmer?.Problem }.OfType<string>(), .. _lastGood?.Problems ?? [],
             .. _places.Problems];
@@ -78,6 +83,11 @@ public sealed class RoutingService : IRoutingSource
         _confirmer = new MoveConfirmer(_consul, keys, participation.NodeId, presence, _router, _time, _logger);
     }
 
+    /// <summary>Lets this proxy find its <see cref="Isolation"/>, and help the others to find theirs. Call this after <see cref="TakePart"/>.</summary>
+    /// <param name="isServing">Returns true if this proxy is ready and does not drain.</param>
+    public void CompareReach(string node, StoreHealthMonitor health, Func<bool> isServing, TimeProvider time) =>
+        _membership!.Reach = new StoreReach(_consul.Kv, new ConsulKeys(_options.Prefix), node, _router, health, isServing, time, _logger);
+
     /// <summary>
     /// Makes sure that each user is on only one server at a time, if the user's store has several servers. Call this before <see cref="Start"/>.
     /// </summary>
@@ -105,7 +115,8 @@ public sealed class RoutingService : IRoutingSource
         _lastGood?.Seed();
         _places.Start();
         _membership?.Start();
-        _running = Task.WhenAll(WatchAsync(), Task.Run(() => _lastGood?.RunAsync(_stop.Token) ?? Task.CompletedTask));
+        _running = Task.WhenAll(
+            WatchAsync(), Task.Run(() => _lastGood?.RunAsync(_stop.Token) ?? Task.CompletedTask), Reach?.RunAsync(_stop.Token) ?? Task.CompletedTask);
     }
 
     public Task ReadyAsync(CancellationToken cancellationToken) => _router.Ready.WaitAsync(cancellationToken);

@@ -67,6 +67,15 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
         }
     }
 
+    /// <summary>Probes an address, but does not change its state.</summary>
+    internal async Task<bool> WorksAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken)
+    {
+        var look = LookAsync(store, service, endpoint, options.ProbeTimeout, cancellationToken);
+        await ((Task)look).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        return look.IsCompletedSuccessfully && await look is null;
+    }
+
     /// <summary>Records that a connection failed before the store was ready for a login: there was no connection, no TLS or no greeting.</summary>
     public void Failed(StoreNode store, StoreService service, EndpointHealth endpoint, string reason)
     {

@@ -104,7 +104,7 @@ internal sealed class ProxyHost : INode
             new ReadinessCheck("certificates", () => null, CertificateNotice, needsCare: true),
             new ReadinessCheck("directory", () => _directory.Unreadiness, () => _directory.Notice, needsCare: true),
             new ReadinessCheck("routing", () => _routing.Router.Unreadiness, () => _routing.Detail),
-            new ReadinessCheck("stores", () => null, () => _health.Notice),
+            new ReadinessCheck("stores", () => Isolation, () => _health.Notice),
             new ReadinessCheck("relays", () => null, () => _proxy.RelayNotice),
             .. _shared is null ? Array.Empty<ReadinessCheck>() : [new ReadinessCheck("shared counts", () => null, () => _shared.Notice)],
             new ReadinessCheck("log", () => null, () => (loggers as LeveledLoggerFactory)?.Notice ?? _accessLog?.Notice),
@@ -161,7 +161,9 @@ internal sealed class ProxyHost : INode
 
     private TimeSpan Patience => _reload.Running.Limits.Goodbye is var limit && limit > StopGrace ? limit : StopGrace;
 
-    private bool IsReady => _isBound && _directory.Unreadiness is null && _routing.Router.Unreadiness is null && OpenFiles.Unreadiness is null;
+    private string? Isolation => (_routing as RoutingService)?.Isolation;
+
+    private bool IsReady => _isBound && (_directory.Unreadiness ?? _routing.Router.Unreadiness ?? OpenFiles.Unreadiness ?? Isolation) is null;
 
     public IReadOnlyList<(ListenerOptions Listener, EndPoint Bound)> Bound => _listeners.Bound;
 
@@ -327,6 +329,7 @@ internal sealed class ProxyHost : INode
         {
             var url = _admin is null ? null : ProxyAddresses.AdminUrl(_config.Admin, _admin.EndPoint, _config.Node);
             consul.TakePart(new MoveParticipation(_config.Node.Name, ProgramVersion.Text, url), _proxy.Presence);
+            consul.CompareReach(_config.Node.Name, _health, () => IsReady && !IsDraining, _time);
             consul.KeepLastGood(_config.Routing.LastGood);
             consul.KeepOnOneServer(
                 _config.Node.Name, _config.Routing.Servers, _config.Routing.LastGood, _proxy.ServerProbe, _proxy.UncountedUsersOf);

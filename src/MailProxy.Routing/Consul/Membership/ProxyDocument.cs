@@ -24,4 +24,7 @@ internal sealed record ProxyDocument
     /// number.
     /// </summary>
     public int? SlotCount { get; init; }
+
+    /// <summary>Null unless some proxy reaches no store (<see cref="StoreReach"/>).</summary>
+    public ReachReport? Reach { get; init; }
 }

@@ -32,6 +32,7 @@ internal sealed class ProxyMembership(
     private string? _session;
     private string? _problem;
     private AppliedRoutes? _told;
+    private ReachReport? _toldReach;
     private long _written;
 
     /// <summary>Completes when the proxy is listed in Consul. Also completes if Consul refuses that, because the token lacks the permission.</summary>
@@ -39,6 +40,9 @@ internal sealed class ProxyMembership(
 
     /// <summary>For /readyz: the reason why the proxy cannot be listed in Consul. Null if the proxy is listed.</summary>
     public string? Problem => Volatile.Read(ref _problem);
+
+    /// <summary>Supplies a part of the proxy's key. Set this before <see cref="Start"/>.</summary>
+    public StoreReach? Reach { get; set; }
 
     public void Start() => _running = Task.Run(RunAsync);
 
@@ -87,7 +91,7 @@ internal sealed class ProxyMembership(
             var left = pause - time.GetElapsedTime(began);
             await Task.Delay(left < TimeSpan.Zero ? TimeSpan.Zero : left < TellPause ? left : TellPause, time, _stop.Token);
         }
-        while (time.GetElapsedTime(began) < pause && (Problem is not null || _told == applied()));
+        while (time.GetElapsedTime(began) < pause && (Problem is not null || (_told, _toldReach) == (applied(), Reach?.Report)));
     }
 
     // Renews the session, or writes the proxy's key. Returns the time to wait before the next call.
@@ -101,8 +105,8 @@ internal sealed class ProxyMembership(
                 _session = null;
             }
 
-            var routes = applied();
-            if (_session is not null && _told == routes && Problem is null && time.GetElapsedTime(_written) < RewriteEvery)
+            var (routes, reach) = (applied(), Reach?.Report);
+            if (_session is not null && (_told, _toldReach) == (routes, reach) && Problem is null && time.GetElapsedTime(_written) < RewriteEvery)
             {
                 return Ttl / 3;
             }
@@ -116,6 +120,7 @@ internal sealed class ProxyMembership(
                     Applied = routes.Pins,
                     Slots = routes.Slots,
                     SlotCount = routes.SlotCount,
+                    Reach = reach,
                     Admin = options.Admin
                 }, RoutingJson.Default.ProxyDocument);
             if (!await consul.Kv.AcquireAsync(keys.Proxy(options.NodeId), value, _session, _stop.Token))
@@ -123,7 +128,7 @@ internal sealed class ProxyMembership(
                 return await EvictAsync();
             }
 
-            (_told, _written) = (routes, time.GetTimestamp());
+            (_told, _toldReach, _written) = (routes, reach, time.GetTimestamp());
             Volatile.Write(ref _problem, null);
             _listed.TrySetResult();
             return Ttl / 3;

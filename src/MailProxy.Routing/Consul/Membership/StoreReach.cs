@@ -1,0 +1,123 @@
+namespace MailProxy.Routing.Consul.Membership;
+
+/// <summary>
+/// Finds out whether this proxy alone reaches no store. Such a proxy puts a question into its key in Consul. The other proxies then test the stores, and answer
+/// in their own keys for as long as they reach one. Only an answer makes the proxy unready, and a proxy that answers is ready. So dead stores never make all
+/// proxies unready. Consul's checks could not promise this: a store may have none, and they lag.
+/// </summary>
+/// <param name="isServing">Returns false if this proxy takes no users for another reason. It then answers no question.</param>
+internal sealed class StoreReach(
+    IConsulKv consul, ConsulKeys keys, string node, IRouter router, StoreHealthMonitor health, Func<bool> isServing, TimeProvider time, ILogger logger)
+{
+    // The most addresses that one round tests, all at the same time.
+    private const int Sample = 64;
+
+    private static readonly TimeSpan Every = TimeSpan.FromSeconds(5);
+
+    private volatile ReachReport? _report;
+    private volatile string? _unreadiness;
+    private EndpointHealth? _reached;
+
+    /// <summary>What this proxy's key must say, or null if there is neither a question nor an answer. An unchanged report stays the same object.</summary>
+    public ReachReport? Report => _report;
+
+    /// <summary>For /readyz: the reason why this proxy should get no users, or null.</summary>
+    public string? Unreadiness => _unreadiness;
+
+    /// <summary>Runs until it is cancelled.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        try
+        {
+            while (true)
+            {
+                await Task.Delay(Every, time, stop);
+                await TurnAsync(stop);
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            logger.LogDebug("This node has stopped comparing its reach with that of the others");
+        }
+    }
+
+    internal async Task TurnAsync(CancellationToken stop)
+    {
+        // The questions are read before the stores are tested, so that no answer is older than its question.
+        var others = await ReadOthersAsync(stop);
+        string[] asked = isServing() ? [.. others.Select(other => other.Report.Question).OfType<string>()] : [];
+        var mine = _report?.Question;
+        var reaches = mine is not null || asked.Length > 0 || health.Down.Count > 0 ? await ReachesAsync(stop) : null;
+        var question = reaches == false ? mine ?? Guid.NewGuid().ToString("N") : null;
+        var answers = reaches == true ? asked : [];
+        var witness = question is null ? null : others.Find(other => other.Report.Answers?.Contains(question) == true).Node;
+        Tell(witness is null ? null : $"this node reaches no store, but {PrintableText.Of(witness)} does: check this node's network and its certificates");
+        if (question != mine || !answers.SequenceEqual(_report?.Answers ?? []))
+        {
+            _report = question is null && answers.Length == 0 ? null : new ReachReport(question, answers);
+        }
+    }
+
+    private void Tell(string? unreadiness)
+    {
+        if (unreadiness is not null && _unreadiness is null)
+        {
+            logger.LogWarning("Not ready: {Reason}", unreadiness);
+        }
+        else if (unreadiness is null && _unreadiness is not null)
+        {
+            logger.LogInformation("The stores no longer keep this node from being ready");
+        }
+
+        _unreadiness = unreadiness;
+    }
+
+    private async Task<List<(string Node, ReachReport Report)>> ReadOthersAsync(CancellationToken stop)
+    {
+        try
+        {
+            return
+            [
+                .. from pair in (await consul.ListAsync(keys.Proxies, default, stop)).Value
+                   where pair.Session is not null && pair.Key != keys.Proxy(node)
+                   let report = LiveProxies.Read(pair)?.Reach
+                   where report is not null
+                   select (pair.Key[keys.Proxies.Length..], report),
+            ];
+        }
+        catch (ConsulException)
+        {
+            // Nothing is known about the others, so this proxy stays ready. The watches of the routes log Consul's failure.
+            return [];
+        }
+    }
+
+    // Returns null if no store is in service. Usually one probe is enough: that of the address which worked last.
+    private async Task<bool?> ReachesAsync(CancellationToken stop)
+    {
+        var addresses = (
+            from store in router.Stores
+            where store.State != StoreState.Offline
+            from candidate in store.Candidates
+            where !candidate.IsOut
+            from service in candidate.Ports.Keys
+            let endpoint = candidate.For(service)!
+            orderby endpoint.IsDown, endpoint != _reached, Random.Shared.Next()
+            select (store, service, endpoint)).Take(Sample).ToList();
+        if (addresses.Count == 0)
+        {
+            return null;
+        }
+
+        _reached = await TestAsync(addresses[0]) ?? (await Task.WhenAll(addresses.Skip(1).Select(TestAsync))).FirstOrDefault(found => found is not null);
+        return _reached is not null;
+
+        async Task<EndpointHealth?> TestAsync((StoreNode Store, StoreService Service, EndpointHealth Endpoint) address) =>
+            await health.WorksAsync(address.Store, address.Service, address.Endpoint, stop) ? address.Endpoint : null;
+    }
+}
+
+/// <summary>The member <c>reach</c> of a proxy's key in Consul.</summary>
+/// <param name="Question">A random id while the proxy reaches no store, otherwise null. Each outage has a new id.</param>
+/// <param name="Answers">The questions of other proxies after which this proxy has reached a store.</param>
+internal sealed record ReachReport(string? Question, string[]? Answers);
