@@ -181,6 +181,9 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
                 Report($"copying from {move.From} to {move.To}; {move.From} serves {move.User} meanwhile");
                 await CopyAheadAsync(cancellationToken);
                 break;
+            case MoveAction.CallProxies:
+                await CallProxiesAsync(cancellationToken);
+                break;
             case MoveAction.AwaitProxies:
                 await AwaitProxiesAsync(cancellationToken);
                 break;
@@ -232,6 +235,28 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
             {
                 return;
             }
+        }
+    }
+
+    private async Task CallProxiesAsync(CancellationToken cancellationToken)
+    {
+        var began = time.GetTimestamp();
+        var (isReported, isLast) = (false, false);
+        while (await handle.AbsentAsync(isLast, cancellationToken) is { Count: > 0 } absent)
+        {
+            if (isLast)
+            {
+                throw new MoveException(RollCall.Explain(absent));
+            }
+
+            if (!isReported && time.GetElapsedTime(began) >= times.Report)
+            {
+                Report($"no report from {string.Join(", ", absent)} yet; {handle.Move.User} is not on hold meanwhile");
+                isReported = true;
+            }
+
+            await Task.Delay(times.Look, time, cancellationToken);
+            isLast = time.GetElapsedTime(began) >= times.Hold + times.Report;
         }
     }
 

@@ -10,7 +10,7 @@ internal static class MoveMachine
 {
     public static IReadOnlyList<MoveAction> Actions(MoveStep step) => step switch
     {
-        MoveStep.Copying => [MoveAction.CopyAhead],
+        MoveStep.Copying => [MoveAction.CopyAhead, MoveAction.CallProxies],
         MoveStep.Confirming => [MoveAction.AwaitProxies],
         MoveStep.Freezing => [MoveAction.HoldSource, MoveAction.CopyRest],
         MoveStep.Fencing => [MoveAction.FenceSource],
@@ -98,6 +98,7 @@ internal enum MoveStep
 internal enum MoveAction
 {
     CopyAhead, // The new store copies mail while the old store serves the user.
+    CallProxies, // Wait until every running proxy has shown that it follows the routes in Consul.
     AwaitProxies, // Wait until every running proxy has confirmed that the user is on hold.
     HoldSource, // The old store refuses the user for a limited time and ends the user's sessions.
     CopyRest, // The new store copies the mail that has changed since the last copy.

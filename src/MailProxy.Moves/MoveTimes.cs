@@ -32,6 +32,9 @@ internal sealed record MoveTimes
     /// <summary>A move polls until the proxies confirm that the user is on hold. This is the longest interval between two polls.</summary>
     public TimeSpan Look { get; init; } = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>The time within which a working proxy reports new routes. Before the hold, a move waits this long plus <see cref="Hold"/> for that.</summary>
+    public TimeSpan Report { get; init; } = TimeSpan.FromSeconds(3);
+
     /// <summary>The time to wait before a failed request to a store is retried.</summary>
     public TimeSpan Retry { get; init; } = TimeSpan.FromSeconds(1);
 }

@@ -26,6 +26,9 @@ internal sealed class SlotShift(MoveContext context, ResidentList residents)
         var users = known.Select(resident => resident.MoveWithSlot(targets, table.Count)).OfType<Relocation>()
             .ToDictionary(user => user.User, StringComparer.Ordinal);
         var pins = await PinAsync(users.Values, stop);
+
+        // A proxy that is cut off from Consul must be found before new users are kept waiting for it.
+        await context.Routes.Proxies.AwaitAsync(pins, 0, Patience, stop);
         var givers = residents.AsksStores ? moves.Select(move => move.From).OfType<string>().Distinct(StringComparer.Ordinal).ToList() : [];
         await using var closed = await ClosedStores.CloseAsync(context, givers, stop);
         var newcomers = new List<Relocation>();

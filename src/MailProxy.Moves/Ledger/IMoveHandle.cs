@@ -12,6 +12,10 @@ internal interface IMoveHandle : IAsyncDisposable
     /// <summary>Writes the move's record and the user's pin (per-user route) to Consul in one transaction.</summary>
     Task WriteAsync(MoveRecord next, CancellationToken cancellationToken);
 
+    /// <summary>Lists the running proxies that have not shown yet that they follow the routes in Consul. Call this before the user is put on hold.</summary>
+    /// <param name="isLast">True if the move gives up unless the list is empty.</param>
+    Task<IReadOnlyList<string>> AbsentAsync(bool isLast, CancellationToken cancellationToken);
+
     /// <summary>Lists the running proxies whose confirmation is still missing. Each proxy must confirm that it has put the user on hold.</summary>
     Task<IReadOnlyList<string>> UnconfirmedAsync(CancellationToken cancellationToken);
 

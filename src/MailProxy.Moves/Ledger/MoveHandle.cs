@@ -1,10 +1,11 @@
 namespace MailProxy.Moves.Ledger;
 
 /// <summary>Changes a move's record in Consul. This command has locked the record with its Consul session.</summary>
-internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulLease lease) : IMoveHandle
+internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulLease lease, RollCall rollCall) : IMoveHandle
 {
     private readonly ServingProxies _proxies = new(consul);
     private readonly ConsulKeys _keys = consul.Keys;
+    private ulong? _called;
 
     public MoveRecord Move { get; private set; } = move;
 
@@ -12,8 +13,20 @@ internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulL
 
     public async Task WriteAsync(MoveRecord next, CancellationToken cancellationToken)
     {
-        await consul.RunAsync(() => TryWriteAsync(next, cancellationToken), cancellationToken);
+        await consul.RunAsync(() => TryWriteAsync(next, isTouch: false, cancellationToken), cancellationToken);
         Move = next;
+    }
+
+    public async Task<IReadOnlyList<string>> AbsentAsync(bool isLast, CancellationToken cancellationToken)
+    {
+        _called ??= await rollCall.BeginAsync(() => consul.RunAsync(() => TryTouchPinAsync(cancellationToken), cancellationToken));
+        var absent = await rollCall.AbsentAsync(_called.Value, cancellationToken);
+        if (isLast && absent.Count > 0)
+        {
+            rollCall.Missed(_called.Value);
+        }
+
+        return absent;
     }
 
     public async Task<IReadOnlyList<string>> UnconfirmedAsync(CancellationToken cancellationToken)
@@ -32,7 +45,14 @@ internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulL
 
     public ValueTask DisposeAsync() => lease.DisposeAsync();
 
-    private async Task TryWriteAsync(MoveRecord next, CancellationToken cancellationToken)
+    // Writes the pin as it is, and returns its new index. Consul ignores a write that changes nothing, so the key gets other flags, which no proxy reads.
+    private async Task<ulong> TryTouchPinAsync(CancellationToken cancellationToken)
+    {
+        await TryWriteAsync(Move, isTouch: true, cancellationToken);
+        return (await ReadPinAsync(cancellationToken)).Index;
+    }
+
+    private async Task TryWriteAsync(MoveRecord next, bool isTouch, CancellationToken cancellationToken)
     {
         var pin = await ReadPinAsync(cancellationToken);
         List<TxnKvOperation> operations =
@@ -56,7 +76,8 @@ internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulL
                 + $"Undo the move with 'mailproxy user move {ShellWord.Of(Move.User)} --abort', then begin again.");
         }
 
-        operations.Add(new() { Verb = "cas", Key = _keys.Pin(Move.User), Value = PinParser.Write(MoveMachine.PinOf(next)), Index = pin.Index });
+        var value = PinParser.Write(MoveMachine.PinOf(next));
+        operations.Add(new() { Verb = "cas", Key = _keys.Pin(Move.User), Value = value, Index = pin.Index, Flags = isTouch ? pin.Index : 0 });
         await ApplyAsync(operations, cancellationToken);
     }
 

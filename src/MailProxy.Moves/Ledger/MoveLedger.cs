@@ -8,6 +8,7 @@ namespace MailProxy.Moves.Ledger;
 internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDisposable
 {
     private readonly ConsulKeys _keys = consul.Keys;
+    private readonly RollCall _rollCall = new(consul);
 
     /// <exception cref="ConsulException">The address of Consul is not valid.</exception>
     public MoveLedger(ConsulOptions options, TimeProvider time)
@@ -40,13 +41,14 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
     {
         var pin = await PinAsync(move.User, cancellationToken);
         await RefuseTakenAsync(move, pin, cancellationToken);
+        await _rollCall.RequireNoneMissedAsync(cancellationToken);
         move = move with { FromServer = pin?.Server };
         return (await consul.LockAsync(
             SessionName(move),
             async lease =>
             {
                 await consul.RunAsync(() => TryBeginAsync(move, lease, cancellationToken), cancellationToken);
-                return new MoveHandle(consul, move, lease);
+                return new MoveHandle(consul, move, lease, _rollCall);
             },
             cancellationToken))!;
     }
@@ -155,7 +157,7 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
                         new TxnKvOperation { Verb = "lock", Key = pair.Key, Value = MoveText.Write(mine), Session = lease.Id },
                     ],
                     cancellationToken);
-                return answer.Errors is null or { Count: 0 } ? new MoveHandle(consul, mine, lease) : null;
+                return answer.Errors is null or { Count: 0 } ? new MoveHandle(consul, mine, lease, _rollCall) : null;
             }
             catch (ConsulException e) when (e.Fault is not (ConsulFault.Denied or ConsulFault.Permanent))
             {

@@ -60,7 +60,8 @@ internal sealed class ServingProxies(RetryingConsul consul)
         }
     }
 
-    private async Task<IReadOnlyList<string>> BehindAsync(ulong pins, ulong slots, CancellationToken cancellationToken)
+    /// <summary>Lists the proxies that have not loaded the pins and the slot table up to these Consul indexes.</summary>
+    public async Task<IReadOnlyList<string>> BehindAsync(ulong pins, ulong slots, CancellationToken cancellationToken)
     {
         var serving = await ListAsync(cancellationToken);
         return NotReady(serving, node => serving[node] is { } reported && reported.Applied >= pins && reported.Slots >= slots);

@@ -27,6 +27,8 @@ internal sealed class MemoryMoveHandle(MoveWorld world) : IMoveHandle
         return Task.CompletedTask;
     }
 
+    public Task<IReadOnlyList<string>> AbsentAsync(bool isLast, CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<string>>([]);
+
     public Task<IReadOnlyList<string>> UnconfirmedAsync(CancellationToken cancellationToken) => Task.FromResult(Unconfirmed);
 
     public Task ForgetAsync(bool restore, CancellationToken cancellationToken)
