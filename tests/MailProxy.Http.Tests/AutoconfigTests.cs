@@ -73,6 +73,25 @@ public sealed class AutoconfigTests : HttpTierFixture
         Assert.Equal(isRefused, answer.Descendants().Any(element => element.Name.LocalName == "ErrorCode"));
     }
 
+    [Theory]
+    [InlineData("<n#/>", "")]
+    [InlineData("", " a#=''")]
+    [InlineData("", " xmlns:p#='#'")]
+    [InlineData("<EMailAddress>x<!---->x<![CDATA[#]]></EMailAddress>", "")]
+    public void A_wide_question_costs_memory_in_proportion_to_its_size(string child, string attribute)
+    {
+        var times = 55_000 / (child.Length + attribute.Length + 6);
+        var text = Encoding.UTF8.GetBytes($"<a{Many(attribute)}><EMailAddress>alice@example.org</EMailAddress>{Many(child)}</a>");
+        using var body = new MemoryStream(text);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        Assert.Equal("alice@example.org", AutodiscoverQuestion.Read(body)?.Address);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 50 * text.Length);
+
+        string Many(string piece) => string.Concat(Enumerable.Range(0, times).Select(number => piece.Replace("#", $"{number}", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task A_question_that_is_too_long_is_refused()
     {

@@ -10,15 +10,6 @@ internal sealed class AutoconfigMiddleware(RequestDelegate next, SettingsDocumen
     // The longest address (RFC 5321, section 4.5.3.1): 64 octets for the local part, 1 for the @ and 255 for the domain.
     private const int LongestAddress = 320;
 
-    // The maximum size of a request in octets. Outlook's requests have less than 1 kB.
-    private const int LongestQuestion = 64 * 1024;
-
-    // The maximum depth of elements in a request. Outlook's have three levels. The time to load a document grows with the square of its depth.
-    private const int DeepestQuestion = 16;
-
-    private static readonly XmlReaderSettings Reading =
-        new() { Async = true, DtdProcessing = DtdProcessing.Prohibit, XmlResolver = null, MaxCharactersInDocument = LongestQuestion };
-
     // The XML is written without a byte order mark, because some programs cannot handle the mark.
     private static readonly XmlWriterSettings Writing = new() { Encoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), Indent = true };
 
@@ -47,51 +38,17 @@ internal sealed class AutoconfigMiddleware(RequestDelegate next, SettingsDocumen
     {
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)
         {
-            size.MaxRequestBodySize = LongestQuestion;
+            size.MaxRequestBodySize = AutodiscoverQuestion.Longest;
         }
 
-        await AnswerAsync(context, await OutlookAnswerAsync(context), "text/xml");
-    }
-
-    private async Task<XDocument> OutlookAnswerAsync(HttpContext context)
-    {
-        XDocument question;
-        try
-        {
-            using var body = new MemoryStream();
-            await context.Request.Body.CopyToAsync(body, context.RequestAborted);
-            await CheckDepthAsync(body);
-            body.Position = 0;
-            using var reader = XmlReader.Create(body, Reading);
-            question = await XDocument.LoadAsync(reader, LoadOptions.None, context.RequestAborted);
-        }
-        catch (XmlException)
-        {
-            return SettingsDocuments.OutlookError(600, "Invalid Request");
-        }
-
-        if (Address(Value("EMailAddress")) is not { } address)
-        {
-            return SettingsDocuments.OutlookError(600, "Invalid Request");
-        }
-
-        return Value("AcceptableResponseSchema") is null or SettingsDocuments.OutlookSchema
-            ? documents.Outlook(address) : SettingsDocuments.OutlookError(601, "Requested schema version not supported");
-
-        string? Value(string element) => question.Descendants().FirstOrDefault(found => found.Name.LocalName == element)?.Value.Trim();
-    }
-
-    private static async Task CheckDepthAsync(MemoryStream body)
-    {
+        using var body = new MemoryStream();
+        await context.Request.Body.CopyToAsync(body, context.RequestAborted);
         body.Position = 0;
-        using var reader = XmlReader.Create(body, Reading);
-        while (await reader.ReadAsync())
-        {
-            if (reader.Depth > DeepestQuestion)
-            {
-                throw new XmlException("The elements are nested too deeply.");
-            }
-        }
+        var question = AutodiscoverQuestion.Read(body);
+        var answer = Address(question?.Address) is not { } address ? SettingsDocuments.OutlookError(600, "Invalid Request")
+            : question!.Schema is null or SettingsDocuments.OutlookSchema ? documents.Outlook(address)
+            : SettingsDocuments.OutlookError(601, "Requested schema version not supported");
+        await AnswerAsync(context, answer, "text/xml");
     }
 
     private static async Task AnswerAsync(HttpContext context, XDocument document, string type)
