@@ -1,11 +1,12 @@
 using System.Xml;
 using System.Xml.Linq;
+using MailProxy.Http.Users;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace MailProxy.Http.Autoconfig;
 
 /// <summary>Tells mail programs the settings of an account. The answer has no secrets, so nobody needs to log in for it.</summary>
-internal sealed class AutoconfigMiddleware(RequestDelegate next, SettingsDocuments documents)
+internal sealed class AutoconfigMiddleware(RequestDelegate next, SettingsDocuments documents, ServedRequests served)
 {
     // The longest address (RFC 5321, section 4.5.3.1): 64 octets for the local part, 1 for the @ and 255 for the domain.
     private const int LongestAddress = 320;
@@ -23,8 +24,18 @@ internal sealed class AutoconfigMiddleware(RequestDelegate next, SettingsDocumen
                 AnswerAsync(context, documents.Thunderbird(DomainOf(context, AddressOf(request))), "text/xml"),
             "/mail.mobileconfig" when isGet => AnswerAppleAsync(context),
             "/autodiscover/autodiscover.xml" => AnswerOutlookAsync(context),
+            { } path when path.StartsWith("/autodiscover/autodiscover.json", StringComparison.Ordinal) && !HasPassword(request) => NotFoundAsync(context),
             _ => next(context),
         };
+    }
+
+    private static bool HasPassword(HttpRequest request) => request.Headers.Authorization.ToString().StartsWith("Basic ", StringComparison.OrdinalIgnoreCase);
+
+    // Programs ask for autodiscover.json without credentials, so no store can be chosen. A 401 would ask the user for a password that is of no use here.
+    private static Task NotFoundAsync(HttpContext context)
+    {
+        context.Response.StatusCode = StatusCodes.Status404NotFound;
+        return Task.CompletedTask;
     }
 
     private Task AnswerAppleAsync(HttpContext context)
@@ -45,6 +56,15 @@ internal sealed class AutoconfigMiddleware(RequestDelegate next, SettingsDocumen
         await context.Request.Body.CopyToAsync(body, context.RequestAborted);
         body.Position = 0;
         var question = AutodiscoverQuestion.Read(body);
+        if (question?.Schema is not (null or SettingsDocuments.OutlookSchema) && served.Contains(context.Request))
+        {
+            // Only the store knows whether it has ActiveSync, and where.
+            body.Position = 0;
+            context.Request.Body = body;
+            await next(context);
+            return;
+        }
+
         var answer = Address(question?.Address) is not { } address ? SettingsDocuments.OutlookError(600, "Invalid Request")
             : question!.Schema is null or SettingsDocuments.OutlookSchema ? documents.Outlook(address)
             : SettingsDocuments.OutlookError(601, "Requested schema version not supported");

@@ -68,7 +68,8 @@ internal static class UserTrafficHost
 
                 if (options.Autoconfig is { Host: { Length: > 0 } host } autoconfig)
                 {
-                    application.UseMiddleware<AutoconfigMiddleware>(new SettingsDocuments(host, autoconfig.Name, autoconfig.Services(mail)));
+                    application.UseMiddleware<AutoconfigMiddleware>(
+                        new SettingsDocuments(host, autoconfig.Name, autoconfig.Services(mail)), new ServedRequests(options));
                 }
 
                 var origins = new CrossOrigin(options.Origins);
