@@ -116,6 +116,28 @@ public sealed class AutoconfigTests : HttpTierFixture
     }
 
     [Theory]
+    [InlineData("alice@example.org", "info@example.org", false)]
+    [InlineData("alice@example.org", "alice@example.net", false)]
+    [InlineData("a.b@example.org", "a@b.example.org", false)]
+    [InlineData("", "", false)]
+    [InlineData("alice@example.org", "Alice@Example.org", true)]
+    public async Task A_profile_replaces_only_that_of_the_same_address(string first, string second, bool isSame)
+    {
+        Assert.Equal(isSame ? 4 : 0, (await IdentifiersAsync(first)).Intersect(await IdentifiersAsync(second)).Count());
+
+        async Task<IEnumerable<string>> IdentifiersAsync(string address) =>
+            XDocument.Parse(await Client.GetStringAsync(new Uri(User, "/mail.mobileconfig?emailaddress=" + address))).Descendants("key")
+                .Where(key => key.Value is "PayloadIdentifier" or "PayloadUUID").Select(key => key.ElementsAfterSelf().First().Value);
+    }
+
+    [Fact]
+    public void A_profile_without_submission_has_the_keys_that_Apple_requires()
+    {
+        var keys = new SettingsDocuments("mail.example.org", "", Mail).Apple("alice@example.org", "example.org").Descendants("key").Select(key => key.Value);
+        Assert.Superset(new HashSet<string> { "OutgoingMailServerHostName", "OutgoingMailServerAuthentication" }, keys.ToHashSet());
+    }
+
+    [Theory]
     [InlineData("")]
     [InlineData("?emailaddress=a%01b@example.org")]
     [InlineData("?emailaddress=nobody")]

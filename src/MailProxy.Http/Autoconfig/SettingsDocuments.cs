@@ -64,12 +64,13 @@ internal sealed class SettingsDocuments(string host, string name, IReadOnlyList<
         var incoming = services.FirstOrDefault(service => service.Protocol != OfferedProtocol.Submission);
         var outgoing = services.FirstOrDefault(service => service.Protocol == OfferedProtocol.Submission);
 
-        // A profile with the same identifier replaces the earlier one on the device.
-        var id = $"mail.{domain}";
+        // A profile with the same identifier replaces the earlier one on the device, and removes its account. Without an address, each may be for another.
+        var id = $"mail.{domain}.{Uuid(address?.ToLowerInvariant() ?? Guid.NewGuid().ToString())}";
+        var title = address is null ? NameFor(domain) : $"{NameFor(domain)} ({address})";
         var account = new List<(string Key, object Value)>
         {
-            ("PayloadType", "com.apple.mail.managed"), ("PayloadVersion", 1), ("PayloadIdentifier", $"{id}.account"), ("PayloadUUID", Uuid($"{id}.account {address}")),
-            ("PayloadDisplayName", NameFor(domain)), ("EmailAccountDescription", NameFor(domain)),
+            ("PayloadType", "com.apple.mail.managed"), ("PayloadVersion", 1), ("PayloadIdentifier", $"{id}.account"), ("PayloadUUID", Uuid($"{id}.account")),
+            ("PayloadDisplayName", title), ("EmailAccountDescription", title),
             ("EmailAccountType", incoming?.Protocol == OfferedProtocol.Pop3 ? "EmailTypePOP" : "EmailTypeIMAP"),
         };
         if (address is not null)
@@ -85,15 +86,16 @@ internal sealed class SettingsDocuments(string host, string name, IReadOnlyList<
             new XElement("plist",
                 new XAttribute("version", "1.0"),
                 Dictionary([
-                    ("PayloadType", "Configuration"), ("PayloadVersion", 1), ("PayloadIdentifier", id), ("PayloadUUID", Uuid($"{id} {address}")),
-                    ("PayloadDisplayName", NameFor(domain)), ("PayloadContent", new XElement("array", Dictionary(account)))])));
+                    ("PayloadType", "Configuration"), ("PayloadVersion", 1), ("PayloadIdentifier", id), ("PayloadUUID", Uuid(id)),
+                    ("PayloadDisplayName", title), ("PayloadContent", new XElement("array", Dictionary(account)))])));
 
+        // Apple's schema requires the name and the authentication of both servers, even if one of them is not offered.
         void AddServer(string key, OfferedService? service)
         {
+            account.AddRange([($"{key}HostName", host), ($"{key}UseSSL", true), ($"{key}Authentication", "EmailAuthPassword")]);
             if (service is not null)
             {
-                account.AddRange([
-                    ($"{key}HostName", host), ($"{key}PortNumber", service.Port), ($"{key}UseSSL", true), ($"{key}Authentication", "EmailAuthPassword")]);
+                account.Add(($"{key}PortNumber", service.Port));
             }
         }
     }
