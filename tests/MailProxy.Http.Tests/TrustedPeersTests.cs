@@ -26,9 +26,18 @@ public sealed class TrustedPeersTests : HttpTierFixture
     [InlineData("http://mail.example.org", "https://mail.example.org")]
     [InlineData("http://mail.example.org.evil.example/", "http://mail.example.org.evil.example/")]
     [InlineData("http://mail.example.org:8080/", "http://mail.example.org:8080/")]
+    [InlineData("http://mail.example.org:PORT/a%2Fb?c#d", "https://mail.example.org/a%2Fb?c#d")]
+    [InlineData("https://MAIL.example.org:PORT?a", "https://mail.example.org?a")]
+    [InlineData("http://127.0.0.1:PORT/inbox", "https://mail.example.org/inbox")]
+    [InlineData("http://mail.example.org:80/inbox", "https://mail.example.org/inbox")]
+    [InlineData("http://mail.example.org:443/inbox", "https://mail.example.org/inbox")]
+    [InlineData("http://other.example.org:PORT/", "http://other.example.org:PORT/")]
+    [InlineData("http://mail.example.org:PORT@evil.example/", "http://mail.example.org:PORT@evil.example/")]
     [InlineData("/inbox", "/inbox")]
     public async Task A_redirect_to_the_same_host_stays_encrypted(string location, string expected)
     {
+        var port = $"{First!.EndPoint.Port}";
+        (location, expected) = (location.Replace("PORT", port, StringComparison.Ordinal), expected.Replace("PORT", port, StringComparison.Ordinal));
         using var request = Forwarded(new Uri(User, "/"), "203.0.113.7", "https");
         (request.RequestUri, request.Headers.Host) = (new Uri(User, "/v1/?redirect=" + Uri.EscapeDataString(location)), "mail.example.org");
         using var answer = await SendAsync(request);

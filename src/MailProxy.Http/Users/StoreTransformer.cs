@@ -92,7 +92,7 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
         }
 
         var isPassedOn = await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
-        StayEncrypted(httpContext);
+        StayAtProxy(httpContext);
 
         // Some servers send Content-Length with status 204. RFC 9110 8.6 forbids this, so Kestrel would refuse to send such a response.
         if (httpContext.Response.StatusCode == StatusCodes.Status204NoContent)
@@ -103,19 +103,25 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
         return isPassedOn;
     }
 
-    // Changes a redirect from http:// to https://. Many web applications redirect to http://, because they do not know that the client uses TLS.
-    private static void StayEncrypted(HttpContext context)
+    // Many web applications do not know the scheme and the port that the client uses, and redirect to their own.
+    private void StayAtProxy(HttpContext context)
     {
-        if (!context.Request.IsHttps || context.Response.Headers.Location is not [{ } target])
+        var (request, host) = (context.Request, context.Request.SentHost());
+        if (context.Response.Headers.Location is not [{ } location] || !host.HasValue || !Uri.TryCreate(location, UriKind.Absolute, out var url)
+            || url.Scheme is not ("http" or "https") || url.UserInfo.Length > 0 || !location.StartsWith($"{url.Scheme}://", StringComparison.OrdinalIgnoreCase))
         {
             return;
         }
 
-        var clear = $"http://{context.Request.SentHost().Value}";
-        if (target.StartsWith(clear, StringComparison.OrdinalIgnoreCase)
-            && (target.Length == clear.Length || target[clear.Length] is '/' or '?' or '#'))
+        var isClientsHost = url.Host.Equals(host.Host, StringComparison.OrdinalIgnoreCase);
+        var isStores = Server?.Url is { } own && url.Port == own.Port && (isClientsHost || url.Host == own.Host);
+        var isClear = request.IsHttps && url.Scheme == "http" && isClientsHost && (host.Port is { } port ? url.Port == port : url.Port is 80 or 443);
+
+        // A redirect from HTTP to HTTPS is meant as it is.
+        if (isClear || (isStores && (request.IsHttps || url.Scheme == "http")))
         {
-            context.Response.Headers.Location = $"https{target["http".Length..]}";
+            var path = location.IndexOfAny(['/', '?', '#'], url.Scheme.Length + "://".Length);
+            context.Response.Headers.Location = $"{request.Scheme}://{host.Value}{(path < 0 ? "" : location[path..])}";
         }
     }
 

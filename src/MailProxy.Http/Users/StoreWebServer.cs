@@ -8,6 +8,9 @@ internal sealed class StoreWebServer(string address, int port)
     /// <summary>The beginning of the server's URLs. An IPv6 address is in brackets (RFC 3986 3.2.2).</summary>
     public string Prefix { get; } = address.Contains(':', StringComparison.Ordinal) ? $"http://[{address}]:{port}/" : $"http://{address}:{port}/";
 
+    /// <summary>The parsed <see cref="Prefix"/>, or null if the address is no valid host.</summary>
+    public Uri? Url => field ??= Uri.TryCreate(Prefix, UriKind.Absolute, out var url) ? url : null;
+
     /// <summary>
     /// True if the server's last response was HTTP/1.0. Such a server closes the connection after each response without saying so (RFC 9112 9.3).
     /// <see cref="SocketsHttpHandler"/> would send the next request on that connection, and a request with a body would fail.
