@@ -46,6 +46,17 @@ public abstract class TlsPeerSuite(Func<TimeProvider, IMailTransport> create) : 
         Assert.Equal("CN=proxy-1", ssl.RemoteCertificate!.Subject);
     }
 
+    [Theory]
+    [InlineData("imap.example.org", true)]
+    [InlineData("*.example.org", true)]
+    [InlineData("pop.example.org", false)]
+    public async Task A_name_with_a_dot_at_its_end_is_sent_and_verified_without_it(string certified, bool isAccepted)
+    {
+        var (client, server) = await PairAsync();
+        var (outcome, _) = await HandshakeAsync(client, Authority.ClientSettings("imap.example.org."), server, Authority.ServerSettings(certified));
+        Assert.Equal(isAccepted ? "imap.example.org" : null, outcome == TlsOutcome.Done ? TlsOf(server).ServerName : null);
+    }
+
     [Fact]
     public async Task Older_versions_are_refused()
     {
