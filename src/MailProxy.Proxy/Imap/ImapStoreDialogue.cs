@@ -39,7 +39,7 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
             WriteId(store, leg);
         }
 
-        if (!TryWriteLogin(store, leg, capabilities, out var exchange, out var problem))
+        if (!TryWriteLogin(store, leg, capabilities, out var exchange, out var literals, out var problem))
         {
             return Outcome<StoreWelcome>.Failed(ProxyFailure.StoreRefusedLogin, problem);
         }
@@ -49,7 +49,7 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
             return Outcome<StoreWelcome>.Failed(ProxyFailure.StoreUnreachable, "closed before login");
         }
 
-        if (identify && (await VerdictAsync(store, "I", null, await ReadAsync(store, cancellationToken), cancellationToken)).Verdict is null)
+        if (identify && (await VerdictAsync(store, "I", null, null, await ReadAsync(store, cancellationToken), cancellationToken)).Verdict is null)
         {
             return StoreFault(null, "ID");
         }
@@ -64,7 +64,7 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
 
         if (!TryTakeVerdict(read, "L", out var verdict, out var learnt))
         {
-            (verdict, learnt, var more) = await VerdictAsync(store, "L", exchange, read, cancellationToken);
+            (verdict, learnt, var more) = await VerdictAsync(store, "L", exchange, literals, read, cancellationToken);
             alerts = alerts is null || more is null ? alerts ?? more : [.. alerts, .. more];
         }
 
@@ -136,9 +136,10 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
     // Returns false if the store does not offer the login method. If the store announces LOGINDISABLED (RFC 9051 6.2.3), the password is sent with AUTHENTICATE
     // in place of LOGIN. Without SASL-IR, the SASL response must wait for the store's "+".
     private static bool TryWriteLogin(
-        ProtocolConnection store, StoreLeg leg, ImapCapabilities capabilities, out StoreSaslExchange? exchange, out string problem)
+        ProtocolConnection store, StoreLeg leg, ImapCapabilities capabilities, out StoreSaslExchange? exchange, out ImapLiteralLogin? literals,
+        out string problem)
     {
-        (exchange, problem) = (null, "");
+        (exchange, literals, problem) = (null, null, "");
         var isDisabled = leg.Method == StoreLoginMethod.Password && capabilities.IsLoginDisabled;
         if (leg.Method == StoreLoginMethod.Password && !isDisabled && TryWriteLogin(store, leg, capabilities.HasLiteralPlus))
         {
@@ -148,6 +149,12 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
         var mechanism = StoreSaslExchange.MechanismOf(leg.Method, capabilities.HasMechanism);
         if (mechanism is null || !capabilities.HasMechanism(mechanism))
         {
+            if (leg.Method == StoreLoginMethod.Password && !isDisabled && (literals = ImapLiteralLogin.TryBegin(store, leg)) is not null)
+            {
+                store.Write("\r\n"u8);
+                return true;
+            }
+
             problem = mechanism is null ? StoreSaslExchange.Lacks
                 : isDisabled
                 ? $"it says LOGINDISABLED and offers no AUTH={mechanism}: most stores do so without TLS; let the proxy use TLS there (tls starttls or implicit)"
@@ -198,12 +205,13 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
         ProtocolConnection store, string tag, string command, CancellationToken cancellationToken)
     {
         await store.SendAsync($"{tag} {command}", cancellationToken);
-        return await VerdictAsync(store, tag, null, await ReadAsync(store, cancellationToken), cancellationToken);
+        return await VerdictAsync(store, tag, null, null, await ReadAsync(store, cancellationToken), cancellationToken);
     }
 
     // Reads responses until the tagged answer, and collects capabilities and alerts. The caller has already read the first response.
     private static async ValueTask<(ImapResponse? Verdict, ImapCapabilities? Capabilities, List<string>? Alerts)> VerdictAsync(
-        ProtocolConnection store, string tag, StoreSaslExchange? exchange, WireRead<ImapStoreResponse> read, CancellationToken cancellationToken)
+        ProtocolConnection store, string tag, StoreSaslExchange? exchange, ImapLiteralLogin? literals, WireRead<ImapStoreResponse> read,
+        CancellationToken cancellationToken)
     {
         ImapCapabilities? known = null;
         List<string>? alerts = null;
@@ -223,8 +231,8 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
             ImapAlerts.AddIfAlert(ref alerts, read.Value!.Response);
             if (read.Value.Response is { Kind: ImapResponseKind.Continuation } asked)
             {
-                // The store asks for a SASL response. If there is no SASL exchange, "*" cancels the command.
-                await (exchange?.Answer(store, asked.Text) ?? store.Write("*"u8)).SendAsync("\r\n", cancellationToken);
+                // The store asks for a SASL response or a literal. If neither is due, "*" cancels the command.
+                await (exchange?.Answer(store, asked.Text) ?? literals?.Continue(store) ?? store.Write("*"u8)).SendAsync("\r\n", cancellationToken);
             }
 
             read = await ReadAsync(store, cancellationToken);
