@@ -8,6 +8,8 @@ internal sealed class LdapDialler(LdapDirectoryOptions options, TimeProvider tim
     /// <exception cref="LdapFaultException">The connection failed. The exception's message gives the reason.</exception>
     public LdapLink Dial(LdapServerAddress server, bool isForUsers, Deadline deadline)
     {
+        // libldap takes one name for DNS and for TLS, and no certificate has the dot at the end of an absolute name.
+        server = (server.IsTls || options.StartTls) && server.Host is [_, .., '.'] ? server with { Host = server.Host[..^1] } : server;
         var connection = LibLdap.Create(server, deadline.AtMost(options.ConnectTimeout), options.Timeout);
         try
         {

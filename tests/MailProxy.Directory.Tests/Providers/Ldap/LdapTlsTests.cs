@@ -22,6 +22,19 @@ public sealed class LdapTlsTests
         }
     }
 
+    // The host is an address, because a test cannot rely on any name in DNS.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_dot_at_the_end_of_the_host_is_not_looked_for_in_the_certificate(bool isImplicit)
+    {
+        await using var server = await StartedAsync();
+        var options = Options(server, isImplicit, server.AuthoritiesFile);
+        options.Servers = [options.Servers[0].Replace("127.0.0.1", "127.0.0.1.", StringComparison.Ordinal)];
+        await using var directory = await Directories.StartAsync(options);
+        Assert.Equal(AuthenticationOutcome.Authenticated, (await directory.LoginAsync("alice", "secret")).Outcome);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
