@@ -122,7 +122,7 @@ internal sealed class StoreConnections : IDisposable
             await encrypted.AuthenticateAsClientAsync(
                 new SslClientAuthenticationOptions
                 {
-                    TargetHost = address.Host,
+                    TargetHost = address.Host.TrimEnd('.'), // RFC 6066 3
                     EnabledSslProtocols = tls.EnabledSslProtocols,
                     CertificateChainPolicy = tls.CertificateChainPolicy,
                     ClientCertificateContext = tls.ClientCertificateContext,

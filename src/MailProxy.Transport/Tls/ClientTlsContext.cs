@@ -20,7 +20,7 @@ internal sealed class ClientTlsContext
 
     public SslClientAuthenticationOptions Options(DateTimeOffset now, RemoteCertificateValidationCallback verifyServer) => new()
     {
-        TargetHost = _settings.TargetHost,
+        TargetHost = AbsoluteNames.ForTls(_settings.TargetHost),
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         ClientCertificateContext = _certificate,
         ApplicationProtocols = _protocols,

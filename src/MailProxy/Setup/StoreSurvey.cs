@@ -37,7 +37,7 @@ internal sealed record StoreSurvey(IReadOnlyDictionary<string, int> Ports, X509C
             if (service == "imaps" || (service == "imap" && await StartTlsAsync(client.GetStream(), limit)))
             {
                 await using var tls = new SslStream(client.GetStream());
-                await tls.AuthenticateAsClientAsync(new() { TargetHost = host, RemoteCertificateValidationCallback = found.Keep }, limit);
+                await tls.AuthenticateAsClientAsync(new() { TargetHost = host.TrimEnd('.'), RemoteCertificateValidationCallback = found.Keep }, limit);
             }
         }
         catch (Exception exception) when (exception is SocketException or IOException or AuthenticationException or OperationCanceledException)

@@ -15,7 +15,7 @@ internal sealed class AuthServices : IAsyncDisposable
     public AuthServices(HttpAuthOptions options, ILogger logger, TimeProvider time)
     {
         (_options, _logger, _time) = (options, logger, time);
-        _client = new HttpMessageInvoker(HandlerOf(options));
+        _client = new HttpMessageInvoker(new Transport.Tls.AbsoluteNames(HandlerOf(options)));
         _services = new([.. options.Urls.Select(url => new AuthService(new Uri(url), _client, options, time))], ProbeAsync, time);
     }
 

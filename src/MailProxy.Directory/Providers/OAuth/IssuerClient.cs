@@ -15,7 +15,7 @@ internal sealed class IssuerClient : IDisposable
         (_timeout, _time) = (options.Timeout, time);
         var handler = ServiceHttp.CreateHandler(options.Introspection.Connections, options.Timeout, options.Authorities);
         handler.MaxResponseHeadersLength = 32;
-        _client = new HttpMessageInvoker(handler);
+        _client = new HttpMessageInvoker(new Transport.Tls.AbsoluteNames(handler));
     }
 
     /// <summary>Sends a request, and returns the body of the response.</summary>

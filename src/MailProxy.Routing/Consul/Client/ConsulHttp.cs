@@ -8,7 +8,7 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
     // 64 MiB is enough to list several hundred thousand pins. A pin is a Consul key that assigns one user to a store.
     private const long MaxAnswerBytes = 64 * 1024 * 1024;
 
-    private readonly HttpClient _http = new(handler)
+    private readonly HttpClient _http = new(new Transport.Tls.AbsoluteNames(handler))
     {
         BaseAddress = address.BaseUri,
         Timeout = Timeout.InfiniteTimeSpan,

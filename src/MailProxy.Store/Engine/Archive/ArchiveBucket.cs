@@ -40,7 +40,10 @@ internal sealed class ArchiveBucket : IDisposable
         _client = new(new BasicAWSCredentials(id, secret), new AmazonS3Config
         {
             DefaultConfigurationMode = DefaultConfigurationMode.Standard,
-            ServiceURL = options.Url,
+
+            // The SDK would send the dot at the end of an absolute name in SNI (against RFC 6066 3), which MinIO refuses.
+            ServiceURL = Uri.TryCreate(options.Url, UriKind.Absolute, out var url) && url is { Scheme: "https", Host: [.., '.'] }
+                ? new UriBuilder(url) { Host = url.Host[..^1] }.Uri.AbsoluteUri : options.Url,
             AuthenticationRegion = options.Region,
             ForcePathStyle = true,
             AllowAutoRedirect = false,

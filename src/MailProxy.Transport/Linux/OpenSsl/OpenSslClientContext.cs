@@ -27,9 +27,7 @@ internal sealed unsafe class OpenSslClientContext
     private OpenSslClientContext(TlsClientSettings settings, TimeProvider time)
     {
         _time = time;
-
-        // Neither SNI (RFC 6066 3) nor a certificate has the dot at the end of an absolute name. SslStream removes it too.
-        _targetHost = settings.TargetHost is [_, .., '.'] absolute ? absolute[..^1] : settings.TargetHost;
+        _targetHost = AbsoluteNames.ForTls(settings.TargetHost);
         _isAddress = IPAddress.TryParse(_targetHost, out _);
         if (settings.ClientCertificate is not null)
         {
