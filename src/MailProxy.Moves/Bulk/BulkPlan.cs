@@ -40,16 +40,21 @@ internal sealed record BulkPlan(string Title)
             .Select(store => (Store: store, Slots: Slots.Where(move => move.To == store).ToList(), Users: users.Where(user => user.To == store).ToList()))
             .ToList();
         var least = rate > 0 ? TimeSpan.FromMinutes((double)users.Count / rate) : (TimeSpan?)null;
+
+        // Stores without a move API tell no sizes.
+        var isSized = users.Any(user => user.Octets > 0);
+        string SizeOf(IEnumerable<Relocation> moves) => isSized ? $", {BulkMoveReport.Size(moves.Sum(user => user.Octets))}" : "";
+        var messages = isSized ? string.Create(CultureInfo.InvariantCulture, $", {users.Sum(user => user.Messages)} messages") : "";
         var lines = new List<string>
         {
             Title,
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"  {users.Count} users, {users.Sum(user => user.Messages)} messages, {BulkMoveReport.Size(users.Sum(user => user.Octets))} move{(least is { } span ? $"; at {rate} users a minute this takes at least {BulkMoveReport.Span(span)}" : "; an estimate of the time follows after the first moves")}"),
+                $"  {users.Count} users{messages}{SizeOf(users)} move{(least is { } span ? $"; at {rate} users a minute this takes at least {BulkMoveReport.Span(span)}" : "; an estimate of the time follows after the first moves")}"),
         };
         lines.AddRange(stores.Select(store => string.Create(
             CultureInfo.InvariantCulture,
-            $"  to {store.Store}: {store.Users.Count} users, {BulkMoveReport.Size(store.Users.Sum(user => user.Octets))}; {store.Slots.Count} slots{(store.Slots.Count > 0 ? $" ({Ranges(store.Slots)})" : "")}")));
+            $"  to {store.Store}: {store.Users.Count} users{SizeOf(store.Users)}; {store.Slots.Count} slots{(store.Slots.Count > 0 ? $" ({Ranges(store.Slots)})" : "")}")));
         lines.AddRange(Refused.Take(RefusedLines).Select(resident => $"  cannot be moved: {resident.User}: {resident.Problem}"));
         if (Refused.Count > RefusedLines)
         {

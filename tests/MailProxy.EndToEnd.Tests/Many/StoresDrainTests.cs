@@ -110,7 +110,7 @@ public sealed class StoresDrainTests
         }
 
         Assert.DoesNotContain($"copier runs for {ManyCluster.NameOf(5)}", output, StringComparison.Ordinal);
-        Assert.Contains("4 users, 0.0 KiB moved", output, StringComparison.Ordinal);
+        Assert.Contains("4 users moved", output, StringComparison.Ordinal);
         Assert.Contains("Every user in", output, StringComparison.Ordinal);
         Assert.Empty(await cluster.KeysAsync("users"));
         Assert.Equal(["store-3"], (await cluster.AskAsync(0, "slots"))["stores"]!.AsArray().Select(store => (string?)store!["store"]));

@@ -80,7 +80,7 @@ public sealed class RepeatTests : IAsyncLifetime
     {
         await using var dialogue = await Dialogue.WithTlsAsync(Server().ServeAsync, Certificates.OtherClient);
         await dialogue.PlayAsync(
-            "S: 220 *\nC: LHLO proxy.test\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250 SIZE *\nC: XREPEAT a.1 alice@example.org\nS: 500 *\nC: QUIT\nS: 221 *\nEND");
+            "S: 220 *\nC: LHLO proxy.test\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250-XORCPT\nS: 250 SIZE *\nC: XREPEAT a.1 alice@example.org\nS: 500 *\nC: QUIT\nS: 221 *\nEND");
     }
 
     private Task SendAsync(string message, string attempt, params string[] users) => SendAsync(message, attempt, users, "sender@example.net");
@@ -105,7 +105,7 @@ public sealed class RepeatTests : IAsyncLifetime
     {
         var dialogue = await Dialogue.WithTlsAsync(Server().ServeAsync, Certificates.Proxy);
         await dialogue.PlayAsync(
-            "S: 220 *\nC: LHLO proxy.test\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250-XCLIENT *\nS: 250 XREPEAT\n");
+            "S: 220 *\nC: LHLO proxy.test\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250-*\nS: 250-XORCPT\nS: 250-SIZE *\nS: 250-XCLIENT *\nS: 250 XREPEAT\n");
         return dialogue;
     }
 
