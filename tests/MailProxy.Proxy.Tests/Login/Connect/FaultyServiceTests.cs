@@ -30,6 +30,10 @@ public sealed class FaultyServiceTests : IAsyncDisposable
         _rig.Stores.Health.ProbeEvery = TimeSpan.FromMinutes(10);
         var first = _rig.Router.Route("anybody", "store-1").Store!;
         _store = first.With(first.Health, [first.Candidates[0], new StoreCandidate("memory:other", first.Ports, first.Health, server: "mail-2")]);
+
+        // A delivery that hangs has its server probed, unless a test is planned already.
+        var anHour = 3600 * _rig.Time.TimestampFrequency;
+        Assert.NotNull(_store.Candidates[0].For(StoreService.Lmtp)!.PlanTest(_rig.Time.GetTimestamp(), anHour, pause: 0));
     }
 
     [Theory]
