@@ -24,7 +24,9 @@ internal static class RecipientLookup
     {
         if (address.Contains('@', StringComparison.Ordinal))
         {
-            return await services.Directory.LookUpAsync(MailboxText.Plain(address), cancellationToken);
+            var plain = MailboxText.Plain(address);
+            var result = await services.Directory.LookUpAsync(plain, cancellationToken);
+            return result.Outcome == LookupOutcome.NotOurDomain && IsNoUsersName(plain) ? await JudgeDomainAsync(plain, services, cancellationToken) : result;
         }
 
         if (!address.Equals("postmaster", StringComparison.OrdinalIgnoreCase))
@@ -44,6 +46,20 @@ internal static class RecipientLookup
         }
 
         return found!;
+    }
+
+    // A directory does not read the domain of an address whose local part has blanks or more than 64 octets (RFC 5321 4.5.3.1.1).
+    private static bool IsNoUsersName(string address)
+    {
+        var local = address[..address.LastIndexOf('@')];
+        return local.Length == 0 || local.Any(static c => char.IsControl(c) || char.IsWhiteSpace(c)) || Encoding.UTF8.GetByteCount(local) > 64;
+    }
+
+    // Mail for our own domain must not go to the smarthost, which would send it back.
+    private static async ValueTask<LookupResult> JudgeDomainAsync(string address, SessionServices services, CancellationToken cancellationToken)
+    {
+        var domain = await services.Directory.LookUpAsync("postmaster" + address[address.LastIndexOf('@')..], cancellationToken);
+        return domain.Outcome is LookupOutcome.Found or LookupOutcome.NoSuchUser ? new(LookupOutcome.NoSuchUser, [], "no user can have this name") : domain;
     }
 
     // Turns "not our domain" into "no such user". This is for mail addresses without a domain, which cannot belong to a foreign domain.

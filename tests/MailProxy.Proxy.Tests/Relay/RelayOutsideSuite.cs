@@ -128,6 +128,21 @@ public abstract class RelayOutsideSuite(RigTransport on)
         await rig.Log.SeeAsync(entry => entry.Level == LogLevel.Error && entry.Text.Contains(told, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(MailProtocol.Mx, "\"alice+x y\"@example.org", "550 5.1.1 *")]
+    [InlineData(MailProtocol.Lmtp, "\"no body\"@EXAMPLE.org", "550 5.1.1 *")]
+    [InlineData(MailProtocol.Submission, "\"alice+x y\"@example.org", "550 5.1.1 *")]
+    [InlineData(MailProtocol.Submission, "alice+012345678901234567890123456789012345678901234567890123456789@example.org", "550 5.1.1 *")]
+    [InlineData(MailProtocol.Mx, "\"no body\"@example.net", "550 5.7.1 *")]
+    public async Task An_address_that_no_user_can_have_is_judged_by_its_domain(MailProtocol protocol, string address, string reply)
+    {
+        await using var rig = new ProxyRig(on);
+        await using var smarthost = await SmarthostAsync(rig);
+        var client = await OpenAsync(rig, protocol);
+        await client.SendLineAsync($"RCPT TO:<{address}>");
+        await client.ExpectAsync(reply);
+    }
+
     private static async Task<ScriptedStore> SmarthostAsync(ProxyRig rig)
     {
         var smarthost = await rig.StoreAsync("smart", 2525);
