@@ -1,49 +1,24 @@
-using System.Text.Encodings.Web;
-using System.Text.Json.Serialization;
-
 namespace MailProxy.Moves;
 
-/// <summary>Prints the output of a command that moves users: text for people, or one JSON object on each line.</summary>
-internal abstract class CommandReport(TextWriter output, bool isJson)
+/// <summary>Passes on the output of a command that moves users. Several moves may report at the same time.</summary>
+internal abstract class CommandReport(MoveOutput output)
 {
-    private static readonly JsonSerializerOptions Json = new()
-    {
-        PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
-        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-    };
-
-    // The writer is synchronized, because several moves report at the same time.
-    private readonly TextWriter _output = TextWriter.Synchronized(output);
-
     /// <summary>
     /// Receives the output of the operator's <c>--via</c> command. With <c>--json</c>, this output goes to standard error, because standard output must be pure
     /// JSON.
     /// </summary>
-    public TextWriter CopierOutput => isJson ? Terminal.Error : _output;
+    public TextWriter CopierOutput => output.Remarks ?? output.Notes;
 
-    /// <summary>Prints the text for people, or the value as JSON.</summary>
-    public void Tell(string text, object value) => _output.WriteLine(isJson ? JsonSerializer.Serialize(value, Json) : text);
+    /// <summary>Reports a record, and the same as text for people.</summary>
+    public void Tell(string text, MoveLine line) => output.Tell(text, line);
 
     /// <summary>Prints a text, unless the output is JSON.</summary>
-    public void Say(string text)
-    {
-        if (!isJson)
-        {
-            _output.WriteLine(text);
-        }
-    }
+    public void Say(string text) => output.Remarks?.WriteLine(text);
 
-    /// <summary>Prints an error: as text to standard error, or as JSON to standard output.</summary>
-    public void Problem(string text)
-    {
-        if (isJson)
-        {
-            Tell(text, new { done = false, error = text });
-        }
-        else
-        {
-            Terminal.Error.WriteLine(text);
-        }
-    }
+    /// <summary>Reports an error.</summary>
+    public void Problem(string text) => Tell(text, new MoveProblem(Done: false, text));
 }
+
+/// <param name="Remarks">Receives text that has no form in JSON. Null if the output is JSON.</param>
+/// <param name="Notes">Standard error.</param>
+internal sealed record MoveOutput(Action<string, MoveLine> Tell, TextWriter? Remarks, TextWriter Notes);

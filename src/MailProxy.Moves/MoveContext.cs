@@ -8,23 +8,28 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace MailProxy.Moves;
 
 /// <summary>Gives the move commands access to Consul, the directory and the stores. The addresses come from a proxy's settings.</summary>
-internal sealed class MoveContext(MoveConnections connections, CopyTools copying, TimeProvider time) : IAsyncDisposable
+/// <param name="directory">Returns the directory, which is started. It belongs to the caller.</param>
+internal sealed class MoveContext(
+    ConsulOptions consul, Func<CancellationToken, Task<IDirectoryProvider>> directory, StoreReach stores, MoveCaller caller, TimeProvider time)
+    : IAsyncDisposable
 {
     // The time limit for loading the routes. It is long enough for Consul to elect a new leader first.
     private static readonly TimeSpan LoadLimit = TimeSpan.FromSeconds(30);
 
-    private readonly RoutingService _routing = new(connections.Consul, NullLoggerFactory.Instance, time);
-    private readonly IDirectoryProvider _directory = UserDirectoryFactory.Create(connections.Directory, NullLoggerFactory.Instance, time);
+    // Routes are loaded anew even within a proxy. The proxy's own may be old, and a move from the wrong store would leave the user's mail behind.
+    private readonly RoutingService _routing = new(consul, NullLoggerFactory.Instance, time);
 
     public TimeProvider Time => time;
 
-    public MoveLedger Moves { get; } = new(connections.Consul, time);
+    public MoveLedger Moves { get; } = new(consul, time);
 
-    public RouteLedgers Routes { get; } = new(connections.Consul, time);
+    public RouteLedgers Routes { get; } = new(consul, time);
 
-    public StoreApiClients Clients { get; } = new(connections.ClientCertificate, connections.Authorities);
+    public StoreApiClients Clients { get; } = new(stores.ClientCertificate, stores.Authorities);
 
-    public CopyTools Copying => copying;
+    public CopyTools Copying => stores.Copying;
+
+    public string Operator => caller.Name;
 
     public IRouter Router => _routing.Router;
 
@@ -32,10 +37,10 @@ internal sealed class MoveContext(MoveConnections connections, CopyTools copying
     public async Task StartAsync(CancellationToken stop)
     {
         _routing.Start();
-        await _directory.StartAsync(stop);
+        await directory(stop);
         try
         {
-            await RoutingReadiness.WaitAsync(_routing, LoadLimit, Terminal.Error, time, stop);
+            await RoutingReadiness.WaitAsync(_routing, LoadLimit, caller.Notes, time, stop);
         }
         catch (TimeoutException)
         {
@@ -44,8 +49,8 @@ internal sealed class MoveContext(MoveConnections connections, CopyTools copying
     }
 
     /// <exception cref="MoveException">The directory gave no answer.</exception>
-    public async Task<LookupResult> LookUpAsync(string user, CancellationToken stop) => await _directory.LookUpAsync(user, stop) is var found
-        && found.Outcome == LookupOutcome.TemporarilyUnavailable
+    public async Task<LookupResult> LookUpAsync(string user, CancellationToken stop) =>
+        await (await directory(stop)).LookUpAfreshAsync(user, stop) is var found && found.Outcome == LookupOutcome.TemporarilyUnavailable
             ? throw new MoveException($"The directory did not answer about {user}: {found.Detail}. Repeat the command when it answers.")
             : found;
 
@@ -79,7 +84,7 @@ internal sealed class MoveContext(MoveConnections connections, CopyTools copying
     /// <exception cref="MoveException">The operator has drained the server, so it takes no users.</exception>
     public async Task RequireUndrainedAsync(string store, string server, CancellationToken stop)
     {
-        using var cluster = new ClusterAdmin(connections.Consul, time);
+        using var cluster = new ClusterAdmin(consul, time);
         var servers = (await cluster.Servers.ListAsync(stop)).Where(listing => listing.Store == store).SelectMany(listing => listing.Servers);
         if (servers.FirstOrDefault(known => known.Name == server) is { State: "draining" or "drained" } found)
         {
@@ -93,12 +98,14 @@ internal sealed class MoveContext(MoveConnections connections, CopyTools copying
         Moves.Dispose();
         Routes.Dispose();
         await _routing.DisposeAsync();
-        await _directory.DisposeAsync();
     }
 }
 
-/// <summary>The settings for the connections to Consul, the directory and the stores.</summary>
+/// <summary>What a move needs to reach the stores.</summary>
 /// <param name="ClientCertificate">The certificate that MailProxy presents to the stores, or null if the settings name none.</param>
 /// <param name="Authorities">The certificate authorities to trust for the stores' certificates, or null to trust the system's list.</param>
-internal sealed record MoveConnections(
-    ConsulOptions Consul, DirectoryOptions Directory, X509Certificate2? ClientCertificate, X509Certificate2Collection? Authorities);
+internal sealed record StoreReach(X509Certificate2? ClientCertificate, X509Certificate2Collection? Authorities, CopyTools Copying);
+
+/// <param name="Name">The operator's name, which is written into the locks and records of moves.</param>
+/// <param name="Notes">Receives the reason for a long wait.</param>
+internal sealed record MoveCaller(string Name, TextWriter Notes);

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace MailProxy.Moves;
 
 /// <summary>Prints the output of <c>mailproxy user move</c>.</summary>
-internal sealed class MoveReport(TextWriter output, bool isJson) : CommandReport(output, isJson)
+internal sealed class MoveReport(MoveOutput output) : CommandReport(output)
 {
     private static readonly TimeSpan CopyLines = TimeSpan.FromSeconds(1);
 
@@ -34,14 +34,7 @@ internal sealed class MoveReport(TextWriter output, bool isJson) : CommandReport
             : value.Text;
         Tell(
             string.Create(CultureInfo.InvariantCulture, $"{value.Elapsed.TotalSeconds,7:0.00} s  {MoveText.NameOf(value.Step),-10}  {text}"),
-            new
-            {
-                step = MoveText.NameOf(value.Step),
-                seconds = Math.Round(value.Elapsed.TotalSeconds, 3),
-                text = value.Text,
-                messages = value.Copied?.Messages,
-                octets = value.Copied?.Octets,
-            });
+            new MoveStepLine(MoveText.NameOf(value.Step), Math.Round(value.Elapsed.TotalSeconds, 3), value.Text, value.Copied?.Messages, value.Copied?.Octets));
     }
 
     public void End(string user, string from, string to, MoveResult result)
@@ -52,23 +45,16 @@ internal sealed class MoveReport(TextWriter output, bool isJson) : CommandReport
                 ? string.Create(CultureInfo.InvariantCulture, $"{user} lives at {to} now; logins waited for {result.Held.TotalSeconds:0.0} s.")
                 : result.IsCopyLeft ? $"{user} still lives at {from}. Mail that was copied to {to} was not deleted there."
                 : $"{user} still lives at {from}; nothing is left of the move.",
-            new
-            {
-                done = isMoved,
-                user,
-                store = isMoved ? to : from,
-                reason = result.Reason.Length > 0 ? result.Reason : null,
-                heldSeconds = Math.Round(result.Held.TotalSeconds, 3),
-                messages = _copied.Messages,
-                octets = _copied.Octets,
-            });
+            new MoveEnd(
+                isMoved, user, isMoved ? to : from, result.Reason.Length > 0 ? result.Reason : null, Math.Round(result.Held.TotalSeconds, 3), _copied.Messages,
+                _copied.Octets));
     }
 
     public void Status(MoveListing? listing, string user)
     {
         if (listing is not { Move: var move })
         {
-            Tell($"{user} is not being moved.", new { user, moving = false });
+            Tell($"{user} is not being moved.", new MoveStatus(user, Moving: false));
             return;
         }
 
@@ -76,19 +62,8 @@ internal sealed class MoveReport(TextWriter output, bool isJson) : CommandReport
             $"{move.User}: from {move.From} to {move.To}, step {MoveText.NameOf(move.Step)}{(move.Undo ? " (being undone)" : "")}, "
                 + $"{(MoveMachine.IsHeld(move.Step) ? "on hold" : "served")}; by {move.Operator} since {move.Started:yyyy-MM-dd HH:mm:ss} UTC, "
                 + (listing.IsDriven ? "whose command is running." : $"whose command has stopped. {HowToContinue(move)}"),
-            new
-            {
-                user,
-                moving = true,
-                move.Id,
-                move.From,
-                move.To,
-                step = MoveText.NameOf(move.Step),
-                move.Undo,
-                move.Started,
-                move.Operator,
-                running = listing.IsDriven,
-            });
+            new MoveStatus(
+                user, Moving: true, move.Id, move.From, move.To, MoveText.NameOf(move.Step), move.Undo, move.Started, move.Operator, listing.IsDriven));
     }
 
     /// <summary>Names the commands that continue or undo an interrupted move.</summary>

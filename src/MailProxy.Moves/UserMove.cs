@@ -40,7 +40,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
     public async Task<MoveResult> BeginAsync(
         string user, string from, string to, bool isPinned, bool isPlanned, MoveSettings settings, Action<MoveProgress> progress, CancellationToken stop)
     {
-        var move = new MoveRecord(Guid.NewGuid().ToString("N"), user, from, to, MoveStep.Copying, context.Time.GetUtcNow(), Terminal.Operator)
+        var move = new MoveRecord(Guid.NewGuid().ToString("N"), user, from, to, MoveStep.Copying, context.Time.GetUtcNow(), context.Operator)
         {
             Via = settings.Via,
             Pinned = isPinned,
@@ -69,7 +69,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
 
         // Undoing a move copies nothing, so the command may then be empty.
         var stores = MoverFor(unfinished.Via is null ? null : settings.Via ?? "", unfinished.Server, settings.SkipDamaged, unfinished.Purge);
-        await using var handle = await context.Moves.TakeOverAsync(unfinished.Id, Terminal.Operator, stop);
+        await using var handle = await context.Moves.TakeOverAsync(unfinished.Id, context.Operator, stop);
         if (unfinished.Via is not null)
         {
             await GuardedCopy.EndLeftoversAsync(handle.Move, context.Time);

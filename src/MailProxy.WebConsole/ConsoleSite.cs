@@ -14,9 +14,9 @@ public static class ConsoleSite
     private const string ContentPolicy =
         "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; object-src 'none'; base-uri 'self'; form-action 'self'; frame-ancestors 'none'";
 
-    public static void AddServices(IServiceCollection services, IOperatorApi api)
+    public static void AddServices(IServiceCollection services, IOperations operations)
     {
-        services.AddSingleton(api).AddSingleton(TimeProvider.System).AddSingleton<SharedAnswers>().AddScoped<OperatorClient>();
+        services.AddSingleton(operations).AddSingleton(TimeProvider.System).AddSingleton<SharedAnswers>().AddScoped<OperatorClient>();
 
         // The data protection keys are needed only for pages that are currently open, so they need not outlive the process.
         services.AddDataProtection().UseEphemeralDataProtectionProvider();

@@ -17,12 +17,13 @@ public sealed class ReferenceTests
         ["MailProxy.Dev"] = ["MailProxy.Routing"],
         ["MailProxy.Proxy"] = ["MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
         ["MailProxy.Http"] = ["MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
-        ["MailProxy.WebConsole"] = ["MailProxy.Http"],
+        ["MailProxy.Operations"] = ["MailProxy.Http", "MailProxy.Moves", "MailProxy.Proxy"],
+        ["MailProxy.WebConsole"] = ["MailProxy.Http", "MailProxy.Operations"],
         ["MailProxy.Store"] = ["MailProxy.Protocols", "MailProxy.Transport"],
         ["MailProxy"] =
         [
             "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing", "MailProxy.Proxy", "MailProxy.Http",
-            "MailProxy.WebConsole", "MailProxy.Store", "MailProxy.Moves", "MailProxy.Dev",
+            "MailProxy.WebConsole", "MailProxy.Store", "MailProxy.Moves", "MailProxy.Operations", "MailProxy.Dev",
         ],
     };
 

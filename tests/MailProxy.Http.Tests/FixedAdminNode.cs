@@ -34,6 +34,8 @@ internal sealed class FixedAdminNode : IAdminNode
         return new AdminKicked("proxy-1", 1);
     }
 
+    public AdminFlushed Flush(string user) => new("proxy-1", 2);
+
     public Task<AdminUnblocked> UnblockAsync(string? user, IPAddress? client)
     {
         Asked.Add($"unblock {user} {client}");

@@ -44,7 +44,7 @@ public sealed class ConsoleBrowser : IAsyncLifetime
         }
     }
 
-    internal async Task<ConsolePage> OpenAsync(FixedOperatorApi api, string path, AdminRole role = AdminRole.Operator, bool isDark = false, int width = 1280)
+    internal async Task<ConsolePage> OpenAsync(FixedOperations api, string path, AdminRole role = AdminRole.Operator, bool isDark = false, int width = 1280)
     {
         var server = await ServeAsync(api, role);
         var opened = await OpenAsync(server, server.Urls.First(), isDark, width);
@@ -88,7 +88,7 @@ public sealed class ConsoleBrowser : IAsyncLifetime
         _playwright?.Dispose();
     }
 
-    private static async Task<WebApplication> ServeAsync(FixedOperatorApi api, AdminRole role)
+    private static async Task<WebApplication> ServeAsync(FixedOperations api, AdminRole role)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddRoutingCore();

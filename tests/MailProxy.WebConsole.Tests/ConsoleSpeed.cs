@@ -30,7 +30,7 @@ public sealed class ConsoleSpeed(ConsoleBrowser browser, ITestOutputHelper outpu
     [Fact(Explicit = true)]
     public async Task Measure()
     {
-        var api = new FixedOperatorApi { Sessions = 10_000 };
+        var api = new FixedOperations { Sessions = 10_000 };
         for (var round = 1; round <= 3; round++)
         {
             await using var first = await browser.OpenAsync(api, "/console", AdminRole.Operator);

@@ -1,4 +1,5 @@
 using MailProxy.Http.Admin;
+using MailProxy.Operations.Moving;
 using Microsoft.Playwright;
 using Xunit;
 
@@ -25,7 +26,7 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
     [MemberData(nameof(Pages))]
     public async Task Each_page_can_be_used_by_everybody_by_day_and_by_night(string name, string path)
     {
-        await using var page = await browser.OpenAsync(new FixedOperatorApi(), path);
+        await using var page = await browser.OpenAsync(new FixedOperations(), path);
         await ConsoleBrowser.SaveAsync(page, name);
         await page.CheckAccessAsync();
         await page.Page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = ColorScheme.Dark });
@@ -40,7 +41,7 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
     [MemberData(nameof(Pages))]
     public async Task An_empty_cluster_and_a_failure_are_told_in_words(string name, string path)
     {
-        var api = new FixedOperatorApi { IsEmpty = true };
+        var api = new FixedOperations { IsEmpty = true };
         await using var page = await browser.OpenAsync(api, path);
         await ConsoleBrowser.SaveAsync(page, name + "-empty");
         if (name is "users" or "trace" or "not-found")
@@ -58,7 +59,7 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
     [Fact]
     public async Task A_user_is_moved_after_a_question()
     {
-        var api = new FixedOperatorApi();
+        var api = new FixedOperations();
         await using var page = await browser.OpenAsync(api, "/console");
 
         // Blazor moves the focus to the heading a moment after the page is shown. Keys that are typed meanwhile would be lost.
@@ -78,13 +79,13 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
         await page.Page.GetByRole(AriaRole.Button, new() { Name = "Move", Exact = true }).ClickAsync();
         await dialog.GetByRole(AriaRole.Button, new() { Name = "Move" }).ClickAsync();
         await Expect(page.Page.GetByText("lives at store-2 now")).ToBeVisibleAsync();
-        Assert.Equal("POST /users/{user}/move user=alice@example.org store=store-3", Assert.Single(api.Changes));
+        Assert.Equal(new MoveUserRequest { User = "alice@example.org", Store = "store-3" }, Assert.Single(api.Changes));
     }
 
     [Fact]
     public async Task Whoever_may_only_look_gets_no_buttons_for_changes()
     {
-        await using var page = await browser.OpenAsync(new FixedOperatorApi(), "/console/stores", AdminRole.Reader);
+        await using var page = await browser.OpenAsync(new FixedOperations(), "/console/stores", AdminRole.Reader);
         await Expect(page.Page.GetByText("may only look")).ToBeVisibleAsync();
         Assert.Equal(0, await page.Page.Locator("main button").CountAsync());
     }
@@ -92,7 +93,7 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
     [Fact]
     public async Task Text_of_users_and_stores_stays_text()
     {
-        await using var page = await browser.OpenAsync(new FixedOperatorApi(), "/console/users/%3Cimg%20src%3Dx%20onerror%3Dalert(1)%3E");
+        await using var page = await browser.OpenAsync(new FixedOperations(), "/console/users/%3Cimg%20src%3Dx%20onerror%3Dalert(1)%3E");
         await Expect(page.Page.GetByRole(AriaRole.Heading, new() { Level = 1 })).ToHaveTextAsync("<img src=x onerror=alert(1)>");
         await Expect(page.Page.GetByText("<script>alert(1)</script>")).ToBeVisibleAsync();
     }
@@ -100,7 +101,7 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
     [Fact]
     public async Task A_trace_shows_its_lines()
     {
-        await using var page = await browser.OpenAsync(new FixedOperatorApi(), "/console/trace?user=alice%40example.org");
+        await using var page = await browser.OpenAsync(new FixedOperations(), "/console/trace?user=alice%40example.org");
         await page.Page.GetByRole(AriaRole.Button, new() { Name = "Start" }).ClickAsync();
         await Expect(page.Page.GetByText("L OK <b>Logged in</b>")).ToBeVisibleAsync();
     }
@@ -108,7 +109,7 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
     [Fact]
     public async Task Ten_thousand_sessions_can_be_scrolled_and_searched()
     {
-        await using var page = await browser.OpenAsync(new FixedOperatorApi { Sessions = 10_000 }, "/console/sessions");
+        await using var page = await browser.OpenAsync(new FixedOperations { Sessions = 10_000 }, "/console/sessions");
         var list = page.Page.Locator(".long");
         await list.EvaluateAsync("list => list.scrollTop = list.scrollHeight");
         await Expect(page.Page.GetByText("user9999@example.org")).ToBeVisibleAsync();

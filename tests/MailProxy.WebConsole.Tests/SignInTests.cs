@@ -40,7 +40,7 @@ public sealed class SignInTests(ConsoleBrowser browser) : IClassFixture<ConsoleB
         var token = AdminToken.Of(Token);
         var extension = new AdminExtension(
             () => null, IsOpen: false, new ConsoleSignIn(() => token, () => null, TimeProvider.System),
-            services => ConsoleSite.AddServices(services, new FixedOperatorApi()), ConsoleSite.Map, _ => Task.CompletedTask);
+            services => ConsoleSite.AddServices(services, new FixedOperations()), ConsoleSite.Map, _ => Task.CompletedTask);
         var server = new AdminServer(new IPEndPoint(IPAddress.Loopback, 0), () => token, null, new FixedAdminNode(), NullLoggerFactory.Instance, extension);
         await server.StartAsync(CancellationToken.None);
         return await browser.OpenAsync(server, $"http://{server.EndPoint}");

@@ -45,6 +45,9 @@ public sealed class AdminClient : IDisposable
         SendAsync(HttpMethod.Post, node, $"/v1/unblock?{Parameter("user", user)}{Parameter("client", client)}", AdminJson.Default.AdminUnblocked,
             cancellationToken);
 
+    public Task<AdminAnswer<AdminFlushed>> FlushAsync(Uri node, string user, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Post, node, $"/v1/flush?{Parameter("user", user)}", AdminJson.Default.AdminFlushed, cancellationToken);
+
     public Task<AdminAnswer<AdminUser>> UserAsync(Uri node, string name, string? protocol, string? client, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Get, node, $"/v1/user?{Parameter("name", name)}{Parameter("protocol", protocol)}{Parameter("client", client)}",
             AdminJson.Default.AdminUser, cancellationToken);

@@ -8,7 +8,8 @@ namespace MailProxy.Http.Admin;
 /// The admin API: <c>GET /v1/node</c>, <c>GET /v1/sessions?user=&amp;after=&amp;limit=</c>, <c>POST /v1/sessions/kick?user=</c> or <c>?id=</c>, <c>GET
 /// /v1/user?name=&amp;protocol=&amp;client=</c>, <c>GET /v1/logins</c>, <c>GET /v1/trace?user=&amp;client=&amp;seconds=</c>, <c>GET /v1/cluster</c>, <c>POST
 /// /v1/unblock?user=&amp;client=</c>, <c>POST /v1/drain?deadline=SECONDS</c>, <c>POST /v1/undrain</c>, <c>POST /v1/reload</c>, <c>GET /v1/certificates</c>,
-/// <c>POST /v1/certificates/renew?serial=&amp;key=</c>. Answers are JSON. If a request fails, the answer has a field "error" that says what to do.
+/// <c>POST /v1/certificates/renew?serial=&amp;key=</c>, <c>POST /v1/flush?user=</c>. Answers are JSON. If a request fails, the answer has a field "error" that
+/// says what to do.
 /// </summary>
 internal static class AdminEndpoints
 {
@@ -27,6 +28,9 @@ internal static class AdminEndpoints
         routes.MapGet("/v1/trace", context => TraceAsync(context, node, logger));
         routes.MapGet("/v1/cluster", context => AnswerAsync(context, node.Cluster(), AdminJson.Default.AdminCluster));
         routes.MapPost("/v1/unblock", context => UnblockAsync(context, node, logger));
+        routes.MapPost("/v1/flush", context => Text(context, "user") is { Length: <= NameLimit } user
+            ? AnswerAsync(context, node.Flush(user), AdminJson.Default.AdminFlushed)
+            : RefuseAsync(context, StatusCodes.Status400BadRequest, "give user=NAME"));
         routes.MapPost("/v1/drain", context => DrainAsync(context, node, logger));
         routes.MapPost("/v1/undrain", context => UndrainAsync(context, node, logger));
         routes.MapPost("/v1/reload", async context => await AnswerAsync(context, await node.ReloadAsync(), AdminJson.Default.AdminReload));

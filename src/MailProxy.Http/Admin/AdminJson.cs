@@ -8,6 +8,7 @@ namespace MailProxy.Http.Admin;
 [JsonSerializable(typeof(AdminKicked))]
 [JsonSerializable(typeof(AdminReload))]
 [JsonSerializable(typeof(AdminUnblocked))]
+[JsonSerializable(typeof(AdminFlushed))]
 [JsonSerializable(typeof(AdminUser))]
 [JsonSerializable(typeof(AdminCluster))]
 [JsonSerializable(typeof(AdminCertificates))]

@@ -20,6 +20,9 @@ public interface IAdminNode
     /// </summary>
     Task<AdminUnblocked> UnblockAsync(string? user, IPAddress? client);
 
+    /// <summary>Deletes the directory's cached answers about a user.</summary>
+    AdminFlushed Flush(string user);
+
     /// <summary>Returns the user's name in the directory. If the directory has no such user, returns the name as it was typed.</summary>
     Task<string> NameAsync(string typed, CancellationToken cancellationToken) => Task.FromResult(typed);
 
@@ -63,6 +66,10 @@ public sealed record AdminKicked(string Node, int Sessions);
 /// <summary>The answer to <c>POST /v1/unblock</c>.</summary>
 /// <param name="Forgotten">Number of deleted records of wrong passwords; 0 if the user or address was not blocked.</param>
 public sealed record AdminUnblocked(string Node, int Forgotten);
+
+/// <summary>The answer to <c>POST /v1/flush</c>.</summary>
+/// <param name="Forgotten">Number of deleted answers of the directory.</param>
+public sealed record AdminFlushed(string Node, int Forgotten);
 
 /// <summary>The answer to <c>POST /v1/reload</c>.</summary>
 /// <param name="Applied">Changed settings that the node uses without a restart.</param>

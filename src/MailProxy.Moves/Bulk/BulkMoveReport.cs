@@ -3,7 +3,7 @@ using System.Globalization;
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>Prints the progress and the result of a command that moves many users.</summary>
-internal sealed class BulkMoveReport(TextWriter output, bool isJson, TimeProvider time) : CommandReport(output, isJson)
+internal sealed class BulkMoveReport(MoveOutput output, TimeProvider time) : CommandReport(output)
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(5);
 
@@ -50,7 +50,7 @@ internal sealed class BulkMoveReport(TextWriter output, bool isJson, TimeProvide
             _failed.Add(move.User);
         }
 
-        Tell($"           {move.User} was not moved: {reason}", new { failed = move.User, from = move.From, to = move.To, reason });
+        Tell($"           {move.User} was not moved: {reason}", new BulkMoveFailure(move.User, move.From, move.To, reason));
     }
 
     /// <summary>Prints a progress line every few seconds, and a last one when <paramref name="stop"/> is cancelled.</summary>
@@ -80,16 +80,9 @@ internal sealed class BulkMoveReport(TextWriter output, bool isJson, TimeProvide
             $"{sum.Done} users{size} moved in {Span(sum.Elapsed)}; no login waited longer than {_longestHold.TotalSeconds:0.0} s.");
         Tell(
             string.Join('\n', [total, .. failed.Select(one => $"  not moved: {one.User}: {one.Reason}"), .. remarks]),
-            new
-            {
-                done = isDone,
-                moved = sum.Done,
-                octets = sum.OctetsDone,
-                seconds = Math.Round(sum.Elapsed.TotalSeconds, 1),
-                longestHoldSeconds = Math.Round(_longestHold.TotalSeconds, 3),
-                failed = failed.Select(one => new { user = one.User, reason = one.Reason }),
-                remarks,
-            });
+            new BulkMoveEnd(
+                isDone, sum.Done, sum.OctetsDone, Math.Round(sum.Elapsed.TotalSeconds, 1), Math.Round(_longestHold.TotalSeconds, 3),
+                [.. failed.Select(one => new UnmovedUser(one.User, one.Reason))], remarks));
     }
 
     public static string Size(long octets) => octets switch
@@ -116,16 +109,8 @@ internal sealed class BulkMoveReport(TextWriter output, bool isJson, TimeProvide
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"{sum.Elapsed.TotalSeconds,7:0.0} s  {sum.Done} of {sum.Users} users, {sum.Left} left, {sum.Failed} failed; {size}{sum.PerMinute:0} users/min; {end}"),
-            new
-            {
-                moved = sum.Done,
-                left = sum.Left,
-                failed = sum.Failed,
-                octets = sum.OctetsDone,
-                octetsInAll = sum.Octets,
-                usersPerMinute = Math.Round(sum.PerMinute, 1),
-                seconds = Math.Round(sum.Elapsed.TotalSeconds, 1),
-                secondsLeft = left is { } seconds ? Math.Round(seconds.TotalSeconds) : (double?)null,
-            });
+            new BulkMoveProgress(
+                sum.Done, sum.Left, sum.Failed, sum.OctetsDone, sum.Octets, Math.Round(sum.PerMinute, 1), Math.Round(sum.Elapsed.TotalSeconds, 1),
+                left is { } seconds ? Math.Round(seconds.TotalSeconds) : null));
     }
 }

@@ -61,24 +61,13 @@ internal sealed record BulkPlan(string Title)
             lines.Add($"  and {Refused.Count - RefusedLines} more, which --json lists");
         }
 
-        report.Tell(string.Join('\n', lines), new
-        {
-            plan = Title,
-            users = users.Count,
-            messages = users.Sum(user => user.Messages),
-            octets = users.Sum(user => user.Octets),
-            slots = Slots.Count,
-            secondsAtLeast = least?.TotalSeconds,
-            targets = stores.Select(store => new
-            {
-                store = store.Store,
-                users = store.Users.Count,
-                octets = store.Users.Sum(user => user.Octets),
-                slots = store.Slots.Count,
-                ranges = Ranges(store.Slots),
-            }),
-            refused = Refused.Select(resident => new { user = resident.User, reason = resident.Problem }),
-        });
+        report.Tell(string.Join('\n', lines), new BulkMovePlan(
+            Title, users.Count, users.Sum(user => user.Messages), users.Sum(user => user.Octets), Slots.Count, least?.TotalSeconds,
+            [
+                .. stores.Select(
+                    store => new BulkMoveTarget(store.Store, store.Users.Count, store.Users.Sum(user => user.Octets), store.Slots.Count, Ranges(store.Slots))),
+            ],
+            [.. Refused.Select(resident => new UnmovedUser(resident.User, resident.Problem))]));
     }
 
     // Writes slot numbers as ranges, for example "0-99, 200".

@@ -61,7 +61,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
             return 0;
         }
 
-        var record = new PlanRecord(PlanRecord.Rebalance, context.Time.GetUtcNow(), Terminal.Operator)
+        var record = new PlanRecord(PlanRecord.Rebalance, context.Time.GetUtcNow(), context.Operator)
         {
             Weights = weights ?? new Dictionary<string, int>(),
             Users = plan.Users().Count,
@@ -128,13 +128,6 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
                 ? $"{plan.Operator} began '{command}' at {plan.Started:yyyy-MM-dd HH:mm:ss} UTC; {(unfinished.IsDriven ? "the command is running" : $"the command has stopped, repeat the same '{command}' with --resume")}. "
                     + $"{waiting} users wait for their move."
                 : $"No slots are being moved; {waiting} users wait for their move.",
-            new
-            {
-                rebalancing = unfinished is not null,
-                running = unfinished?.IsDriven,
-                unfinished?.Plan.Operator,
-                started = unfinished?.Plan.Started,
-                waiting,
-            });
+            new RebalanceStatus(unfinished is not null, unfinished?.IsDriven, unfinished?.Plan.Operator, unfinished?.Plan.Started, waiting));
     }
 }

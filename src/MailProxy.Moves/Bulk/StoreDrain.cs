@@ -47,7 +47,7 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
             return 0;
         }
 
-        var record = new PlanRecord(PlanRecord.Drain(store), context.Time.GetUtcNow(), Terminal.Operator)
+        var record = new PlanRecord(PlanRecord.Drain(store), context.Time.GetUtcNow(), context.Operator)
         {
             From = store,
             To = to,
@@ -161,17 +161,9 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
                 ? $"{plan.Operator} began to drain {store} at {plan.Started:yyyy-MM-dd HH:mm:ss} UTC; {(unfinished.IsDriven ? "the command is running" : "the command has stopped, continue with --resume")}. "
                     + $"{plan.Users} users lived there when it last began, {users} live there now; {interrupted.Count} moves are under way or interrupted."
                 : $"{store} is not being drained: {users} live there, and its state is {state ?? "unknown to Consul"}.",
-            new
-            {
-                store,
-                state,
-                draining = unfinished is not null,
-                running = unfinished?.IsDriven,
-                unfinished?.Plan.Operator,
-                started = unfinished?.Plan.Started,
-                users = left,
-                halfway = interrupted.Select(user => user.User),
-            });
+            new DrainStatus(
+                store, state, unfinished is not null, unfinished?.IsDriven, unfinished?.Plan.Operator, unfinished?.Plan.Started, left,
+                [.. interrupted.Select(user => user.User)]));
         return 0;
     }
 

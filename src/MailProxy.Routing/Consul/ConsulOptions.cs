@@ -79,6 +79,14 @@ public sealed class ConsulOptions
     [Range(typeof(TimeSpan), "00:00:01", "00:02:00")]
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>Returns the same settings with the token from another file.</summary>
+    public ConsulOptions WithTokenFile(string file)
+    {
+        var copy = (ConsulOptions)MemberwiseClone();
+        (copy.Token, copy.TokenFile) = ("", file);
+        return copy;
+    }
+
     /// <summary>Lists every error, with the name of the setting or environment variable that is wrong.</summary>
     public IEnumerable<string> Validate(string path)
     {

@@ -1,14 +1,13 @@
 using System.Runtime.CompilerServices;
 using System.Security.Claims;
+using System.Threading.Channels;
 using Microsoft.AspNetCore.Components.Authorization;
 
 namespace MailProxy.WebConsole.Api;
 
-/// <summary>Sends requests to the admin API on behalf of the signed-in user.</summary>
-public sealed class OperatorClient(IOperatorApi api, SharedAnswers shared, AuthenticationStateProvider authentication)
+/// <summary>Runs operations on behalf of the signed-in user.</summary>
+public sealed class OperatorClient(IOperations operations, SharedAnswers shared, AuthenticationStateProvider authentication)
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
-
     /// <summary>False if the user has read-only access.</summary>
     public async Task<bool> MayChangeAsync() => (await UserAsync()).IsInRole(nameof(AdminRole.Operator));
 
@@ -17,40 +16,52 @@ public sealed class OperatorClient(IOperatorApi api, SharedAnswers shared, Authe
 
     public async Task<string?> NameAsync() => (await UserAsync()).Identity?.Name;
 
-    /// <summary>Sends a GET request. The answer is cached for a second, and shared by all pages that send the same request.</summary>
-    /// <exception cref="ApiException">The request failed.</exception>
-    public async Task<T> GetAsync<T>(string path, params (string Name, string? Value)[] values)
+    /// <summary>Runs an operation that only looks. The answer is cached for a second, and shared by all pages that send the same request.</summary>
+    /// <exception cref="OperationException">The request failed.</exception>
+    public async Task<T> GetAsync<T>(Request<T> request)
+        where T : Answer
     {
         var who = await UserAsync();
-        var request = new ApiRequest("GET", path, values);
-        var text = await shared.GetAsync(request, () => api.SendAsync(request, who, CancellationToken.None));
-        return JsonSerializer.Deserialize<T>(text, Json) ?? throw new ApiException("The answer is empty.");
+        return (T)await shared.GetAsync(request, () => operations.RunAsync(request, who, _ => { }, CancellationToken.None));
     }
 
     /// <summary>Returns the servers of each store that runs on more than one server.</summary>
-    public async Task<IReadOnlyList<ServersAnswer>> ServersAsync()
+    public async Task<IReadOnlyList<SharedStore>> ServersAsync()
     {
         try
         {
-            return await GetAsync<IReadOnlyList<ServersAnswer>>("/servers");
+            return (await GetAsync(new ServersRequest())).Value;
         }
-        catch (ApiException)
+        catch (OperationException)
         {
             // The request fails if no store has several servers.
             return [];
         }
     }
 
-    /// <summary>Runs a command, and returns its progress reports as they arrive.</summary>
-    /// <exception cref="ApiException">The request failed.</exception>
-    public async IAsyncEnumerable<JsonElement> FollowAsync(ApiRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <summary>Runs an operation. Returns its reports as they arrive, and then its answer.</summary>
+    /// <exception cref="OperationException">The request failed.</exception>
+    public async IAsyncEnumerable<Answer> FollowAsync(Request request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await foreach (var line in api.FollowAsync(request, await UserAsync(), cancellationToken))
+        var reports = Channel.CreateUnbounded<Answer>();
+        var running = operations.RunAsync(request, await UserAsync(), report => reports.Writer.TryWrite(report), cancellationToken);
+        _ = running.ContinueWith(_ => reports.Writer.Complete(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+        await foreach (var report in reports.Reader.ReadAllAsync(cancellationToken))
         {
-            yield return JsonSerializer.Deserialize<JsonElement>(line, Json);
+            yield return report;
         }
 
         shared.Forget();
+        var answer = await running;
+        if (answer is not Ended)
+        {
+            yield return answer;
+        }
+
+        if (answer.Silent is [var (node, problem), ..])
+        {
+            throw new OperationException($"{node} does not answer: {problem}");
+        }
     }
 
     private async Task<ClaimsPrincipal> UserAsync() => (await authentication.GetAuthenticationStateAsync()).User;

@@ -2,28 +2,27 @@ using System.Collections.Concurrent;
 
 namespace MailProxy.WebConsole.Api;
 
-/// <summary>Caches the API's answers for a second, so that many open pages cause no more load on the proxies than one page does.</summary>
+/// <summary>Caches answers for a second, so that many open pages cause no more load on the proxies than one page does.</summary>
 public sealed class SharedAnswers(TimeProvider time)
 {
     private static readonly TimeSpan Keep = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<string, (long At, Lazy<Task<string>> Answer)> _answers = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<Request, (long At, Lazy<Task<Answer>> Answer)> _answers = new();
 
-    public Task<string> GetAsync(ApiRequest request, Func<Task<string>> send)
+    public Task<Answer> GetAsync(Request request, Func<Task<Answer>> send)
     {
-        var key = $"{request.Path} {string.Join('&', request.Values)}";
         var now = time.GetTimestamp();
         foreach (var old in _answers.Where(entry => IsOld(entry.Value, now)).ToList())
         {
             _answers.TryRemove(old);
         }
 
-        return _answers.GetOrAdd(key, _ => (now, new Lazy<Task<string>>(send))).Answer.Value;
+        return _answers.GetOrAdd(request, _ => (now, new Lazy<Task<Answer>>(send))).Answer.Value;
     }
 
     public void Forget() => _answers.Clear();
 
     // An entry does not expire while its request is still running, so a slow request is not sent twice.
-    private bool IsOld((long At, Lazy<Task<string>> Answer) entry, long now) =>
+    private bool IsOld((long At, Lazy<Task<Answer>> Answer) entry, long now) =>
         time.GetElapsedTime(entry.At, now) >= Keep && (!entry.Answer.IsValueCreated || entry.Answer.Value.IsCompleted);
 }

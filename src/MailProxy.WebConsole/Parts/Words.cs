@@ -1,3 +1,5 @@
+using MailProxy.Moves;
+
 namespace MailProxy.WebConsole.Parts;
 
 /// <summary>Formats numbers and identifiers for display.</summary>
@@ -11,13 +13,13 @@ internal static class Words
         _ => reason.Replace('_', ' '),
     };
 
-    public static string OfRule(string rule) => rule switch
+    public static string OfRule(RouteReason rule) => rule switch
     {
-        "Pin" => "the user's pin",
-        "DirectoryHome" => "the user's home in the directory",
-        "Domain" => "the domain's store",
-        "Slot" => "the user's slot",
-        _ => rule,
+        RouteReason.Pin => "the user's pin",
+        RouteReason.DirectoryHome => "the user's home in the directory",
+        RouteReason.Domain => "the domain's store",
+        RouteReason.Slot => "the user's slot",
+        _ => rule.ToString(),
     };
 
     public static string Age(double seconds) => seconds switch
@@ -45,19 +47,21 @@ internal static class Words
         string.Join(' ', text.Split(". ").Where(sentence => !sentence.Contains("mailproxy ", StringComparison.Ordinal) && !sentence.Contains("--", StringComparison.Ordinal))
             .Select(sentence => sentence.TrimEnd('.') + "."));
 
-    /// <summary>Turns one JSON line of a command's progress output into text for display.</summary>
-    public static string OfProgress(JsonElement line)
+    /// <summary>The store's effective state, which combines what the proxies, an operator and Consul's checks say.</summary>
+    public static string StateOf(StoreAnswer store) => store.Unreachable.Count > 0 ? "unreachable" : store.Operator == StoreState.Offline ? "offline"
+        : store is { Operator: StoreState.Draining, Health: StoreState.Online } ? "draining" : Of(store.Health);
+
+    public static bool IsBad(StoreAnswer store) => StateOf(store) is "offline" or "unreachable";
+
+    public static string Of(StoreState state) => state.ToString().ToLowerInvariant();
+
+    /// <summary>Turns a report of an operation into text for display.</summary>
+    public static string OfProgress(Answer report) => report switch
     {
-        string? Text(string name) => line.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null ? value.ToString() : null;
-        return Text("error") ?? (Text("heldSeconds") is { } held
-                ? Text("done") == "True" ? $"{Text("user")} lives at {Text("store")} now; logins waited for {held} s." : $"{Text("user")} still lives at {Text("store")}."
-            : Text("longestHoldSeconds") is { } longest ? $"{Text("moved")} users moved in {Text("seconds")} s; no login waited longer than {longest} s."
-            : Text("failed") is { } failed && Text("reason") is { } reason ? $"{failed} was not moved: {reason}"
-            : Text("left") is { } left ? $"{Text("moved")} users moved, {left} left; {Text("usersPerMinute")} a minute"
-            : Text("places") is { } places ? $"{places} places and {Text("sessions")} sessions left"
-            : Text("messages") is { } messages ? $"{messages} {(messages == "1" ? "message" : "messages")} copied"
-            : Text("text") is { } text ? $"{Text("step")}: {text}"
-            : Text("state") is { } state ? $"{Text("server") ?? Text("id") ?? Text("store")}: {state}"
-            : line.ToString());
-    }
+        MoveAnswer { Value: MoveStepLine { Messages: { } messages } } => $"{messages} {(messages == 1 ? "message" : "messages")} copied",
+        MoveAnswer { Value: MoveStepLine step } => $"{step.Step}: {step.Text}",
+        MoveAnswer { Value: BulkMoveProgress sum } => $"{sum.Moved} users moved, {sum.Left} left; {sum.UsersPerMinute} a minute",
+        HoldAnswer hold => $"{hold.User}: {hold.State}",
+        _ => report.ToText()?.Trim() ?? "",
+    };
 }

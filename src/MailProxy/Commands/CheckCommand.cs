@@ -48,12 +48,12 @@ internal static class CheckCommand
             }
 
             var warnings = config.Warnings.Count switch { 0 => "", 1 => ", with 1 warning", var count => $", with {count} warnings" };
-            Terminal.Out.WriteLine($"{file}: a valid {(isStore ? "store" : "proxy")} configuration{warnings}.");
+            Console.Out.WriteLine($"{file}: a valid {(isStore ? "store" : "proxy")} configuration{warnings}.");
             return isStrict && config.Warnings.Count > 0 ? 1 : 0;
         }
         catch (Exception exception) when (StartFailure.Explain(exception) is { } sentence)
         {
-            return await OperatorCommand.RefuseAsync(sentence);
+            return await CommandOutput.RefuseAsync(sentence);
         }
     }
 
@@ -62,7 +62,7 @@ internal static class CheckCommand
     {
         if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess || user == "root")
         {
-            return user is null || user == Environment.UserName ? null : await OperatorCommand.RefuseAsync("--user works only for root, on Linux.");
+            return user is null || user == Environment.UserName ? null : await CommandOutput.RefuseAsync("--user works only for root, on Linux.");
         }
 
         var service = ServiceAccount.Of(file, isStore);
@@ -75,7 +75,7 @@ internal static class CheckCommand
         var (exitCode, problem) = await account.RunAsync(account.User is "root" or "0" ? [.. arguments, "--user", "root"] : arguments, stop);
         if (problem is not null && user is not null)
         {
-            return await OperatorCommand.RefuseAsync($"The files cannot be checked as {user}: {problem}.");
+            return await CommandOutput.RefuseAsync($"The files cannot be checked as {user}: {problem}.");
         }
 
         if (problem is not null)
@@ -84,7 +84,7 @@ internal static class CheckCommand
         }
         else if (exitCode != 0)
         {
-            await Terminal.Error.WriteLineAsync(
+            await Console.Error.WriteLineAsync(
                 $"The files were read as the user {account.User}. If that user may not read one: chgrp {account.User} FILE && chmod 640 FILE");
         }
 
@@ -95,7 +95,7 @@ internal static class CheckCommand
     {
         foreach (var sentence in sentences)
         {
-            Terminal.Out.WriteLine($"{kind}: {sentence}");
+            Console.Out.WriteLine($"{kind}: {sentence}");
         }
     }
 }

@@ -4,20 +4,6 @@ namespace MailProxy.Commands;
 
 internal static class CommandChecks
 {
-    /// <summary>Creates the option <c>--client</c>, which takes an IP address.</summary>
-    public static Option<string?> ClientOption(string description)
-    {
-        var option = new Option<string?>("--client") { Description = description };
-        option.Validators.Add(result =>
-        {
-            if (result.Tokens is [var token] && !IPAddress.TryParse(token.Value, out _))
-            {
-                result.AddError($"--client: '{token.Value}' is not an IP address.");
-            }
-        });
-        return option;
-    }
-
     /// <summary>Makes an option accept only numbers in a range. Text that is not a number is ignored here, because another check refuses it.</summary>
     public static void RequireNumber(Option option, int min, int max) => option.Validators.Add(result =>
     {

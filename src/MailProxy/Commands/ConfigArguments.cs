@@ -70,7 +70,7 @@ internal sealed class ConfigArguments
         var file = File(parsed);
         if (!IsNamed(parsed) && System.IO.File.Exists(file))
         {
-            Terminal.Error.WriteLine($"Configuration: {file}");
+            Console.Error.WriteLine($"Configuration: {file}");
         }
 
         return file;

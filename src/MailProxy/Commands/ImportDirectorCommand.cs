@@ -44,12 +44,12 @@ internal static class ImportDirectorCommand
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return await OperatorCommand.RefuseAsync(exception.Message);
+            return await CommandOutput.RefuseAsync(exception.Message);
         }
 
         if (read.Errors.Count > 0 || read.Servers.Count == 0)
         {
-            return await OperatorCommand.RefuseAsync(
+            return await CommandOutput.RefuseAsync(
                 read.Errors.Count > 0 ? $"{file} has errors:\n  {string.Join("\n  ", read.Errors)}" : $"{file} names no mail servers.");
         }
 
@@ -58,10 +58,10 @@ internal static class ImportDirectorCommand
             Server: server with { Meta = new Dictionary<string, string>(server.Meta.Where(pair => !meta.ContainsKey(pair.Key)).Concat(meta)) })).ToList();
         if (servers.Find(entry => StoreId.Problem(entry.Store) is not null) is { Store: { } bad })
         {
-            return await OperatorCommand.RefuseAsync($"'{bad}': {StoreId.Problem(bad)}. Name the store: --store TAG=ID.");
+            return await CommandOutput.RefuseAsync($"'{bad}': {StoreId.Problem(bad)}. Name the store: --store TAG=ID.");
         }
 
-        Terminal.Out.Write(ServerCommands.Format(servers, read.Notes));
+        Console.Out.Write(ServerCommands.Format(servers, read.Notes));
         return 0;
     }
 

@@ -29,7 +29,7 @@ internal static class InitCommand
             }
             catch (Exception exception) when (StartFailure.Explain(exception) is { } sentence)
             {
-                return await OperatorCommand.RefuseAsync(sentence);
+                return await CommandOutput.RefuseAsync(sentence);
             }
         });
         return command;

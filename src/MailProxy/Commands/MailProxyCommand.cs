@@ -5,22 +5,17 @@ internal static class MailProxyCommand
 {
     private const string Description = "MailProxy: the proxy tier in front of mail store clusters.";
 
-    /// <param name="hangUp">If a node runs this command for a client of the admin API, this token is cancelled when the client disconnects.</param>
-    public static async Task<int> RunAsync(string[] args, CancellationToken hangUp = default)
+    public static async Task<int> RunAsync(string[] args)
     {
         var remote = new RemoteOptions();
-        var parsed = Terminal.IsRemote ? ParseRemote(args) : Create(remote).Parse(args);
-        if (parsed.Errors.Count == 0 && !Terminal.IsRemote && remote.Url(parsed) is { } url)
-        {
-            return await remote.RunAsync(parsed, url, args, hangUp);
-        }
-
-        return await InvokeAsync(parsed, Terminal.Out, Terminal.Error, hangUp);
+        var parsed = Create(remote).Parse(args);
+        return parsed.Errors.Count == 0 && remote.Url(parsed) is { } url
+            ? await remote.RunAsync(parsed, url, args, CancellationToken.None) : await InvokeAsync(parsed);
     }
 
     /// <summary>Runs <c>mailproxy proxy</c>. It does not set up the other commands, because their code would take megabytes of memory.</summary>
     public static Task<int> RunProxyAsync(string[] args) =>
-        InvokeAsync(new RootCommand(Description) { CreateProxy() }.Parse(args), Console.Out, Console.Error, CancellationToken.None);
+        InvokeAsync(new RootCommand(Description) { CreateProxy() }.Parse(args));
 
     /// <summary>
     /// Parses the command line of a client of the admin API. Response files (<c>@FILE</c>) are not expanded, because a client must not be able to read the
@@ -42,37 +37,18 @@ internal static class MailProxyCommand
                 StoreConvertCommand.Create(), StoreImportCommand.Create(), StorePromoteCommand.Create(), StoreRepairCommand.CreateVerify(),
                 StoreRepairCommand.CreateRepair()),
             CheckCommand.Create(),
-            RouteCommand.Create(),
-            new Command("user", "Commands about one user, for example why the user cannot log in.")
-            {
-                UserWhyCommand.Create(),
-                UserAddCommand.Create(),
-                UserPasswordCommand.Create(),
-                UserTestCommand.Create(),
-                UserFlushCommand.Create(),
-                UserMoveCommand.Create(),
-                UserHoldCommand.CreateHold(),
-                UserHoldCommand.CreateRelease(),
-                UserUnblockCommand.Create(),
-            },
             ImportCommand.Create(),
-            SessionsCommand.Create(),
-            LoginsCommand.Create(),
-            TraceCommand.Create(),
-            ProxiesCommand.Create(),
-            CertificatesCommand.Create(),
-            StoresCommand.Create(),
-            ServersCommand.Create(),
-            SlotsCommand.Create(),
+            new Command("user", "Commands about one user, for example why the user cannot log in.") { UserAddCommand.Create(), UserPasswordCommand.Create() },
         };
+        OperationCommand.AddAll(root);
         remote.AddTo(root);
         return root;
     }
 
-    private static async Task<int> InvokeAsync(ParseResult parsed, TextWriter output, TextWriter error, CancellationToken hangUp)
+    private static async Task<int> InvokeAsync(ParseResult parsed)
     {
         // The command line library must not end the process after a signal. A node handles signals itself, and may need minutes to stop.
-        var exit = await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null, Output = output, Error = error }, hangUp);
+        var exit = await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
         return parsed.Errors.Count > 0 ? 2 : exit;
     }
 

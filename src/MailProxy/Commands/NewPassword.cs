@@ -14,7 +14,7 @@ internal static class NewPassword
             return null;
         }
 
-        if (Terminal.Input is not null)
+        if (Console.IsInputRedirected)
         {
             return password;
         }

@@ -6,14 +6,14 @@ internal static class PasswordPrompt
     /// <summary>Returns the password in UTF-8, or null if there was no input.</summary>
     public static byte[]? Read(string prompt)
     {
-        if (Terminal.Input is { } input)
+        if (Console.IsInputRedirected)
         {
-            return input.ReadLine() is { } line ? Encoding.UTF8.GetBytes(line) : null;
+            return Console.In.ReadLine() is { } line ? Encoding.UTF8.GetBytes(line) : null;
         }
 
         // Reading KeyAvailable switches off the terminal's echo. The echo must be off before the prompt appears.
         _ = Console.KeyAvailable;
-        Terminal.Error.Write(prompt);
+        Console.Error.Write(prompt);
         var typed = new StringBuilder();
         while (true)
         {
@@ -21,7 +21,7 @@ internal static class PasswordPrompt
             switch (key.Key)
             {
                 case ConsoleKey.Enter:
-                    Terminal.Error.WriteLine();
+                    Console.Error.WriteLine();
                     var octets = Encoding.UTF8.GetBytes(typed.ToString());
                     typed.Clear();
                     return octets;

@@ -5,42 +5,8 @@ namespace MailProxy.Commands;
 /// <summary>The commands that a node runs for clients of its admin API.</summary>
 internal static class RemoteCommands
 {
-    // The commands that clients may run. The value is true if the command changes something.
-    private static readonly Dictionary<string, bool> Allowed = new()
-    {
-        ["certificates"] = false,
-        ["certificates renew"] = true,
-        ["proxies"] = false,
-        ["proxies drain"] = true,
-        ["proxies forget"] = true,
-        ["proxies reload"] = true,
-        ["proxies undrain"] = true,
-        ["route"] = false,
-        ["servers"] = false,
-        ["servers drain"] = true,
-        ["servers online"] = true,
-        ["sessions"] = false,
-        ["sessions kick"] = true,
-        ["slots"] = false,
-        ["slots assign"] = true,
-        ["slots rebalance"] = true,
-        ["stores"] = false,
-        ["stores drain"] = true,
-        ["stores offline"] = true,
-        ["stores online"] = true,
-        ["logins"] = false,
-        ["trace"] = false,
-        ["user flush"] = true,
-        ["user hold"] = true,
-        ["user move"] = true,
-        ["user release"] = true,
-        ["user test"] = true,
-        ["user unblock"] = true,
-        ["user why"] = false,
-    };
-
-    // Clients may not use these options, because they name files on the node's machine, run a program there, or send requests to other machines.
-    private static readonly string[] Local = ["--config", "--set", "--via", "--users", "--admin", "--api", "--api-token-file", "--api-authorities", "--api-certificate", "--api-key"];
+    // Clients may not use these options, because they name files on the node's machine, or send requests to other machines.
+    private static readonly string[] Local = ["--config", "--set", "--api", "--api-token-file", "--api-authorities", "--api-certificate", "--api-key"];
 
     /// <summary>Returns the command without the program's name, e.g. <c>user move</c>.</summary>
     public static string PathOf(ParseResult parsed)
@@ -54,15 +20,22 @@ internal static class RemoteCommands
         return string.Join(' ', names);
     }
 
-    /// <summary>Returns whether the command changes something, or null if it cannot be run through the admin API.</summary>
-    public static bool? Find(ParseResult parsed) =>
-        Allowed.TryGetValue(PathOf(parsed), out var isChange) ? isChange && !Given(parsed).Any(name => name is "--status" or "--dry-run") : null;
+    /// <summary>Returns the operation's command, or null for a command that cannot be run through the admin API.</summary>
+    public static OperationCommand? Find(ParseResult parsed) => parsed.CommandResult.Command as OperationCommand;
 
     /// <summary>Returns the reason why this command cannot be run through the admin API. Returns null if the command is allowed.</summary>
-    public static string? Refusal(ParseResult parsed) => Find(parsed) is null
-        ? $"'{PathOf(parsed)}' runs only on the machine itself, without --api."
-        : Given(parsed).FirstOrDefault(name => Local.Contains(name) && !name.StartsWith("--api", StringComparison.Ordinal)) is { } option
+    public static string? Refusal(ParseResult parsed)
+    {
+        if (Find(parsed) is not { } command)
+        {
+            return $"'{PathOf(parsed)}' runs only on the machine itself, without --api.";
+        }
+
+        var local = Local.Where(name => !name.StartsWith("--api", StringComparison.Ordinal))
+            .Concat(command.Operation.Parameters.Where(parameter => parameter.Rules.IsLocal).Select(parameter => parameter.Word));
+        return Given(parsed).Intersect(local).FirstOrDefault() is { } option
             ? $"{option} is about files or programs of the machine itself, so it does not work with --api." : null;
+    }
 
     /// <summary>
     /// Like <see cref="Refusal"/>, but for the node that runs the command. Also refuses the <c>--api</c> options, so that the node does not forward the command

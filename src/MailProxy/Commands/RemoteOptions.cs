@@ -46,21 +46,21 @@ internal sealed class RemoteOptions
     {
         if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
         {
-            return await OperatorCommand.RefuseAsync($"--api: '{text}' is not a URL like https://proxy-1.internal:8443.");
+            return await CommandOutput.RefuseAsync($"--api: '{text}' is not a URL like https://proxy-1.internal:8443.");
         }
 
         if (RemoteCommands.Refusal(parsed) is { } refusal)
         {
-            return await OperatorCommand.RefuseAsync(refusal);
+            return await CommandOutput.RefuseAsync(refusal);
         }
 
         var input = "";
-        if (RemoteCommands.PathOf(parsed) == "user test")
+        if (RemoteCommands.Find(parsed)!.Operation.Effect == Effect.TriesPassword)
         {
             // The password is read locally, and sent with the command.
             if (PasswordPrompt.Read("The user's password: ") is not { } typed)
             {
-                return await OperatorCommand.RefuseAsync("No password was given.");
+                return await CommandOutput.RefuseAsync("No password was given.");
             }
 
             input = Encoding.UTF8.GetString(typed);
@@ -75,11 +75,12 @@ internal sealed class RemoteOptions
                 authorities is null ? null : PemFiles.LoadCertificates(authorities),
                 certificate is null ? null : PemFiles.LoadWithKey(certificate, FileOf(parsed, _key, KeyVariable) ?? certificate),
                 Patience));
-            return await client.RunAsync(url, new AdminCommand(WithoutOwn(args), input, Terminal.Operator), Terminal.Out, Terminal.Error, cancellationToken);
+            var command = new AdminCommand(WithoutOwn(args), input, OperationCommand.Operator);
+            return await client.RunAsync(url, command, Console.Out, Console.Error, cancellationToken);
         }
         catch (CertificateFileException exception)
         {
-            return await OperatorCommand.RefuseAsync(exception.Message);
+            return await CommandOutput.RefuseAsync(exception.Message);
         }
     }
 

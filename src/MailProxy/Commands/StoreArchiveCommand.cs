@@ -28,8 +28,8 @@ internal static class StoreArchiveCommand
                     (counts.Messages, counts.Octets) = (counts.Messages + 1, counts.Octets + message.Size);
                 }
 
-                Terminal.Out.WriteLine(parsed.GetValue<bool>("--json")
-                    ? OperatorCommand.Json(new { messages = found.Select(one => new { one.Id, one.Time, one.Size, Object = one.Place }) })
+                Console.Out.WriteLine(parsed.GetValue<bool>("--json")
+                    ? CommandOutput.Json(new { messages = found.Select(one => new { one.Id, one.Time, one.Size, Object = one.Place }) })
                     : Text(found) + $"\n{StoreDataCommand.Describe(counts)}{(folder is null ? "" : $", saved in {folder}")}.");
                 return null;
             });

@@ -99,7 +99,7 @@ internal static class StoreBackupCommand
             {
                 var kept = $"{path}.before-repair-{rebuilt:yyyyMMdd-HHmmss}";
                 File.Move(path, kept);
-                await Terminal.Error.WriteLineAsync($"The earlier backup may have what the last repair could not save. It is kept as {kept}.");
+                await Console.Error.WriteLineAsync($"The earlier backup may have what the last repair could not save. It is kept as {kept}.");
             }
 
             File.Move(draft, path, overwrite: true);

@@ -31,7 +31,7 @@ internal static class StoreDataCommand
             {
                 var config = arguments.Source<StoreConfig>(parsed).Load();
                 string? result;
-                await using (TimeProvider.System.CreateTimer(_ => Terminal.Error.WriteLine(Describe(counts) + " ..."), null, ProgressEvery, ProgressEvery))
+                await using (TimeProvider.System.CreateTimer(_ => Console.Error.WriteLine(Describe(counts) + " ..."), null, ProgressEvery, ProgressEvery))
                 {
                     result = await run(parsed, config, counts, new ErrorLines(), stop);
                 }
@@ -39,7 +39,7 @@ internal static class StoreDataCommand
                 var isClean = NameFindings(counts);
                 if (result is not null)
                 {
-                    Terminal.Out.WriteLine(parsed.GetValue(json) ? OperatorCommand.Json(counts) : result);
+                    Console.Out.WriteLine(parsed.GetValue(json) ? CommandOutput.Json(counts) : result);
                 }
 
                 return isClean || (acceptsFindings is not null && parsed.GetValue(acceptsFindings)) ? 0 : 1;
@@ -47,7 +47,7 @@ internal static class StoreDataCommand
             catch (Exception exception) when ((exception is StoreFaultException ? exception.Message : StartFailure.Explain(exception)) is { } sentence)
             {
                 NameFindings(counts);
-                return await OperatorCommand.RefuseAsync(sentence);
+                return await CommandOutput.RefuseAsync(sentence);
             }
         });
         return command;
@@ -129,7 +129,7 @@ internal static class StoreDataCommand
             .. counts.SetAside.Select(item => $"Set aside: {item.Path}{(item.User is null ? "" : $", for {item.User}")}"),
             .. counts.Problems,
         ];
-        lines.ForEach(Terminal.Error.WriteLine);
+        lines.ForEach(Console.Error.WriteLine);
         return lines.Count == 0;
     }
 
@@ -145,7 +145,7 @@ internal static class StoreDataCommand
         {
             if (IsEnabled(logLevel))
             {
-                Terminal.Error.WriteLine($"{formatter(state, exception)} {exception?.Message}".TrimEnd());
+                Console.Error.WriteLine($"{formatter(state, exception)} {exception?.Message}".TrimEnd());
             }
         }
     }

@@ -67,7 +67,7 @@ internal static class StoreRepairCommand
         }
 
         StoreDataCommand.RequireOwner(config.Store);
-        var repair = new FolderRepair(config.Store, new MimeKitMessageAnalyzer(), Terminal.Error.WriteLine, logger, TimeProvider.System);
+        var repair = new FolderRepair(config.Store, new MimeKitMessageAnalyzer(), Console.Error.WriteLine, logger, TimeProvider.System);
         try
         {
             await repair.RunAsync(acceptsIncomplete, stop);

@@ -27,12 +27,12 @@ internal static class UserAddCommand
         // The name is checked before the operator types a password, and again before the change, because the file may have changed.
         if (Problem(file, file.Look(), typed, takesDomain) is { } problem)
         {
-            return await OperatorCommand.RefuseAsync(problem);
+            return await CommandOutput.RefuseAsync(problem);
         }
 
         if (NewPassword.Read(typed, out var refusal) is not { } password)
         {
-            return await OperatorCommand.RefuseAsync(refusal);
+            return await CommandOutput.RefuseAsync(refusal);
         }
 
         var stored = Pbkdf2Writer.Write(password);
@@ -59,10 +59,10 @@ internal static class UserAddCommand
             stop);
         if (late is not null)
         {
-            return await OperatorCommand.RefuseAsync(late);
+            return await CommandOutput.RefuseAsync(late);
         }
 
-        Terminal.Out.WriteLine($"{name} is added to {file.Path}.");
+        Console.Out.WriteLine($"{name} is added to {file.Path}.");
         return 0;
     }
 

@@ -20,12 +20,12 @@ internal static class UserPasswordCommand
     {
         if (Find(file.Look(), typed) is not { } name)
         {
-            return await OperatorCommand.RefuseAsync(Missing(file, typed));
+            return await CommandOutput.RefuseAsync(Missing(file, typed));
         }
 
         if (NewPassword.Read(name, out var refusal) is not { } password)
         {
-            return await OperatorCommand.RefuseAsync(refusal);
+            return await CommandOutput.RefuseAsync(refusal);
         }
 
         var stored = Pbkdf2Writer.Write(password);
@@ -44,10 +44,10 @@ internal static class UserPasswordCommand
             stop);
         if (!isThere)
         {
-            return await OperatorCommand.RefuseAsync(Missing(file, name));
+            return await CommandOutput.RefuseAsync(Missing(file, name));
         }
 
-        Terminal.Out.WriteLine($"The password of {name} is changed in {file.Path}.");
+        Console.Out.WriteLine($"The password of {name} is changed in {file.Path}.");
         return 0;
     }
 

@@ -35,11 +35,11 @@ internal sealed class UsersFileArguments
         }
         catch (Exception exception) when (exception is InvalidConfigurationException or IOException or UnauthorizedAccessException)
         {
-            return await OperatorCommand.RefuseAsync(exception.Message);
+            return await CommandOutput.RefuseAsync(exception.Message);
         }
         catch (OperationCanceledException)
         {
-            return await OperatorCommand.RefuseAsync("Interrupted. Nothing was changed.");
+            return await CommandOutput.RefuseAsync("Interrupted. Nothing was changed.");
         }
     }
 }

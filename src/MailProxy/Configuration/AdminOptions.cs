@@ -26,6 +26,12 @@ public sealed class AdminOptions
     /// <summary>File with a second token, which gives read-only access. Empty: none.</summary>
     public string ReadTokenFile { get; set; } = "";
 
+    /// <summary>
+    /// File with an operator's Consul token. Operators' commands use it, also when this node runs them for the admin API or the console. Set it only on a node
+    /// without public listeners. Empty: they use the node's own token.
+    /// </summary>
+    public string ConsulTokenFile { get; set; } = "";
+
     /// <summary>PEM file with the certificate for the host in Url, and the intermediate certificates. Not set: no TLS.</summary>
     public string? Certificate { get; set; }
 
@@ -101,7 +107,7 @@ public sealed class AdminOptions
 
         errors.AddRange(ToTls()?.Validate(path) ?? []);
         foreach (var (name, file) in new[] { (nameof(Authorities), Authorities), (nameof(OperatorCertificate), OperatorCertificate),
-            (nameof(OperatorKey), OperatorKey) })
+            (nameof(OperatorKey), OperatorKey), (nameof(ConsulTokenFile), ConsulTokenFile) })
         {
             Check(file.Length == 0 || File.Exists(file), $"{path}:{name}: there is no file '{file}'.");
         }

@@ -134,7 +134,7 @@ internal sealed class ProxyHost : INode
         if (_access is not null)
         {
             _known = config.Routing.Mode == RoutingMode.Consul ? new KnownProxies(config.Consul, time) : null;
-            _commands = OperatorApi.ExtensionFor(config.Admin, source, () => _reload.Running, _routing.Router, _directory, _access, loggers, time);
+            _commands = OperatorApi.ExtensionFor(config.Admin, source?.File, () => _reload.Running, new(_directory, _routing), _access, loggers, time);
             _admin = new AdminServer(
                 new IPEndPoint(IPAddress.Parse(config.Admin.Address), config.Admin.Port),
                 () => _access.Token,

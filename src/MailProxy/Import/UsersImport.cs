@@ -37,19 +37,19 @@ internal sealed class UsersImport(UsersFile file, Func<ReadOnlySpan<byte>, Impor
         if (imported.Errors.Count > 0)
         {
             var more = imported.Errors.Count > ErrorsTold ? $"\n  and {imported.Errors.Count - ErrorsTold} more" : "";
-            return await OperatorCommand.RefuseAsync(
+            return await CommandOutput.RefuseAsync(
                 $"Nothing was imported, because {source} has errors:\n  {string.Join("\n  ", imported.Errors.Take(ErrorsTold))}{more}");
         }
 
         if (imported.Users.Count == 0)
         {
-            return await OperatorCommand.RefuseAsync($"{source} has no users. Nothing was changed.");
+            return await CommandOutput.RefuseAsync($"{source} has no users. Nothing was changed.");
         }
 
         ImportedUser[] users = [.. imported.Users.Select(user => user.Home is { } home ? user with { Home = Stores.IdOf(home) } : user)];
         if (Array.Find(users, user => user.Home is { } home && StoreId.Problem(home) is not null) is { } bad)
         {
-            return await OperatorCommand.RefuseAsync($"'{bad.Home}' cannot be a store's id. Name the store: --store {bad.Home}=ID. Nothing was changed.");
+            return await CommandOutput.RefuseAsync($"'{bad.Home}' cannot be a store's id. Name the store: --store {bad.Home}=ID. Nothing was changed.");
         }
 
         if (ServersFile is not null)
@@ -73,7 +73,7 @@ internal sealed class UsersImport(UsersFile file, Func<ReadOnlySpan<byte>, Impor
                 stop);
         }
 
-        Terminal.Out.WriteLine(new ImportSummary(source, file.Path, imported, users, report!, Stores) { IsDryRun = IsDryRun, HasPasswords = hasPasswords });
+        Console.Out.WriteLine(new ImportSummary(source, file.Path, imported, users, report!, Stores) { IsDryRun = IsDryRun, HasPasswords = hasPasswords });
         return 0;
     }
 
@@ -87,7 +87,7 @@ internal sealed class UsersImport(UsersFile file, Func<ReadOnlySpan<byte>, Impor
         var inClear = users.Count(user => user.ClearPassword is not null);
         if (inClear > Many && !IsDryRun)
         {
-            Terminal.Error.WriteLine($"Hashing up to {inClear} passwords; each takes a fraction of a second.");
+            Console.Error.WriteLine($"Hashing up to {inClear} passwords; each takes a fraction of a second.");
         }
 
         return merge.Add(users, password => IsDryRun ? NoPassword : Pbkdf2Writer.Write(Encoding.UTF8.GetBytes(password)));

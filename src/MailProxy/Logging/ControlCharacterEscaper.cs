@@ -12,7 +12,7 @@ internal sealed class ControlCharacterEscaper : ILogEventEnricher
         {
             if (value is ScalarValue { Value: string text } && text.Any(char.IsControl))
             {
-                (changed ??= []).Add(new LogEventProperty(name, new ScalarValue(Escape(text))));
+                (changed ??= []).Add(new LogEventProperty(name, new ScalarValue(ControlCharacters.Escape(text))));
             }
         }
 
@@ -20,23 +20,5 @@ internal sealed class ControlCharacterEscaper : ILogEventEnricher
         {
             logEvent.AddOrUpdateProperty(property);
         }
-    }
-
-    internal static string Escape(string text)
-    {
-        var escaped = new StringBuilder(text.Length + 16);
-        foreach (var character in text)
-        {
-            if (char.IsControl(character))
-            {
-                escaped.Append(CultureInfo.InvariantCulture, $"\\u{(int)character:x4}");
-            }
-            else
-            {
-                escaped.Append(character);
-            }
-        }
-
-        return escaped.ToString();
     }
 }

@@ -25,17 +25,17 @@ internal sealed class FirstSetup(InitAnswers answers, SetupFolder folder)
         AddOwnFiles();
         folder.Add(SetupFolder.Proxy, ProxyTemplate.Text(answers, store, folder));
         var written = await folder.WriteAsync(stop);
-        Terminal.Out.WriteLine($"Checked and written to {folder.Path}: {(written.Count == 0 ? "nothing new" : string.Join(", ", written))}.");
+        Console.Out.WriteLine($"Checked and written to {folder.Path}: {(written.Count == 0 ? "nothing new" : string.Join(", ", written))}.");
 
         var config = ConfigurationLoader.LoadWithoutValidation<ProxyConfig>(folder.PathOf(SetupFolder.Proxy), []);
         string?[] warnings =
             [.. CertificateReview.Find(config, DateTimeOffset.UtcNow), PortProblem(config), AcmePortProblem(config.Acme), await RightsProblemAsync(stop)];
         foreach (var warning in warnings.OfType<string>())
         {
-            Terminal.Out.WriteLine($"Warning: {warning}");
+            Console.Out.WriteLine($"Warning: {warning}");
         }
 
-        Terminal.Out.WriteLine($"\nNext:\n  {string.Join("\n  ", NextSteps())}");
+        Console.Out.WriteLine($"\nNext:\n  {string.Join("\n  ", NextSteps())}");
     }
 
     private static string Secret() => Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)) + "\n";

@@ -16,7 +16,7 @@ internal static class ForeignStoreSetup
         var setup = new StoreSetup(answers.Store.ToString().ToLowerInvariant(), ports, "starttls", """{ "Login": "password" }""");
         if (survey.Ports.Count == 0)
         {
-            Terminal.Error.WriteLine($"Warning: {answers.StoreAddress} does not answer at the ports of IMAP and POP3, so its certificate was not checked.");
+            Console.Error.WriteLine($"Warning: {answers.StoreAddress} does not answer at the ports of IMAP and POP3, so its certificate was not checked.");
         }
 
         // A store on this machine needs no TLS, because the traffic never leaves the machine.
@@ -70,7 +70,7 @@ internal static class ForeignStoreSetup
         }
 
         var fingerprint = BitConverter.ToString(certificate.GetCertHash(HashAlgorithmName.SHA256)).Replace('-', ':');
-        Terminal.Error.WriteLine($"{answers.StoreAddress} has a self-signed certificate. Its SHA-256 fingerprint is\n  {fingerprint}");
+        Console.Error.WriteLine($"{answers.StoreAddress} has a self-signed certificate. Its SHA-256 fingerprint is\n  {fingerprint}");
         return answers.TrustsStore || InitQuestions.Confirm("Trust it?")
             ? certificate.ExportCertificatePem() + "\n"
             : throw new IOException("Nothing was written. To trust the certificate without this question, add --trust-store.");

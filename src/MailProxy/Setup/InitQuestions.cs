@@ -26,7 +26,7 @@ internal sealed class InitQuestions
     /// <summary>Asks a question whose answer is yes or no. The default answer is no.</summary>
     public static bool Confirm(string question)
     {
-        Terminal.Error.Write($"{question} [y/N] ");
+        Console.Error.Write($"{question} [y/N] ");
         return Console.ReadLine()?.Trim().ToUpperInvariant() is "Y" or "YES";
     }
 
@@ -68,11 +68,11 @@ internal sealed class InitQuestions
 
         while (true)
         {
-            Terminal.Error.Write(usual is null ? $"{question}\n> " : $"{question}\n[{usual}] > ");
+            Console.Error.Write(usual is null ? $"{question}\n> " : $"{question}\n[{usual}] > ");
             var line = Console.ReadLine()?.Trim();
             if (Console.IsInputRedirected || line is null)
             {
-                Terminal.Error.WriteLine(line);
+                Console.Error.WriteLine(line);
             }
 
             var answer = string.IsNullOrEmpty(line) ? usual : line;
@@ -86,7 +86,7 @@ internal sealed class InitQuestions
                 throw new IOException($"{option.Name}: {problem} Nothing was written.");
             }
 
-            Terminal.Error.WriteLine($"That does not work: {problem}");
+            Console.Error.WriteLine($"That does not work: {problem}");
         }
     }
 

@@ -69,7 +69,7 @@ internal static class ProxyTemplate
         _ => $$""" "Tls": { "Certificate": {{Quoted(answers.Certificate)}}, "Key": {{Quoted(answers.Key ?? answers.Certificate)}} } """.Trim(),
     };
 
-    private static string Quoted(string text) => OperatorCommand.JsonLine(text);
+    private static string Quoted(string text) => CommandOutput.JsonLine(text);
 }
 
 /// <summary>How the proxy reaches its first store.</summary>

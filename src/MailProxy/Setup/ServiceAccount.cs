@@ -56,8 +56,8 @@ internal sealed class ServiceAccount(string user, ServiceUnit? unit)
             }
 
             var run = await RunAsync([.. asUser, .. program, .. arguments], credentials, stop);
-            await Terminal.Out.WriteAsync(run.Output);
-            await Terminal.Error.WriteAsync(run.Errors);
+            await Console.Out.WriteAsync(run.Output);
+            await Console.Error.WriteAsync(run.Errors);
             return (run.ExitCode, null);
         }
         finally

@@ -53,7 +53,7 @@ public sealed class OperatorApiTests(DevClusterFixture cluster)
     [Theory]
     [InlineData("GET", "/api/v1/sessions?nosuch=1", HttpStatusCode.BadRequest, "'nosuch' is not a parameter of this request")]
     [InlineData("POST", "/api/v1/stores/nosuch/offline", HttpStatusCode.Conflict, "Consul has no store 'nosuch'")]
-    [InlineData("POST", "/api/v1/users/--help/move?store=store-1", HttpStatusCode.BadRequest, "begin with a hyphen")]
+    [InlineData("POST", "/api/v1/users/--help/move?store=store-1", HttpStatusCode.Conflict, "The directory knows no user --help")]
     [InlineData("POST", "/api/v1/users/a@example.org/move", HttpStatusCode.BadRequest, "give store=")]
     public async Task Errors_say_what_to_do(string method, string path, HttpStatusCode status, string detail)
     {

@@ -58,8 +58,12 @@ public sealed class RemoteCommandsTests
     [InlineData("user move a@example.org --status", false)]
     [InlineData("stores drain store-1 --dry-run", false)]
     [InlineData("user move a@example.org --resume", true)]
-    public void A_command_that_only_shows_something_is_no_change(string line, bool isChange) =>
-        Assert.Equal(isChange, RemoteCommands.Find(MailProxyCommand.ParseRemote(line.Split(' '))));
+    public void A_command_that_only_shows_something_is_no_change(string line, bool isChange)
+    {
+        var parsed = MailProxyCommand.ParseRemote(line.Split(' '));
+        var command = RemoteCommands.Find(parsed)!;
+        Assert.Equal(isChange, command.Operation.IsAudited(command.RequestOf(parsed)));
+    }
 
     private static IEnumerable<string> PathsOf(Command command, string path) =>
         command.Subcommands.SelectMany(next => PathsOf(next, $"{path} {next.Name}".Trim())).Append(path);

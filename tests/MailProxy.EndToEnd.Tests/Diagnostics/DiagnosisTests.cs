@@ -1,8 +1,9 @@
 using System.Text.Json;
-using MailProxy.Cluster;
-using MailProxy.Diagnostics;
 using MailProxy.Http.Admin;
 using MailProxy.Moves;
+using MailProxy.Operations;
+using MailProxy.Operations.Cluster;
+using MailProxy.Operations.Diagnostics;
 using MailProxy.Proxy.Login.Route;
 using MailProxy.Routing.Rules;
 using Xunit;
@@ -119,5 +120,5 @@ public sealed class DiagnosisTests
 
     private static JsonElement Route(RouteOutcome outcome, string state, string? move = null) => JsonSerializer.SerializeToElement(
         new RouteReport(User, "imap", "store-3", [], outcome, "home in the directory", "store-3", state, null, null, null, [], "it cannot be served") { Move = move },
-        RouteJson.Settings);
+        OperationJson.Routes);
 }

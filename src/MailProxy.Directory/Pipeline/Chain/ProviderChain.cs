@@ -76,12 +76,10 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
         return result;
     }
 
-    public async ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(address);
-        var result = await FindAsync(address, cancellationToken);
-        return result is { Outcome: LookupOutcome.Found, Elsewhere.Count: > 0 } ? await GatherAsync(address, result, cancellationToken) : result;
-    }
+    public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken) => LookUpAsync(address, isFresh: false, cancellationToken);
+
+    public ValueTask<LookupResult> LookUpAfreshAsync(string address, CancellationToken cancellationToken) =>
+        LookUpAsync(address, isFresh: true, cancellationToken);
 
     public int Forget(string user) => links.Sum(link => link.Provider.Forget(user));
 
@@ -157,12 +155,19 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
         return known;
     }
 
-    private async ValueTask<LookupResult> FindAsync(string address, CancellationToken cancellationToken)
+    private async ValueTask<LookupResult> LookUpAsync(string address, bool isFresh, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(address);
+        var result = await FindAsync(address, isFresh, cancellationToken);
+        return result is { Outcome: LookupOutcome.Found, Elsewhere.Count: > 0 } ? await GatherAsync(address, result, isFresh, cancellationToken) : result;
+    }
+
+    private async ValueTask<LookupResult> FindAsync(string address, bool isFresh, CancellationToken cancellationToken)
     {
         var result = new LookupResult(LookupOutcome.NotOurDomain, [], "no provider is configured for this domain");
         foreach (var link in For(address, links.Where(link => link.Users is null)))
         {
-            var answer = await link.Provider.LookUpAsync(address, cancellationToken);
+            var answer = await (isFresh ? link.Provider.LookUpAfreshAsync(address, cancellationToken) : link.Provider.LookUpAsync(address, cancellationToken));
             if (answer.Outcome is LookupOutcome.Found or LookupOutcome.TemporarilyUnavailable)
             {
                 return answer with { Detail = $"{link.Name}: {answer.Detail}" };
@@ -179,7 +184,7 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
     }
 
     // A group can have members in the domains of other providers. This method looks up these members.
-    private async ValueTask<LookupResult> GatherAsync(string address, LookupResult group, CancellationToken cancellationToken)
+    private async ValueTask<LookupResult> GatherAsync(string address, LookupResult group, bool isFresh, CancellationToken cancellationToken)
     {
         var users = group.Users.ToDictionary(user => user.Name, StringComparer.Ordinal);
         var elsewhere = new List<string>();
@@ -192,7 +197,7 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
                 return new LookupResult(LookupOutcome.TemporarilyUnavailable, [], $"{address} stands for more than {MostMembers} addresses of other domains");
             }
 
-            var found = await FindAsync(member, cancellationToken);
+            var found = await FindAsync(member, isFresh, cancellationToken);
             switch (found.Outcome)
             {
                 case LookupOutcome.TemporarilyUnavailable:

@@ -62,7 +62,7 @@ internal sealed class UserInspection(string node, ProxyNode proxy, IDirectoryPro
             account,
             [.. directory.HeldBack(isMeant)
                 .Select(held => new AdminHeldBack(held.User, held.Client, held.Since, held.Last, Math.Round(held.Wait.TotalSeconds, 1), held.Reason))],
-            route is null ? null : JsonSerializer.SerializeToElement(route, RouteJson.Settings),
+            route is null ? null : JsonSerializer.SerializeToElement(route, OperationJson.Routes),
             [.. store.Select(look => new AdminStoreAddress(look.Address, look.Problem, look.DownSince, look.IsOut))],
             sessions.Total,
             [.. refused.Select(Describe)])

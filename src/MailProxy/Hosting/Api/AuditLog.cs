@@ -1,17 +1,19 @@
+using MailProxy.Operations.Parameters;
+
 namespace MailProxy.Hosting.Api;
 
 /// <summary>Logs each command that changes something: who ran it, and the state before and after.</summary>
-internal sealed class AuditLog(IRouter router, IUserDirectory directory, ILogger logger)
+internal sealed class AuditLog(IRouter router, IDirectoryProvider directory, ILogger logger)
 {
     // How long to wait until this node sees the new state after a command. Changes normally arrive from Consul within a second.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Returns the state that a command is about to change, or null if this node does not know it.</summary>
-    public async Task<string?> LookAsync(ParseResult parsed)
+    public async Task<string?> LookAsync(Operation operation, Request request)
     {
-        var subject = parsed.Tokens.FirstOrDefault(token => token.Type == System.CommandLine.Parsing.TokenType.Argument)?.Value;
-        return (RemoteCommands.PathOf(parsed).Split(' ')[0], subject) switch
+        var subject = operation.Parameters is [{ Rules: ArgumentAttribute } first, ..] ? first.ValueIn(request) as string : null;
+        return (operation.Command.Split(' ')[0], subject) switch
         {
             ("user", { } user) => await StoreOfAsync(user),
             ("stores", { } store) => router.Stores.FirstOrDefault(known => known.Id == store)?.State.ToString().ToLowerInvariant(),
@@ -19,23 +21,23 @@ internal sealed class AuditLog(IRouter router, IUserDirectory directory, ILogger
         };
     }
 
-    public async Task WriteAsync(AdminCommand command, ParseResult parsed, IPAddress? client, string? before, int exit)
+    public async Task WriteAsync(Operation operation, Request request, ApiCaller caller, string? before, int exit)
     {
-        var after = await LookAsync(parsed);
+        var after = await LookAsync(operation, request);
         for (var waited = TimeSpan.Zero; exit == 0 && before is not null && after == before && waited < Patience; waited += Pause)
         {
             await Task.Delay(Pause);
-            after = await LookAsync(parsed);
+            after = await LookAsync(operation, request);
         }
 
         logger.LogInformation(
             "Audit: {Operator} at {Client} ran '{Command}': before {Before}, after {After}, exit code {ExitCode}",
-            command.Operator, client, string.Join(' ', command.Arguments), before ?? "-", after ?? "-", exit);
+            caller.Name, caller.Address, operation.CommandLineOf(request), before ?? "-", after ?? "-", exit);
     }
 
     private async Task<string?> StoreOfAsync(string user)
     {
-        var found = await directory.LookUpAsync(user, CancellationToken.None);
+        var found = await directory.LookUpAfreshAsync(user, CancellationToken.None);
         return found.Users is [var known, ..] ? router.Route(known.Name, known.Home).StoreId : null;
     }
 }

@@ -1,46 +1,47 @@
+using MailProxy.Operations.Moving;
 using MailProxy.WebConsole;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace MailProxy.Hosting.Api;
 
 /// <summary>
-/// The API below <c>/api/v1</c>, which lets operators run commands over HTTP. Each route in <see cref="ApiRoute.All"/> runs one command and returns the
-/// command's JSON output. <c>POST /api/v1/commands</c> runs any command line, for <c>mailproxy --api</c>.
+/// The API below <c>/api/v1</c>. Each route in <see cref="OperationTable"/> runs one operation and returns its answer as JSON. <c>POST /api/v1/commands</c>
+/// runs a command line and returns what it prints, for <c>mailproxy --api</c>.
 /// </summary>
-internal sealed class OperatorApi(CommandRun commands)
+internal sealed class OperatorApi(NodeOperations operations)
 {
     public const string Root = "/api/v1";
-    public const string EventStream = "text/event-stream";
 
-    /// <summary>Returns null if the node has no configuration file. The commands need one.</summary>
+    // Only "mailproxy --api" sends the operator's name. Other clients get a generic name in the audit log.
+    private const string Nameless = "an HTTP client";
+
+    /// <summary>Returns null if the node has no configuration file. The operations need one.</summary>
+    /// <param name="file">The node's own configuration file.</param>
     /// <param name="running">Returns the configuration with which the node runs.</param>
     /// <param name="access">The tokens of the clients.</param>
-    /// <param name="source">The node's own configuration.</param>
     public static AdminExtension? ExtensionFor(
-        AdminOptions options, ConfigSource<ProxyConfig>? source, Func<ProxyConfig> running, MailProxy.Routing.IRouter router,
-        IUserDirectory directory, AdminAccess access, ILoggerFactory loggers, TimeProvider time)
+        AdminOptions options, string? file, Func<ProxyConfig> running, RunningParts parts, AdminAccess access, ILoggerFactory loggers, TimeProvider time)
     {
-        if ((options.CommandFile ?? source?.File) is not { } file)
+        if ((options.CommandFile ?? file) is not { } named)
         {
             return null;
         }
 
-        string[] configuration = ["--config", file, .. source?.Overrides.Select(setting => $"--set={setting}") ?? []];
-        var commands = new CommandRun(configuration, running, new AuditLog(router, directory, loggers.CreateLogger("MailProxy.Admin")), time);
-        var api = new OperatorApi(commands);
+        var audit = new AuditLog(parts.Routing.Router, parts.Directory, loggers.CreateLogger("MailProxy.Admin"));
+        var operations = new NodeOperations(named, running, parts, audit, time);
         var signIn = new ConsoleSignIn(() => access.Token, () => access.ReadToken, time);
         return new AdminExtension(
             () => access.ReadToken, options.IsOpen, signIn,
             services =>
             {
                 AddDocument(services);
-                ConsoleSite.AddServices(services, new ConsoleApi(commands, signIn));
+                ConsoleSite.AddServices(services, new ConsoleOperations(operations, signIn));
             },
-            api.Map, commands.EndAsync);
+            new OperatorApi(operations).Map, operations.EndAsync);
     }
 
     private static void AddDocument(IServiceCollection services) => services.AddOpenApi(options => options.AddDocumentTransformer((document, _, _) =>
@@ -54,16 +55,20 @@ internal sealed class OperatorApi(CommandRun commands)
         ConsoleSite.Map(routes);
         routes.MapOpenApi($"{Root}/openapi.json");
         routes.MapPost($"{Root}/commands", RunCommandAsync);
-        foreach (var route in ApiRoute.All)
+        foreach (var operation in OperationTable.All)
         {
-            routes.MapMethods(Root + route.Path, [route.Method], context => AnswerAsync(context, route));
+            foreach (var route in operation.Routes)
+            {
+                routes.MapMethods(Root + route.Path, [route.Method], context => AnswerAsync(context, operation, route));
+            }
         }
     }
 
-    private static Task RefuseAsync(HttpContext context, AdminProblem problem)
+    private static Task RefuseAsync(HttpContext context, int status, string detail, int? exitCode = null)
     {
-        context.Response.StatusCode = problem.Status;
-        return context.Response.WriteAsJsonAsync(problem, (JsonSerializerOptions?)null, AdminProblem.ContentType);
+        context.Response.StatusCode = status;
+        return context.Response.WriteAsJsonAsync(
+            new AdminProblem(status, ReasonPhrases.GetReasonPhrase(status), detail, exitCode), (JsonSerializerOptions?)null, AdminProblem.ContentType);
     }
 
     private async Task RunCommandAsync(HttpContext context)
@@ -80,78 +85,88 @@ internal sealed class OperatorApi(CommandRun commands)
 
         if (command?.Arguments is null)
         {
-            await RefuseAsync(context, CommandAnswer.ProblemOf(
-                StatusCodes.Status400BadRequest, "the body must be a JSON object like {\"arguments\": [\"sessions\", \"--json\"]}"));
+            await RefuseAsync(context, StatusCodes.Status400BadRequest, "the body must be a JSON object like {\"arguments\": [\"sessions\", \"--json\"]}");
             return;
         }
 
-        await RunAsync(context, command, streams: true, tellsProgress: false);
-    }
-
-    private async Task AnswerAsync(HttpContext context, ApiRoute route)
-    {
-        var query = context.Request.Query.Select(entry => KeyValuePair.Create(entry.Key, entry.Value.ToString())).ToList();
-
-        // ASP.NET decodes everything in a path except %2F (a slash). User names may contain slashes, so %2F is decoded here.
-        var (arguments, problem) = route.Fill(
-            gap => (context.Request.RouteValues[gap] as string)?.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase), query);
-        if (problem is not null)
-        {
-            await RefuseAsync(context, CommandAnswer.ProblemOf(StatusCodes.Status400BadRequest, problem));
-            return;
-        }
-
-        var isStream = route.IsLive
-            || (route.TellsProgress && context.Request.Headers.Accept.ToString().Contains(EventStream, StringComparison.OrdinalIgnoreCase));
-        await RunAsync(context, new AdminCommand(arguments), isStream, route.TellsProgress);
-    }
-
-    private async Task RunAsync(HttpContext context, AdminCommand command, bool streams, bool tellsProgress)
-    {
         var parsed = MailProxyCommand.ParseRemote(command.Arguments);
-        if (CommandRun.Refusal(parsed, context.Role()) is { } refusal)
+        if ((parsed.Errors.Count > 0 ? string.Join(' ', parsed.Errors.Select(error => error.Message)) : RemoteCommands.RefusalAtNode(parsed)) is { } wrong)
         {
-            await RefuseAsync(context, CommandAnswer.ProblemOf(refusal.Status, refusal.Why));
+            await RefuseAsync(context, StatusCodes.Status400BadRequest, wrong);
             return;
         }
 
-        // Only "mailproxy --api" sends the operator's name. Other clients get a generic name in the audit log.
-        command = command.Operator.Length > 0 ? command : command with { Operator = "an HTTP client" };
-        var events = commands.RunAsync(command, parsed, context.Connection.RemoteIpAddress, context.RequestAborted);
-        await (streams ? StreamAsync(context, events, tellsProgress) : AnswerAsync(context, events, RemoteCommands.Find(parsed) == true, tellsProgress));
-    }
-
-    private static async Task StreamAsync(HttpContext context, IAsyncEnumerable<(string Name, string Text)> events, bool tellsProgress)
-    {
-        context.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
-        context.Response.ContentType = EventStream;
-        context.Response.Headers.CacheControl = "no-store";
-
-        // The headers are sent at once, so that the client knows that the request is running, even if no output comes for minutes.
-        await context.Response.Body.FlushAsync();
-        await foreach (var (name, text) in events)
+        var found = RemoteCommands.Find(parsed)!;
+        if (parsed.Action != found.Action)
         {
-            // Progress lines are already JSON objects, so they are not quoted as JSON strings.
-            var data = name == AdminCommandEvents.Exit ? text
-                : tellsProgress && name == AdminCommandEvents.Out ? text.TrimEnd() : JsonSerializer.Serialize(text);
-            if (!context.RequestAborted.IsCancellationRequested)
-            {
-                await context.Response.WriteAsync($"event: {name}\ndata: {data}\n\n", CancellationToken.None);
-            }
+            // The client has asked for the command's help.
+            await EventStream.SendAsync(context, isJson: false, (output, errors) => parsed.InvokeAsync(
+                new InvocationConfiguration { ProcessTerminationTimeout = null, Output = output, Error = errors }, context.RequestAborted));
+            return;
         }
+
+        await StreamAsync(context, found.RequestOf(parsed), command, isJson: false, (output, errors) => found.PrinterFor(parsed, output, errors));
     }
 
-    private static async Task AnswerAsync(HttpContext context, IAsyncEnumerable<(string Name, string Text)> events, bool isChange, bool tellsProgress)
+    private Task AnswerAsync(HttpContext context, Operation operation, ApiRoute route)
     {
-        var answer = await CommandAnswer.ReadAsync(events, isChange, tellsProgress);
-        if (answer.Problem is { } problem)
+        // ASP.NET decodes everything in a path except %2F (a slash). User names may contain slashes, so %2F is decoded here.
+        var (request, problem) = route.Bind(
+            operation, name => ((string)context.Request.RouteValues[name]!).Replace("%2F", "/", StringComparison.OrdinalIgnoreCase),
+            context.Request.Query.ToDictionary(entry => entry.Key, entry => entry.Value.ToString()));
+        var isStream = route.IsLive
+            || (operation.TellsProgress && context.Request.Headers.Accept.ToString().Contains(EventStream.ContentType, StringComparison.OrdinalIgnoreCase));
+        return problem is not null ? RefuseAsync(context, StatusCodes.Status400BadRequest, problem)
+            : isStream ? StreamAsync(context, request!, new AdminCommand([]), isJson: true, (output, errors) => new(operation, isJson: true, output, errors))
+            : AnswerAsync(context, operation, request!);
+    }
+
+    private Task StreamAsync(HttpContext context, Request request, AdminCommand sent, bool isJson, Func<TextWriter, TextWriter, AnswerPrinter> printerFor) =>
+        NodeOperations.Refusal(request, context.Role()) is { } refusal
+            ? RefuseAsync(context, StatusCodes.Status403Forbidden, refusal)
+            : EventStream.SendAsync(context, isJson, (output, errors) =>
+            {
+                var printer = printerFor(output, errors);
+                var caller = new ApiCaller(string.IsNullOrEmpty(sent.Operator) ? Nameless : sent.Operator, context.Connection.RemoteIpAddress, printer.Print, errors)
+                {
+                    Remarks = printer.Remarks,
+                    Input = sent.Input ?? "",
+                };
+                return printer.EndAsync(operations.RunAsync(request, caller, context.RequestAborted));
+            });
+
+    private async Task AnswerAsync(HttpContext context, Operation operation, Request request)
+    {
+        if (NodeOperations.Refusal(request, context.Role()) is { } refusal)
         {
-            await RefuseAsync(context, problem);
+            await RefuseAsync(context, StatusCodes.Status403Forbidden, refusal);
+            return;
+        }
+
+        Answer? last = null;
+        Answer answer;
+        try
+        {
+            var caller = new ApiCaller(Nameless, context.Connection.RemoteIpAddress, report => last = report, TextWriter.Null);
+            answer = await operations.RunAsync(request, caller, context.RequestAborted);
+        }
+        catch (OperationException exception)
+        {
+            await RefuseAsync(context, exception.IsUsage ? StatusCodes.Status400BadRequest : StatusCodes.Status409Conflict, exception.Message, exception.ExitCode);
+            return;
+        }
+
+        // An operation that only looks has the exit code 1 if a proxy did not answer. Its JSON is returned anyway, because the JSON reports that problem.
+        var told = answer is Ended ? last ?? answer : answer;
+        if (told is MoveAnswer { Value: MoveProblem } || (answer.ExitCode != 0 && operation.IsAudited(request)))
+        {
+            var detail = told is MoveAnswer { Value: MoveProblem failed } ? failed.Error : operation.JsonOf(told) ?? "";
+            await RefuseAsync(context, StatusCodes.Status409Conflict, detail, answer.ExitCode);
             return;
         }
 
         context.Response.ContentType = "application/json; charset=utf-8";
         context.Response.Headers.CacheControl = "no-store";
-        await context.Response.WriteAsync(answer.Json!);
+        await context.Response.WriteAsync(operation.JsonOf(told) ?? "{}");
     }
 }

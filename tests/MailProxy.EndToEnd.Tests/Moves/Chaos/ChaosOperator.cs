@@ -1,7 +1,10 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
-using MailProxy.Commands;
+using MailProxy.Configuration;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Moves;
+using MailProxy.Operations;
+using MailProxy.Operations.Cluster;
 using MailProxy.Routing.Consul;
 using MailProxy.Testing;
 
@@ -26,8 +29,9 @@ internal sealed class ChaosOperator(string operatorFile, ChaosJournal journal)
         string problem;
         try
         {
-            await using var context = MoveContextFactory.Create(operatorFile, []);
-            var report = new MoveReport(output, isJson: true);
+            await using var cluster = new ClusterView(new(operatorFile, IsNamed: true), () => ClusterConfiguration.Load(operatorFile, []), null, TextWriter.Null);
+            await using var context = cluster.OpenMoves("chaos");
+            var report = new MoveReport(new((_, line) => output.WriteLine(JsonSerializer.Serialize<object>(line, OperationJson.SparseLine)), null, TextWriter.Null));
             var request = new MoveRequest(user.Name, to, kind, new MoveSettings(null, Purge: false, Hold, server));
             await new UserMove(context, report.CopierOutput).RunAsync(request, report, stop.Token);
             return Judge(user, name, output.ToString());

@@ -1,0 +1,44 @@
+namespace MailProxy.Moves;
+
+/// <summary>A line in the JSON of a command that moves users.</summary>
+public abstract record MoveLine;
+
+/// <summary>The command has failed. <paramref name="Done"/> is always false.</summary>
+public sealed record MoveProblem(bool Done, string Error) : MoveLine;
+
+/// <summary>The move of one user has reached a step, or has copied more mail.</summary>
+public sealed record MoveStepLine(string Step, double Seconds, string? Text, long? Messages, long? Octets) : MoveLine;
+
+/// <param name="Done">True if the user was moved.</param>
+/// <param name="Store">Where the user lives now.</param>
+public sealed record MoveEnd(bool Done, string User, string Store, string? Reason, double HeldSeconds, long Messages, long Octets) : MoveLine;
+
+/// <summary>How far the move of a user is. The other fields are null unless <paramref name="Moving"/> is true.</summary>
+public sealed record MoveStatus(
+    string User, bool Moving, string? Id = null, string? From = null, string? To = null, string? Step = null, bool? Undo = null, DateTimeOffset? Started = null,
+    string? Operator = null, bool? Running = null) : MoveLine;
+
+/// <summary>What a command that moves many users is going to do.</summary>
+public sealed record BulkMovePlan(
+    string Plan, int Users, long Messages, long Octets, int Slots, double? SecondsAtLeast, IReadOnlyList<BulkMoveTarget> Targets,
+    IReadOnlyList<UnmovedUser> Refused) : MoveLine;
+
+public sealed record BulkMoveTarget(string Store, int Users, long Octets, int Slots, string Ranges);
+
+public sealed record UnmovedUser(string User, string? Reason);
+
+public sealed record BulkMoveProgress(int Moved, int Left, int Failed, long Octets, long OctetsInAll, double UsersPerMinute, double Seconds, double? SecondsLeft)
+    : MoveLine;
+
+/// <param name="Failed">The user whose move has failed.</param>
+public sealed record BulkMoveFailure(string Failed, string From, string To, string Reason) : MoveLine;
+
+public sealed record BulkMoveEnd(
+    bool Done, int Moved, long Octets, double Seconds, double LongestHoldSeconds, IReadOnlyList<UnmovedUser> Failed, IReadOnlyCollection<string> Remarks)
+    : MoveLine;
+
+/// <param name="Halfway">The users whose moves are under way or interrupted.</param>
+public sealed record DrainStatus(
+    string Store, string? State, bool Draining, bool? Running, string? Operator, DateTimeOffset? Started, int? Users, IReadOnlyList<string> Halfway) : MoveLine;
+
+public sealed record RebalanceStatus(bool Rebalancing, bool? Running, string? Operator, DateTimeOffset? Started, int Waiting) : MoveLine;

@@ -1,0 +1,32 @@
+using MailProxy.Proxy.Login.Connect;
+
+namespace MailProxy.Operations.Cluster;
+
+/// <summary>The part of a proxy's configuration that operations need.</summary>
+internal sealed class ClusterSettings
+{
+    /// <summary>With the operator's token, if the configuration names one.</summary>
+    public required ConsulOptions Consul { get; init; }
+
+    public required bool HasOperatorToken { get; init; }
+
+    public required RoutingOptions Routing { get; init; }
+
+    public required DirectoryOptions Directory { get; init; }
+
+    public required string MasterSeparator { get; init; }
+
+    public required StoreLegOptions Stores { get; init; }
+
+    /// <summary>The proxy to which the configuration belongs.</summary>
+    public required ProxyListing Own { get; init; }
+
+    /// <summary>The setting <c>Http:Admin</c> of that proxy.</summary>
+    public required string? HttpAdmin { get; init; }
+
+    /// <summary>Reads the token and certificates for the proxies' admin APIs. The argument is the time limit of a request.</summary>
+    public required Func<TimeSpan, AdminClientSettings> LoadAdminAccess { get; init; }
+
+    /// <summary>Reads the certificates for the stores.</summary>
+    public required Func<StoreReach> LoadStoreReach { get; init; }
+}

@@ -1,0 +1,72 @@
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace MailProxy.Operations.Cluster;
+
+/// <summary>
+/// The cluster as one run of an operation sees it. Each part is made when the operation first asks for it. In a proxy, the directory and the routes are the
+/// proxy's own, so a request does not load them again.
+/// </summary>
+/// <param name="load">Returns the settings. Throws <see cref="OperationException"/> if the configuration has errors.</param>
+/// <param name="running">The parts of the proxy that runs the operation; null in a terminal.</param>
+internal sealed class ClusterView(ConfigurationFile file, Func<ClusterSettings> load, RunningParts? running, TextWriter notes) : IAsyncDisposable
+{
+    private ClusterSettings? _settings;
+    private ProxyNodes? _proxies;
+    private IDirectoryProvider? _directory;
+    private IRoutingSource? _routing;
+
+    public ConfigurationFile File => file;
+
+    public ClusterSettings Settings => _settings ??= load();
+
+    public ProxyNodes Proxies => _proxies ??= new ProxyNodes(Settings, notes);
+
+    /// <summary>The routes, which may still be loading.</summary>
+    public IRoutingSource Routing => running?.Routing ?? (_routing ??= StartRouting());
+
+    /// <summary>Returns the directory, which is started.</summary>
+    public async Task<IDirectoryProvider> DirectoryAsync(CancellationToken stop)
+    {
+        if ((running?.Directory ?? _directory) is { } started)
+        {
+            return started;
+        }
+
+        _directory = UserDirectoryFactory.Create(Settings.Directory, NullLoggerFactory.Instance, TimeProvider.System);
+        await _directory.StartAsync(stop);
+        return _directory;
+    }
+
+    /// <summary>Connects to Consul and the stores, for an operation that changes routes.</summary>
+    /// <exception cref="MoveException">The configuration has static routes, so no user can be moved.</exception>
+    public MoveContext OpenMoves(string who) => Settings.Routing.Mode == RoutingMode.Consul
+        ? new MoveContext(Settings.Consul, DirectoryAsync, Settings.LoadStoreReach(), new MoveCaller(who, notes), TimeProvider.System)
+        : throw new MoveException($"{file.Path}: Routing:Mode is static, so users cannot be moved. Moves need routes from Consul.");
+
+    /// <summary>If Consul has refused a proxy's own token, adds to an error how to give an operator's token.</summary>
+    public string Explain(string error, Exception? cause) => (cause as ConsulException ?? cause?.InnerException) is ConsulException { Fault: ConsulFault.Denied }
+        && _settings is { HasOperatorToken: false }
+            ? $"{error.TrimEnd('.')}. This used the proxy's own token. Name a file with an operator's token "
+                + (running is null ? "by --set Admin:ConsulTokenFile=FILE." : $"in Admin:ConsulTokenFile of {_settings.Own.Node}.")
+            : error;
+
+    public async ValueTask DisposeAsync()
+    {
+        _proxies?.Dispose();
+        await (_routing?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await (_directory?.DisposeAsync() ?? ValueTask.CompletedTask);
+    }
+
+    private IRoutingSource StartRouting()
+    {
+        IRoutingSource routing = Settings.Routing.Mode == RoutingMode.Static
+            ? new StaticRouting(Settings.Routing) : new RoutingService(Settings.Consul, NullLoggerFactory.Instance, TimeProvider.System);
+        routing.Start();
+        return routing;
+    }
+}
+
+/// <param name="IsNamed">False if the operator named no file, so that this is the default.</param>
+internal sealed record ConfigurationFile(string Path, bool IsNamed);
+
+internal sealed record RunningParts(IDirectoryProvider Directory, IRoutingSource Routing);

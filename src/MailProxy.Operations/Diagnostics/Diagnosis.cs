@@ -1,0 +1,114 @@
+using MailProxy.Routing.Rules;
+
+namespace MailProxy.Operations.Diagnostics;
+
+/// <summary>
+/// Uses the answers of all proxies to tell why a user cannot log in. First looks for a cause that stops all of the user's logins. Then looks for a cause that
+/// stops logins from some IP addresses. Finally looks for a login that was refused.
+/// </summary>
+/// <param name="Cause">The cause, for scripts.</param>
+/// <param name="Sentence">The cause, and what the operator can do, as text.</param>
+internal sealed record Diagnosis(WhyCause Cause, string Sentence)
+{
+    /// <param name="typed">The name as the operator typed it.</param>
+    /// <param name="nodes">The proxies' answers, of which there must be at least one.</param>
+    /// <param name="move">The move that makes the user's logins wait; null if there is none, or if Consul did not answer.</param>
+    /// <param name="config">Options to add to the commands that the sentence names: <c> --config FILE</c>, or nothing.</param>
+    public static Diagnosis Of(string typed, IReadOnlyList<AdminUser> nodes, MoveListing? move, DateTimeOffset now, string config) =>
+        OfName(typed, nodes[0].Name)
+            ?? First(nodes, OfAccount) ?? First(nodes, node => OfRoute(node, move, config)) ?? First(nodes, OfStore)
+            ?? RefusalDiagnosis.Of(nodes, now, config)
+            ?? new Diagnosis(
+                WhyCause.None,
+                $"Nothing keeps {nodes[0].Name} from logging in, and no proxy remembers a refused login. "
+                + "If the mail program fails before it sends a name, add --client ADDRESS.");
+
+    /// <summary>Returns true if logins of the user wait at this node during a move.</summary>
+    public static bool IsHeld(AdminUser node) => RouteOf(node) is { Outcome: RouteOutcome.Held };
+
+    /// <summary>The route that a node reported; null if the node knows no such user.</summary>
+    public static RouteReport? RouteOf(AdminUser node) => node.Route?.Deserialize<RouteReport>(OperationJson.Routes);
+
+    /// <summary>Returns true if a connection to a store failed because of its certificate.</summary>
+    public static bool IsOfCertificate(string problem) => problem.Contains("certificate", StringComparison.OrdinalIgnoreCase);
+
+    public static string Time(DateTimeOffset at) => at.ToUniversalTime().ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
+    /// <summary>Formats the time since an event, such as <c>12 s ago</c>.</summary>
+    public static string Ago(DateTimeOffset at, DateTimeOffset now) => $"{TextTable.Age(Math.Max(0, (now - at).TotalSeconds))} ago";
+
+    private static Diagnosis? First(IReadOnlyList<AdminUser> nodes, Func<AdminUser, Diagnosis?> judge) =>
+        nodes.Select(judge).FirstOrDefault(found => found is not null);
+
+    private static Diagnosis? OfName(string typed, string name) => LoginName.BlankOf(typed) is not { } blank ? null
+        : new Diagnosis(WhyCause.Name, $"'{typed}' has {blank}, so logins with it are refused. The rest is about {name}.");
+
+    private static Diagnosis? OfAccount(AdminUser node)
+    {
+        var (name, why) = (node.Name, node.Account.Detail.Length > 0 ? $" ({node.Account.Detail})" : "");
+        return node.Account.State switch
+        {
+            "disabled" => new(WhyCause.Disabled, $"The account {name} is disabled in the directory{why}."),
+            "expired" => new(WhyCause.Expired, $"The password of {name} has expired{why}."),
+            "unknown" => new(WhyCause.UnknownUser, $"The directory has no user {name}{why}."),
+            "not_ours" => new(WhyCause.UnknownUser, $"The domain of {name} is not served here{why}."),
+            "alias" => new(
+                WhyCause.Alias,
+                $"{name} is an alias, which cannot be used to log in. Its mail goes to "
+                + $"{string.Join(", ", node.Account.Users.Take(5))}{(node.Account.Users.Count > 5 ? " ..." : "")}."),
+            "unavailable" => new(WhyCause.DirectoryAway, $"The directory does not answer {node.Node}, so the account cannot be checked{why}."),
+            _ => null,
+        };
+    }
+
+    private static Diagnosis? OfRoute(AdminUser node, MoveListing? move, string config) => RouteOf(node) switch
+    {
+        null or { Problem: null } => null,
+        { Outcome: RouteOutcome.Held } route => OfMove(node.Name, route, move, config),
+        { Outcome: RouteOutcome.StoreOffline } route => OfOfflineStore(node, route),
+        var route => new(
+            WhyCause.NoRoute, $"{node.Node} knows no store for {node.Name}: {(route.Outcome == RouteOutcome.Routed ? route.Problem : route.Detail)}."),
+    };
+
+    private static Diagnosis OfMove(string user, RouteReport route, MoveListing? move, string config)
+    {
+        var held = $"A move holds {user}, so logins wait";
+        return new(WhyCause.Held, move switch
+        {
+            null when route.Move is null =>
+                $"{user} is on hold, so logins wait. To end the hold: mailproxy user release {ShellWord.Of(user)}{config}",
+            null => $"{held} ({route.Detail}). Whether its command still runs, and how to go on if it doesn't: mailproxy user move {ShellWord.Of(user)} --status{config}",
+            { IsDriven: true } => $"{held}; its command runs. How far it is: mailproxy user move {ShellWord.Of(user)} --status{config}",
+            _ => $"{held}, but its command has ended before it was done, so they wait until you go on with the move or take it back. "
+                + MoveReport.HowToContinue(move.Move).Replace($"user move {ShellWord.Of(user)}", $"user move {ShellWord.Of(user)}{config}", StringComparison.Ordinal),
+        });
+    }
+
+    // The error from the proxy's own attempt to connect comes first, because it says more than Consul's "check critical: TTL expired".
+    private static Diagnosis OfOfflineStore(AdminUser node, RouteReport route) => new(
+        WhyCause.StoreOffline,
+        node.Store.FirstOrDefault(address => address.Problem is not null) is { } bad
+            ? $"The store of {node.Name}, {route.Store} at {bad.Address}, does not answer {node.Node}: {bad.Problem}. Consul has it as {route.State}."
+            : $"The store of {node.Name}, {route.Store}, is {route.State}.");
+
+    // If the proxy can use one of the store's addresses, the store is not the cause.
+    private static Diagnosis? OfStore(AdminUser node)
+    {
+        var dialled = node.Store.Where(address => !address.IsOut).ToList();
+        if (dialled.Count == 0 || dialled.Exists(address => address is { Problem: null, DownSince: null }))
+        {
+            return null;
+        }
+
+        var bad = dialled[0];
+        var store = $"store of {node.Name}, {RouteOf(node)?.Store} at {bad.Address},";
+        return bad.Problem switch
+        {
+            null => new(
+                WhyCause.StoreDown, $"The {store} accepts connections from {node.Node}, but has not answered logins since {Time(bad.DownSince!.Value)}."),
+            var problem when IsOfCertificate(problem) =>
+                new(WhyCause.StoreCertificate, $"The certificate of the {store} is refused by {node.Node}: {problem}."),
+            var problem => new(WhyCause.StoreDown, $"The {store} does not answer {node.Node}: {problem}."),
+        };
+    }
+}

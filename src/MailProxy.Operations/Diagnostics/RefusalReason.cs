@@ -1,0 +1,32 @@
+namespace MailProxy.Operations.Diagnostics;
+
+/// <summary>Explains a refused login whose cause no longer exists or cannot be checked.</summary>
+internal static class RefusalReason
+{
+    /// <summary>Returns the cause in two forms: a value that scripts can read, and the beginning of a sentence for the operator.</summary>
+    public static (WhyCause Cause, string Text) Of(AdminRefused login) => login.Reason switch
+    {
+        "bad_credentials" when login.Detail.StartsWith("not allowed", StringComparison.Ordinal) => (WhyCause.Refused, $"The login is {login.Detail}"),
+        "bad_credentials" => (WhyCause.WrongPassword, "Wrong password"),
+        "credentials_expired" => (WhyCause.Expired, $"The password has expired ({login.Detail})"),
+        "throttled" => (WhyCause.WrongPassword, "Too many wrong passwords, but logins are no longer limited"),
+        "too_many_sessions" => (WhyCause.Refused, $"Too many sessions were open ({login.Detail})"),
+        "store_refused_login" => (
+            WhyCause.Refused,
+            "The store refuses the proxy's own login. If Stores:Login is password, the user's password may be another one at the store; "
+            + $"otherwise correct Stores:Login or the store's settings ({login.Detail})"),
+        "client_tls_failed" => (WhyCause.ClientTls, $"TLS with the mail program fails; it may not accept the proxy's certificate ({login.Detail})"),
+        "tls_required" => (WhyCause.ClientTls, "The mail program logs in without TLS, which is refused"),
+
+        // These causes were just checked and do not exist any more, so the texts say that the problem is over.
+        "user_disabled" => (WhyCause.Refused, $"The account was disabled, and is not any more ({login.Detail})"),
+        "store_tls_failed" => (
+            Diagnosis.IsOfCertificate(login.Detail) ? WhyCause.StoreCertificate : WhyCause.StoreDown,
+            $"TLS with the store failed, and works again ({login.Detail})"),
+        "store_unreachable" or "store_timeout" => (WhyCause.StoreDown, $"The store did not answer, and does again ({login.Detail})"),
+        "directory_unavailable" => (WhyCause.DirectoryAway, $"The directory did not answer, and does again ({login.Detail})"),
+        "user_held" => (WhyCause.Held, $"A move held the user, and is over ({login.Detail})"),
+        "no_route" => (WhyCause.NoRoute, $"There was no store for the user, and there is one now ({login.Detail})"),
+        _ => (WhyCause.Refused, $"The login failed: {login.Reason} ({login.Detail})"),
+    };
+}

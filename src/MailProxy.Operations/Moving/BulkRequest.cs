@@ -1,0 +1,128 @@
+using MailProxy.Moves.Bulk;
+
+namespace MailProxy.Operations.Moving;
+
+/// <summary>The options of commands that move many users: <c>stores drain</c>, <c>slots rebalance</c> and <c>slots assign</c>.</summary>
+public abstract record BulkRequest : Request<Ended>
+{
+    private const int MaxWeight = 1_000;
+
+    [Option("Users that are moved at the same time, 1 to 64. A store copies at most Moves:MaxPulls of them.", Min = 1, Max = 64)]
+    public int Parallel { get; init; } = 8;
+
+    [Option("How many moves may begin in a minute. 0: no limit.", Max = 100_000)]
+    public int? Rate { get; init; }
+
+    [Option("For stores without a move API: a command that copies one user's mail. It is run with user, old store and new store. Needs --users.", IsLocal = true)]
+    public string? Via { get; init; }
+
+    [Option("For stores without a move API: a file with their users, one on each line.", IsLocal = true)]
+    public string? Users { get; init; }
+
+    [Option("At the end of each move, delete the old copy at the old store. Does nothing with --via.")]
+    public bool Purge { get; init; }
+
+    [Option("Leave messages behind that are damaged at the old store, instead of undoing the move.")]
+    public bool SkipDamaged { get; init; }
+
+    [Option("Seconds that a user may wait on hold before their move is undone.", Min = 1, Max = 3_600)]
+    public int Timeout { get; init; } = 60;
+
+    [Option("Show the plan and change nothing.")]
+    public bool DryRun { get; init; }
+
+    [Option("Continue an interrupted command.")]
+    public bool Resume { get; init; }
+
+    [Option("Show how far an earlier command is.")]
+    public bool Status { get; init; }
+
+    internal override bool OnlyLooks => DryRun || Status;
+
+    internal override string? Problem() =>
+        new[] { DryRun, Resume, Status }.Count(flag => flag) > 1 ? "Give only one of --dry-run, --resume and --status."
+        : SkipDamaged && (Purge || Via is not null) ? "--skip-damaged goes neither with --purge nor with --via."
+        : Via is null != string.IsNullOrEmpty(Users) && !Status
+            ? "Give --via COMMAND and --users FILE together: a store without a move API cannot list its users either." : null;
+
+    internal BulkMoveRequest ToMove() => new()
+    {
+        Kind = DryRun ? BulkMoveRequestKind.DryRun : Resume ? BulkMoveRequestKind.Resume : Status ? BulkMoveRequestKind.Status : BulkMoveRequestKind.Run,
+        Parallel = Parallel,
+        Rate = Rate ?? 0,
+        Users = string.IsNullOrEmpty(Users) ? null : Path.GetFullPath(Users),
+        Settings = new MoveSettings(Via, Purge, TimeSpan.FromSeconds(Timeout), SkipDamaged: SkipDamaged),
+    };
+
+    /// <summary>Reads texts such as <c>store-1=2</c>.</summary>
+    internal static IReadOnlyDictionary<string, int> WeightsOf(IEnumerable<string> texts)
+    {
+        var weights = new Dictionary<string, int>(StringComparer.Ordinal);
+        foreach (var (store, weight) in texts.Select(TryWeight).OfType<(string, int)>())
+        {
+            weights[store] = weight;
+        }
+
+        return weights;
+    }
+
+    private protected static string? StoresProblem(string name, IEnumerable<string> stores) =>
+        stores.Select(StoreId.Problem).FirstOrDefault(problem => problem is not null) is { } first ? $"{name}: {first}." : null;
+
+    private protected static string? WeightsProblem(IEnumerable<string> texts) =>
+        texts.FirstOrDefault(text => TryWeight(text) is null) is { } wrong ? $"--weights: '{wrong}' is not STORE=0 to {MaxWeight}." : null;
+
+    private static (string Store, int Weight)? TryWeight(string text) =>
+        text.Split('=') is [var store, var number] && StoreId.Problem(store) is null
+            && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var weight) && weight <= MaxWeight
+            ? (store, weight)
+            : null;
+}
+
+public sealed record DrainStoreRequest : BulkRequest
+{
+    [Argument("STORE", "The store to drain.")]
+    public required string Store { get; init; }
+
+    [Option("The stores that take the users, separated by commas. Default: every store that is online.")]
+    public IReadOnlyList<string> To { get; init; } = [];
+
+    [Option("How many users each of these stores takes, STORE=WEIGHT separated by commas. Default: the weights in the slot table, or 1.")]
+    public IReadOnlyList<string> Weights { get; init; } = [];
+
+    internal override string? Problem() => StoresProblem("--to", To) ?? WeightsProblem(Weights) ?? base.Problem();
+}
+
+public sealed record RebalanceRequest : BulkRequest
+{
+    [Option("Stores that have no slots yet and are to get some, separated by commas.")]
+    public IReadOnlyList<string> Add { get; init; } = [];
+
+    [Option("Weights by store, STORE=WEIGHT separated by commas. 0 takes all slots away. The slot table keeps them. Default: the weights in the table, or 1.")]
+    public IReadOnlyList<string> Weights { get; init; } = [];
+
+    internal override string? Problem() => StoresProblem("--add", Add) ?? WeightsProblem(Weights) ?? base.Problem();
+}
+
+public sealed record AssignSlotsRequest : BulkRequest
+{
+    [Argument("FROM-TO", "A range of slots, both ends included, or one slot.")]
+    public required string Range { get; init; }
+
+    [Argument("STORE", "The store that gets the slots.")]
+    public required string Store { get; init; }
+
+    internal override string? Problem() =>
+        TryRange(Range) is null ? $"'{Range}' is not a range of slots: write 0-99 or 7." : StoresProblem("STORE", [Store]) ?? base.Problem();
+
+    internal static (int From, int To)? TryRange(string text)
+    {
+        int? Number(string digits) => int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+        return text.Split('-') switch
+        {
+            [var one] when Number(one) is { } slot => (slot, slot),
+            [var first, var last] when Number(first) is { } from && Number(last) is { } to && from <= to => (from, to),
+            _ => null,
+        };
+    }
+}

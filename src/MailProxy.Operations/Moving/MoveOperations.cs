@@ -1,0 +1,105 @@
+using MailProxy.Moves.Bulk;
+
+namespace MailProxy.Operations.Moving;
+
+/// <summary>The commands that move users. See docs/moving-users.md. Their errors are reports too, so that each line of their JSON is an object.</summary>
+internal static class MoveOperations
+{
+    private static readonly TimeSpan ExplainLimit = TimeSpan.FromSeconds(5);
+
+    public static Task<Ended> MoveUserAsync(OperationCall call, MoveUserRequest request)
+    {
+        var report = new MoveReport(OutputOf(call));
+        return RunAsync(call, report, context => MoveAsync(call, new UserMove(context, report.CopierOutput), request.ToMove(), report));
+    }
+
+    public static Task<Ended> DrainStoreAsync(OperationCall call, DrainStoreRequest request) => MoveManyAsync(call, (context, report) =>
+        new StoreDrain(context, request.Store, request.ToMove() with { To = request.To, Weights = BulkRequest.WeightsOf(request.Weights) }, report)
+            .RunAsync(call.Stop, call.Abandon));
+
+    public static Task<Ended> RebalanceAsync(OperationCall call, RebalanceRequest request) =>
+        MoveSlotsAsync(call, new SlotRequest(BulkRequest.WeightsOf(request.Weights), request.Add, null), request);
+
+    public static Task<Ended> AssignSlotsAsync(OperationCall call, AssignSlotsRequest request)
+    {
+        var (from, to) = AssignSlotsRequest.TryRange(request.Range)!.Value;
+        return MoveSlotsAsync(call, new SlotRequest(new Dictionary<string, int>(), [], (from, to, request.Store)), request);
+    }
+
+    private static MoveOutput OutputOf(OperationCall call) => new((text, line) => call.Report(new MoveAnswer(line, text)), call.Remarks, call.Notes);
+
+    private static Task<Ended> MoveSlotsAsync(OperationCall call, SlotRequest slots, BulkRequest request) =>
+        MoveManyAsync(call, (context, report) => new SlotRebalance(context, slots, request.ToMove(), report).RunAsync(call.Stop, call.Abandon));
+
+    private static async Task<Ended> MoveManyAsync(OperationCall call, Func<MoveContext, BulkMoveReport, Task<int>> run)
+    {
+        var report = new BulkMoveReport(OutputOf(call), TimeProvider.System);
+        try
+        {
+            return await RunAsync(call, report, context => run(context, report));
+        }
+        catch (OperationCanceledException)
+        {
+            report.Problem(call.Abandon.IsCancellationRequested
+                ? "Stopped. The moves under way were not finished, and some users may be on hold. Repeat the command with --resume soon."
+                : "This command lost its lock on the plan in Consul. Repeat the command with --resume.");
+            return new(IsDone: false);
+        }
+    }
+
+    private static async Task<Ended> RunAsync(OperationCall call, CommandReport report, Func<MoveContext, Task<int>> run)
+    {
+        try
+        {
+            await using var context = call.Cluster.OpenMoves(call.Operator);
+            return new(await run(context) == 0);
+        }
+        catch (Exception exception) when (exception is OperationException or CertificateFileException or ConsulException or MoveException)
+        {
+            report.Problem(call.Cluster.Explain(exception.Message, exception));
+            return new(IsDone: false);
+        }
+    }
+
+    private static async Task<int> MoveAsync(OperationCall call, UserMove move, MoveRequest request, MoveReport report)
+    {
+        string problem;
+        try
+        {
+            return await move.RunAsync(request, report, call.Stop);
+        }
+        catch (MoveException exception)
+        {
+            problem = call.Cluster.Explain(exception.Message, exception);
+        }
+        catch (OperationCanceledException)
+        {
+            problem = "Interrupted.";
+        }
+
+        report.Problem(problem);
+        if (call.Stop.IsCancellationRequested || request.Kind != MoveRequestKind.Begin)
+        {
+            await ExplainAsync(move, request.User, report);
+        }
+
+        return 1;
+    }
+
+    private static async Task ExplainAsync(UserMove move, string user, MoveReport report)
+    {
+        using var limit = new CancellationTokenSource(ExplainLimit);
+        try
+        {
+            if (await move.ExplainAsync(user, limit.Token) is { } text)
+            {
+                report.Problem(text);
+            }
+        }
+        catch (Exception exception) when (exception is MoveException or OperationCanceledException)
+        {
+            var why = exception is MoveException ? exception.Message : $"Consul did not answer within {ExplainLimit.TotalSeconds:0} s.";
+            report.Problem($"The state of this move is not known now: {why} Ask again with: mailproxy user move {ShellWord.Of(user)} --status.");
+        }
+    }
+}

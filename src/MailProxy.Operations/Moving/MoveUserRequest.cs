@@ -1,0 +1,57 @@
+namespace MailProxy.Operations.Moving;
+
+public sealed record MoveUserRequest : Request<Ended>
+{
+    [Argument("USER", "The canonical name, or an address.")]
+    public required string User { get; init; }
+
+    [Argument("STORE", "The store to move to.")]
+    public string? Store { get; init; }
+
+    [Option("Continue a move that was interrupted.")]
+    public bool Resume { get; init; }
+
+    [Option("Undo a move that was interrupted.")]
+    public bool Abort { get; init; }
+
+    [Option("Show how far a move is.")]
+    public bool Status { get; init; }
+
+    [Option(
+        "For stores without a move API: a command that copies the mail. It is run with user, old store and new store while the user is on hold. Give it again with --resume.",
+        IsLocal = true)]
+    public string? Via { get; init; }
+
+    [Option("At the end, delete the old copy at the old store. Does nothing with --via.")]
+    public bool Purge { get; init; }
+
+    [Option("Move to this server of the store that the user lives at already. Nothing is copied. By its name or address.")]
+    public string? Server { get; init; }
+
+    [Option("Seconds that the user may wait on hold before the move is undone.", Min = 1, Max = 3_600)]
+    public int Timeout { get; init; } = 60;
+
+    [Option("Leave messages behind that are damaged at the old store, instead of undoing the move.")]
+    public bool SkipDamaged { get; init; }
+
+    internal override bool OnlyLooks => Status;
+
+    internal override string? Problem() => new[] { Resume, Abort, Status }.Count(flag => flag) switch
+    {
+        > 1 => "Give only one of --resume, --abort and --status.",
+        0 when Store is null => "Name the STORE to move to, or give --resume, --abort or --status.",
+        var kinds when Server is not null && (kinds == 1 || Via is not null || Purge) => "--server copies and deletes nothing, and is given only when a move begins.",
+        1 when Store is not null => "Leave STORE out: --resume, --abort and --status are about a move that has begun.",
+        _ => null,
+    };
+
+    internal MoveRequest ToMove() => new(
+        User, Store, Resume ? MoveRequestKind.Resume : Abort ? MoveRequestKind.Abort : Status ? MoveRequestKind.Status : MoveRequestKind.Begin,
+        new MoveSettings(Via, Purge, TimeSpan.FromSeconds(Timeout), Server, SkipDamaged));
+}
+
+/// <summary>A report of an operation that moves users.</summary>
+public sealed record MoveAnswer(MoveLine Value, string Text) : Answer<MoveLine>(Value)
+{
+    internal override string ToText() => Text;
+}

@@ -1,0 +1,28 @@
+namespace MailProxy.Operations;
+
+/// <summary>One run of an operation: who asks, on which cluster, and where the reports go.</summary>
+internal sealed class OperationCall
+{
+    /// <summary>Who asks, for the locks and records of moves.</summary>
+    public required string Operator { get; init; }
+
+    public required ClusterView Cluster { get; init; }
+
+    /// <summary>Receives the reports of progress. Several threads may call it at once.</summary>
+    public required Action<Answer> Report { get; init; }
+
+    /// <summary>Receives warnings and reasons for a long wait, which a terminal shows on standard error.</summary>
+    public required TextWriter Notes { get; init; }
+
+    /// <summary>Receives text that has no form in JSON. Null if the caller wants JSON.</summary>
+    public TextWriter? Remarks { get; init; }
+
+    /// <summary>Asks for a password with a prompt, and returns it in UTF-8, or null if none was given.</summary>
+    public Func<string, byte[]?> ReadPassword { get; init; } = _ => null;
+
+    /// <summary>Cancelled by Ctrl-C, or when the client has disconnected.</summary>
+    public CancellationToken Stop { get; init; }
+
+    /// <summary>Cancelled by the second Ctrl-C, for <see cref="Interruption.FinishesMoves"/>.</summary>
+    public CancellationToken Abandon { get; init; }
+}

@@ -1,0 +1,138 @@
+using MailProxy.Operations.Moving;
+using MailProxy.Operations.Proxies;
+using MailProxy.Operations.Sessions;
+using MailProxy.Operations.Stores;
+using MailProxy.Operations.Users;
+
+namespace MailProxy.Operations;
+
+/// <summary>All operations. The commands, the admin API with its description, and the web console are made from this table.</summary>
+internal static class OperationTable
+{
+    private static readonly Type[] MoveReports = [typeof(MoveStepLine), typeof(MoveProblem)];
+    private static readonly Type[] BulkReports = [typeof(BulkMovePlan), typeof(BulkMoveProgress), typeof(BulkMoveFailure), typeof(MoveProblem)];
+
+    /// <summary>In the order of the help. A command stands before its subcommands.</summary>
+    public static IReadOnlyList<Operation> All { get; } =
+    [
+        Operation.Of<RouteRequest, RouteAnswer>(
+            "route", "Show the store of a user, and why.", Effect.Looks, RouteOperation.FindAsync,
+            new ApiRoute("GET", "/users/{user}/route", "Show the store of a user, and why.", "protocol")) with { Json = OperationJson.Routes },
+        Operation.Of<WhyRequest, WhyAnswer>(
+            "user why", "Tell why a user cannot log in: wrong password, disabled, too many attempts, a move, store down ... Needs no password.",
+            Effect.Looks, UserOperations.DiagnoseAsync,
+            new ApiRoute("GET", "/users/{user}", "Tell why a user cannot log in.", "protocol", "client")),
+        Operation.Of<TestLoginRequest, TestLoginAnswer>(
+            "user test", "Try a password or token at the directory, like a login. Asks for it (or reads a line of standard input).",
+            Effect.TriesPassword, TestLoginOperation.TestAsync),
+        Operation.Of<FlushRequest, FlushAnswer>(
+            "user flush", "Delete what proxies have cached about a user, so that they ask the directory again.", Effect.Changes, FlushOperation.FlushAsync,
+            new ApiRoute("POST", "/users/{user}/flush", "Delete what proxies have cached about a user.")),
+        Moving(Interruption.StopsMove, Operation.Of<MoveUserRequest, Ended>(
+            "user move", "Move a user and their mail to another store. May be interrupted at any time.", Effect.Changes, MoveOperations.MoveUserAsync,
+            new ApiRoute("GET", "/users/{user}/move", "Show how far a move is.") { Flag = "status", Returns = [typeof(MoveStatus)], Reports = [typeof(MoveProblem)] },
+            OneMove("/users/{user}/move", "Move a user and their mail to another store.", "server", "timeout") with { Needs = ["store"] },
+            OneMove("/users/{user}/move/resume", "Continue a move that was interrupted.") with { Flag = "resume" },
+            OneMove("/users/{user}/move/abort", "Undo a move that was interrupted.") with { Flag = "abort" })),
+        Operation.Of<HoldUserRequest, HoldAnswer>(
+            "user hold", "Let a user's new logins and mail wait until 'user release', for work on the mailbox. Open sessions go on.",
+            Effect.Changes, UserOperations.SetHoldAsync,
+            new ApiRoute("POST", "/users/{user}/hold", "Let a user's logins and mail wait.")),
+        Operation.Of<ReleaseUserRequest, HoldAnswer>(
+            "user release", "End the hold of a user.", Effect.Changes, UserOperations.SetHoldAsync,
+            new ApiRoute("POST", "/users/{user}/release", "End the hold of a user.")),
+        Operation.Of<UnblockRequest, UnblockAnswer>(
+            "user unblock", "Accept logins again after too many wrong passwords, on all proxies.", Effect.Changes, UserOperations.UnblockAsync,
+            new ApiRoute("POST", "/users/{user}/unblock", "Accept a user's logins again after too many wrong passwords.", "client")),
+
+        Operation.Of<SessionsRequest, SessionsAnswer>(
+            "sessions", "List the sessions of all proxies, or end some.", Effect.Looks, SessionOperations.ListAsync,
+            new ApiRoute("GET", "/sessions", "List the sessions of all proxies.", "node", "limit"),
+            new ApiRoute("GET", "/users/{user}/sessions", "List the sessions of a user.", "limit")),
+        Operation.Of<KickRequest, KickAnswer>(
+            "sessions kick", "End all sessions of a user, or one session. Users can log in again at once.", Effect.Changes, SessionOperations.KickAsync,
+            new ApiRoute("DELETE", "/sessions/{id}", "End one session."),
+            new ApiRoute("DELETE", "/users/{user}/sessions", "End all sessions of a user.")),
+        Operation.Of<LoginsRequest, LoginsAnswer>(
+            "logins", "Count the logins of the last hour, and why some have failed.", Effect.Looks, SessionOperations.CountLoginsAsync,
+            new ApiRoute("GET", "/logins", "Count the logins of the last hour, minute by minute, with the reasons of those that failed.")),
+        InLines(Operation.Of<TraceRequest, Ended>(
+            "trace", "Watch logins live: what mail program, proxies and store say until login. Passwords are left out.", Effect.Looks, SessionOperations.TraceAsync,
+            new ApiRoute("GET", "/trace", "Show what mail programs and proxies say to each other until login.", "user", "client", "seconds")
+            { IsLive = true, Reports = [typeof(TraceLine)] })),
+
+        Operation.Of<ProxiesRequest, ProxiesAnswer>(
+            "proxies", "List the running proxies, drain one, or make one read its configuration again.", Effect.Looks, ProxyOperations.ListAsync,
+            new ApiRoute("GET", "/proxies", "List the proxies, and what needs care.")),
+        Operation.Of<DrainProxyRequest, DrainingProxy>(
+            "proxies drain",
+            "Take a proxy out of service: first it is not ready, then its listeners close, then its sessions end until the deadline. The process keeps running.",
+            Effect.Changes, ProxyOperations.DrainAsync,
+            new ApiRoute("POST", "/proxies/{node}/drain", "Begin to take a proxy out of service.", "deadline") { Flag = "detach" }),
+        Operation.Of<UndrainProxyRequest, UndrainedProxy>(
+            "proxies undrain", "Put a drained proxy back into service.", Effect.Changes, ProxyOperations.UndrainAsync,
+            new ApiRoute("POST", "/proxies/{node}/undrain", "Let a proxy serve again.")),
+        Operation.Of<ReloadProxyRequest, ReloadedProxy>(
+            "proxies reload", "Make a proxy read its configuration and certificates again; no session ends.", Effect.Changes, ProxyOperations.ReloadAsync,
+            new ApiRoute("POST", "/proxies/{node}/reload", "Let a proxy read its configuration.")),
+        Operation.Of<ForgetProxyRequest, ForgottenProxy>(
+            "proxies forget", "Stop waiting for a proxy that is switched off and does not come back.", Effect.Changes, ProxyOperations.ForgetAsync,
+            new ApiRoute("DELETE", "/proxies/{node}", "Stop waiting for a proxy that is switched off and does not come back.")),
+        Operation.Of<CertificatesRequest, CertificatesAnswer>(
+            "certificates", "List the certificates that each proxy serves, or renew the one from ACME.", Effect.Looks, CertificateOperations.ListAsync,
+            new ApiRoute("GET", "/certificates", "List the certificates that each proxy serves.")),
+        Operation.Of<RenewRequest, RenewAnswer>(
+            "certificates renew", "Order a new certificate by ACME now, and wait until all proxies serve it.", Effect.Changes, CertificateOperations.RenewAsync,
+            new ApiRoute("POST", "/certificates/renew", "Order a new certificate by ACME now.", "new-key")),
+
+        Operation.Of<StoresRequest, StoresAnswer>(
+            "stores", "List the stores, or set one online, offline or drained.", Effect.Looks, StoreOperations.ListAsync,
+            new ApiRoute("GET", "/stores", "List the stores.")),
+        Operation.Of<StoreOnlineRequest, StoreStateAnswer>(
+            "stores online", "Let proxies use a store again, if it is healthy.", Effect.Changes, StoreOperations.SetStateAsync,
+            new ApiRoute("POST", "/stores/{store}/online", "Let users use a store.")),
+        Operation.Of<StoreOfflineRequest, StoreStateAnswer>(
+            "stores offline", "Stop proxies from using a store: its users get temporary failures at once, even if it is healthy.",
+            Effect.Changes, StoreOperations.SetStateAsync,
+            new ApiRoute("POST", "/stores/{store}/offline", "Let nobody use a store.")),
+        Moving(Interruption.FinishesMoves, Operation.Of<DrainStoreRequest, Ended>(
+            "stores drain", "Move every user away from a store. May be interrupted at any time; a second run continues.", Effect.Changes, MoveOperations.DrainStoreAsync,
+            ManyMoves("/stores/{store}/drain", "Move every user away from a store.", "to", "weights"))),
+
+        Operation.Of<ServersRequest, ServersAnswer>(
+            "servers", "List the servers of stores that share their mailboxes, or take one out of use.", Effect.Looks, ServerOperations.ListAsync,
+            new ApiRoute("GET", "/servers", "List the servers of stores that share their mailboxes.", "store")),
+        InLines(Operation.Of<DrainServerRequest, ServerStateAnswer>(
+            "servers drain", "Move a server's users to the other servers of the store. If this command is interrupted, the proxies go on.",
+            Effect.Changes, ServerOperations.SetStateAsync,
+            new ApiRoute("POST", "/servers/{store}/{server}/drain", "Give the users of a server to the others.") { Reports = [typeof(DrainingServer)] })),
+        Operation.Of<ServerOnlineRequest, ServerStateAnswer>(
+            "servers online", "Let a drained server have users again.", Effect.Changes, ServerOperations.SetStateAsync,
+            new ApiRoute("POST", "/servers/{store}/{server}/online", "Give users to a server again.")) with { Json = OperationJson.Line },
+
+        Operation.Of<SlotsRequest, SlotsAnswer>(
+            "slots", "Show which store has which slots, or change it.", Effect.Looks, StoreOperations.ListSlotsAsync,
+            new ApiRoute("GET", "/slots", "Show which store has which slots.")) with { Json = OperationJson.Line },
+        Moving(Interruption.FinishesMoves, Operation.Of<RebalanceRequest, Ended>(
+            "slots rebalance", "Spread the slots over the stores by weight, with their users. As few slots as possible move. May be interrupted at any time.",
+            Effect.Changes, MoveOperations.RebalanceAsync,
+            ManyMoves("/slots/rebalance", "Share the slots out among the stores.", "add", "weights"))),
+        Moving(Interruption.FinishesMoves, Operation.Of<AssignSlotsRequest, Ended>(
+            "slots assign", "Move a range of slots to a store, with their users.", Effect.Changes, MoveOperations.AssignSlotsAsync,
+            ManyMoves("/slots/assign", "Move a range of slots to a store, with their users.") with { Needs = ["range", "store"] })),
+    ];
+
+    public static Operation For(Request request) => All.First(operation => operation.RequestType == request.GetType());
+
+    private static Operation InLines(Operation operation) => operation with { Json = OperationJson.Line, TellsProgress = true };
+
+    private static Operation Moving(Interruption interruption, Operation operation) =>
+        operation with { Json = OperationJson.SparseLine, TellsProgress = true, Interruption = interruption };
+
+    private static ApiRoute OneMove(string path, string summary, params string[] options) =>
+        new("POST", path, summary, options) { Returns = [typeof(MoveEnd)], Reports = MoveReports };
+
+    // With dry-run, the last report is the plan.
+    private static ApiRoute ManyMoves(string path, string summary, params string[] options) =>
+        new("POST", path, summary, [.. options, "parallel", "rate", "timeout", "dry-run"]) { Returns = [typeof(BulkMoveEnd), typeof(BulkMovePlan)], Reports = BulkReports };
+}

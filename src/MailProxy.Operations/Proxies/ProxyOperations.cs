@@ -1,0 +1,75 @@
+namespace MailProxy.Operations.Proxies;
+
+/// <summary><c>mailproxy proxies</c> and its subcommands.</summary>
+internal static class ProxyOperations
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+
+    public static async Task<ProxiesAnswer> ListAsync(OperationCall call, ProxiesRequest _)
+    {
+        var answers = await call.Cluster.Proxies.AskSomeAsync(null, (client, at, token) => client.NodeAsync(at, token), call.Stop);
+        return new([.. answers.Select(answer => new ProxyAnswer(answer.Proxy, answer.Value, answer.Problem))]);
+    }
+
+    /// <summary>Takes a proxy out of service, and waits until its last session has ended. If this is interrupted, the proxy goes on draining.</summary>
+    public static async Task<DrainingProxy> DrainAsync(OperationCall call, DrainProxyRequest request)
+    {
+        var (nodes, name) = (call.Cluster.Proxies, request.Node);
+        var node = await nodes.AskOneAsync(name, (client, at, token) => client.DrainAsync(at, request.Deadline, token), call.Stop);
+        using var timer = new PeriodicTimer(PollInterval);
+        while (!request.Detach && node.State != "drained")
+        {
+            call.Report(new DrainingProxy(node));
+            if (node.State is "serving")
+            {
+                throw new OperationException($"{name} serves again: another operator has ended the drain.");
+            }
+
+            try
+            {
+                await timer.WaitForNextTickAsync(call.Stop);
+                node = await nodes.AskAsync(name, (client, at, token) => client.NodeAsync(at, token), call.Stop) is [var next]
+                    ? next.Value ?? throw new OperationException($"{name}: {next.Problem}")
+                    : throw new OperationException($"{name}: it is no longer listed, so it has stopped");
+            }
+            catch (OperationCanceledException) when (call.Stop.IsCancellationRequested)
+            {
+                throw new OperationException($"Interrupted. {name} goes on draining; mailproxy proxies undrain {name} ends that.");
+            }
+        }
+
+        return new(node);
+    }
+
+    public static async Task<UndrainedProxy> UndrainAsync(OperationCall call, UndrainProxyRequest request) =>
+        new(await call.Cluster.Proxies.AskOneAsync(request.Node, (client, at, token) => client.UndrainAsync(at, token), call.Stop));
+
+    /// <summary>Makes a proxy read its configuration again, as the signal SIGHUP does.</summary>
+    public static async Task<ReloadedProxy> ReloadAsync(OperationCall call, ReloadProxyRequest request) =>
+        new(request.Node, await call.Cluster.Proxies.AskOneAsync(request.Node, (client, at, token) => client.ReloadAsync(at, token), call.Stop));
+
+    /// <summary>
+    /// Tells the cluster that a proxy is switched off for good. Moves of users, and changes of a store's servers, then no longer wait for this proxy.
+    /// </summary>
+    public static async Task<ForgottenProxy> ForgetAsync(OperationCall call, ForgetProxyRequest request)
+    {
+        var node = request.Node;
+        var servers = call.Cluster.Proxies.Servers ?? throw new OperationException("Routing:Mode is static: there is nothing to forget.");
+        var members = await servers.MembersAsync(call.Stop);
+        if (!members.TryGetValue(node, out var isRunning))
+        {
+            throw new OperationException(members.Count == 0
+                ? "No change waits for any proxy."
+                : $"No change waits for a proxy '{node}'. Changes wait for these: {string.Join(", ", members.Keys.Order(StringComparer.Ordinal))}.");
+        }
+
+        if (isRunning)
+        {
+            throw new OperationException(
+                $"{node} is running, or stopped running less than 30 s ago. Forget it only when it is switched off: it may still serve users.");
+        }
+
+        await servers.ForgetAsync(node, call.Stop);
+        return new(node, Forgotten: true);
+    }
+}

@@ -1,0 +1,33 @@
+namespace MailProxy.Operations;
+
+/// <summary>A table for the terminal. Control characters are escaped, because they could change what the terminal shows.</summary>
+internal sealed class TextTable(params string[] heading)
+{
+    private readonly List<string[]> _rows = [heading];
+
+    public void Add(params string?[] cells) => _rows.Add([.. cells.Select(cell => string.IsNullOrEmpty(cell) ? "-" : ControlCharacters.Escape(cell))]);
+
+    public override string ToString()
+    {
+        int[] widths = [.. Enumerable.Range(0, heading.Length).Select(column => _rows.Max(row => row[column].Length))];
+        return string.Join('\n', _rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd()));
+    }
+
+    /// <summary>Formats an age: 42 s, 17 min, 5.2 h or 3.1 d.</summary>
+    public static string Age(double seconds) => seconds switch
+    {
+        < 60 => string.Create(CultureInfo.InvariantCulture, $"{seconds:0} s"),
+        < 3_600 => string.Create(CultureInfo.InvariantCulture, $"{seconds / 60:0} min"),
+        < 86_400 => string.Create(CultureInfo.InvariantCulture, $"{seconds / 3_600:0.0} h"),
+        _ => string.Create(CultureInfo.InvariantCulture, $"{seconds / 86_400:0.0} d"),
+    };
+
+    /// <summary>Formats a number of octets: 812, 3.4k, 1.2M or 5.0G. A k is 1,000 octets.</summary>
+    public static string Octets(long count) => count switch
+    {
+        < 1_000 => count.ToString(CultureInfo.InvariantCulture),
+        < 1_000_000 => string.Create(CultureInfo.InvariantCulture, $"{count / 1e3:0.0}k"),
+        < 1_000_000_000 => string.Create(CultureInfo.InvariantCulture, $"{count / 1e6:0.0}M"),
+        _ => string.Create(CultureInfo.InvariantCulture, $"{count / 1e9:0.0}G"),
+    };
+}

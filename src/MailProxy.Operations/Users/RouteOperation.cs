@@ -1,0 +1,73 @@
+namespace MailProxy.Operations.Users;
+
+/// <summary>
+/// <c>mailproxy route USER</c>: finds the store of a user, the result of every routing rule, and how the proxy connects to the store. The command asks the
+/// directory and Consul as a proxy does.
+/// </summary>
+internal static class RouteOperation
+{
+    // If Consul has no leader, it needs 7 seconds to report this. The command waits for 15 seconds, so that the operator sees the error.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+
+    public static async Task<RouteAnswer> FindAsync(OperationCall call, RouteRequest request)
+    {
+        var (cluster, name, protocol) = (call.Cluster, request.User, request.Protocol);
+        if (cluster.Settings.Routing is { Mode: RoutingMode.Static, Stores.Count: 0 })
+        {
+            throw new OperationException(
+                $"Routing:Stores is empty: the service in Directory:HttpAuth names the server at each login. To ask it: mailproxy user test {name}");
+        }
+
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
+        patience.CancelAfter(Patience);
+        var routing = cluster.Routing;
+        IDirectoryProvider? directory = null;
+        try
+        {
+            directory = await cluster.DirectoryAsync(patience.Token);
+            var found = await directory.LookUpAfreshAsync(name, patience.Token);
+            if (found.Outcome != LookupOutcome.Found)
+            {
+                throw NotFound(name, found);
+            }
+
+            // A running proxy may use saved routes, which its source does not count as loaded.
+            var isReady = routing.Router.Unreadiness is null || await RoutingReadiness.IsSoonReadyAsync(routing, TimeProvider.System, patience.Token);
+            var reports = isReady ? null : await KnownRoutes.AskAsync(cluster, found.Users, protocol, patience.Token);
+            IReadOnlyList<NodeAnswer<AdminNode>> proxies = [];
+            if (reports is null)
+            {
+                await (isReady ? Task.CompletedTask : RoutingReadiness.WaitAsync(routing, Patience, call.Notes, TimeProvider.System, patience.Token));
+                reports = [.. found.Users.Select(user => RouteInspection.Inspect(routing.Router, cluster.Settings.Stores, user, protocol))];
+                proxies = call.Remarks is null ? [] : await UnreachableStores.AskAsync(cluster, call.Stop);
+            }
+
+            for (var index = 0; index < reports.Length && protocol is not (MailProtocol.Mx or MailProtocol.Lmtp); index++)
+            {
+                reports[index] = WithAccount(reports[index], await directory.InspectAsync(reports[index].User, ProtocolNames.Of(protocol), patience.Token));
+            }
+
+            return new(reports) { IsServerOnly = request.Server && call.Remarks is not null, Elsewhere = found.Elsewhere, Proxies = proxies };
+        }
+        catch (Exception exception) when (exception is TimeoutException || (exception is OperationCanceledException && !call.Stop.IsCancellationRequested))
+        {
+            throw new OperationException(
+                $"No answer within {Patience.TotalSeconds:0} s: {routing.Detail}; directory: {(directory is null ? "not started" : directory.Unreadiness ?? "ready")}");
+        }
+    }
+
+    private static OperationException NotFound(string name, LookupResult found) => new(found.Outcome switch
+    {
+        LookupOutcome.TemporarilyUnavailable => $"The directory does not answer: {found.Detail}",
+        LookupOutcome.NotOurDomain => $"The domain of '{name}' is not served here.",
+        _ => $"There is no user or alias '{name}'.",
+    } + (LoginName.BlankOf(name) is { } blank ? $"\nIt has {blank}." : ""));
+
+    // The account's state matters only for logins: mail for a disabled account is still delivered.
+    private static RouteReport WithAccount(RouteReport report, AuthenticationResult account) => account.Outcome switch
+    {
+        AuthenticationOutcome.Disabled => report with { Problem = $"logins are refused: the account is disabled ({account.Detail})" },
+        AuthenticationOutcome.Expired => report with { Problem = $"logins are refused: the password has expired ({account.Detail})" },
+        _ => report,
+    };
+}

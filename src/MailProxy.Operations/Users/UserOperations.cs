@@ -1,0 +1,48 @@
+using MailProxy.Operations.Diagnostics;
+
+namespace MailProxy.Operations.Users;
+
+/// <summary><c>mailproxy user why</c>, <c>unblock</c>, <c>hold</c> and <c>release</c>.</summary>
+internal static class UserOperations
+{
+    /// <summary>Asks all proxies, and tells why a user cannot log in.</summary>
+    public static async Task<WhyAnswer> DiagnoseAsync(OperationCall call, WhyRequest request)
+    {
+        var (nodes, user) = (call.Cluster.Proxies, request.User);
+        if (string.IsNullOrWhiteSpace(user))
+        {
+            throw new OperationException("Name a user.");
+        }
+
+        var answers = await nodes.AskSomeAsync(null, (client, at, token) => client.UserAsync(at, user, request.Protocol, request.Client, token), call.Stop);
+        if (answers.Values() is not [var first, ..] told)
+        {
+            return new(user, null, null, [], answers.Unanswered());
+        }
+
+        var move = told.Any(Diagnosis.IsHeld) ? await nodes.FindMoveAsync(first.Name, call.Stop) : null;
+        var diagnosis = Diagnosis.Of(user, told, move, DateTimeOffset.UtcNow, call.Cluster.File.IsNamed ? $" --config {call.Cluster.File.Path}" : "");
+        return new(first.Name, JsonNamingPolicy.SnakeCaseLower.ConvertName(diagnosis.Cause.ToString()), diagnosis.Sentence, told, answers.Unanswered());
+    }
+
+    /// <summary>
+    /// Makes all proxies forget the wrong passwords of a user, or those from an IP address. If both are given, the proxies forget only the wrong passwords that
+    /// were sent for this user from this address.
+    /// </summary>
+    public static async Task<UnblockAnswer> UnblockAsync(OperationCall call, UnblockRequest request)
+    {
+        var user = request.User?.ToLowerInvariant();
+        var answers = await call.Cluster.Proxies.AskSomeAsync(null, (admin, at, token) => admin.UnblockAsync(at, user, request.Client, token), call.Stop);
+        ForgottenAt[] nodes = [.. answers.Select(answer => new ForgottenAt(answer.Proxy.Node, answer.Value?.Forgotten, answer.Problem))];
+        return new(nodes.Sum(node => node.Forgotten ?? 0), nodes) { Whom = string.Join(" and ", new[] { user, request.Client }.OfType<string>()) };
+    }
+
+    /// <summary>Makes a user's new logins and mail wait, or ends that.</summary>
+    public static async Task<HoldAnswer> SetHoldAsync(OperationCall call, HoldRequest request)
+    {
+        await using var context = call.Cluster.OpenMoves(call.Operator);
+        var (hold, isHeld) = (new UserHold(context), request is HoldUserRequest);
+        var (name, store) = await (isHeld ? hold.HoldAsync(request.User, call.Stop) : hold.ReleaseAsync(request.User, call.Stop));
+        return new(name, store, isHeld ? "held" : "active");
+    }
+}

@@ -1,0 +1,54 @@
+using MailProxy.Dev;
+using MailProxy.Moves.Copying;
+using MailProxy.StoreReading;
+
+namespace MailProxy.Configuration;
+
+/// <summary>Takes the settings for operations from a proxy's configuration.</summary>
+internal static class ClusterConfiguration
+{
+    /// <exception cref="OperationException">The configuration has errors.</exception>
+    public static ClusterSettings Load(string file, IReadOnlyList<string> overrides)
+    {
+        try
+        {
+            return Of(ConfigurationLoader.Load<ProxyConfig>(file, overrides), file);
+        }
+        catch (InvalidConfigurationException exception)
+        {
+            throw new OperationException(exception.Message, exception);
+        }
+    }
+
+    public static ClusterSettings Of(ProxyConfig config, string file)
+    {
+        var admin = config.Admin;
+        var url = admin.IsOn ? new Uri(ProxyAddresses.AdminUrl(admin, new IPEndPoint(IPAddress.Parse(admin.Address), admin.Port), config.Node)) : null;
+        return new()
+        {
+            Consul = admin.ConsulTokenFile.Length == 0 ? config.Consul : config.Consul.WithTokenFile(admin.ConsulTokenFile),
+            HasOperatorToken = admin.ConsulTokenFile.Length > 0,
+            Routing = config.Routing,
+            Directory = config.Directory,
+            MasterSeparator = config.Authentication.MasterSeparator,
+            Stores = config.Stores,
+            Own = new ProxyListing(config.Node.Name, null, null, 0, url),
+            HttpAdmin = config.Http.Admin,
+            LoadAdminAccess = patience => new AdminClientSettings(
+                admin.TokenFile.Length == 0 ? null : AdminTokenFile.Load(admin.TokenFile),
+                admin.Authorities.Length == 0 ? null : PemFiles.LoadCertificates(admin.Authorities),
+                admin.OperatorCertificate.Length == 0 ? null : PemFiles.LoadWithKey(admin.OperatorCertificate, admin.OperatorKey),
+                patience),
+            LoadStoreReach = () => LoadStoreReach(config, file),
+        };
+    }
+
+    private static StoreReach LoadStoreReach(ProxyConfig config, string file)
+    {
+        var tls = CredentialFiles.Load(config.Stores.Tls);
+        var copying = new CopyTools(
+            DevBanner.IsOwnProgram ? [Environment.ProcessPath!] : [Environment.ProcessPath!, DevBanner.Library], Path.GetFullPath(file),
+            (store, user, cancel) => ImapMailReader.LogInAsync(config, tls, store, user, TimeProvider.System, cancel));
+        return new StoreReach(tls.ClientCertificate, tls.Authorities, copying);
+    }
+}

@@ -1,0 +1,16 @@
+using System.Security.Claims;
+using MailProxy.WebConsole.Api;
+
+namespace MailProxy.Hosting.Api;
+
+/// <summary>Runs the web console's requests. The rules are the same as for requests to the HTTP API.</summary>
+internal sealed class ConsoleOperations(NodeOperations operations, ConsoleSignIn signIn) : IOperations
+{
+    public Task<Answer> RunAsync(Request request, ClaimsPrincipal who, Action<Answer> report, CancellationToken cancellationToken)
+    {
+        var refusal = signIn.RoleOf(who) is { } role
+            ? request.Problem() ?? NodeOperations.Refusal(request, role) : "Your sign-in has ended. Load the page again to sign in.";
+        var caller = new ApiCaller($"{who.Identity?.Name} (web console)", ConsoleSignIn.AddressOf(who), report, TextWriter.Null);
+        return refusal is null ? operations.RunAsync(request, caller, cancellationToken) : Task.FromException<Answer>(new OperationException(refusal));
+    }
+}

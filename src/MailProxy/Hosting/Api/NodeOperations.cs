@@ -1,0 +1,102 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+
+namespace MailProxy.Hosting.Api;
+
+/// <summary>Runs operations in this process, with the parts of this node. Logs each operation that changes something.</summary>
+/// <param name="file">The node's configuration file. Some answers name it.</param>
+/// <param name="running">
+/// Returns the configuration in use. The file may differ from it, because the file may have errors or changes that need a restart.
+/// </param>
+[SuppressMessage("Reliability", "CA1001", Justification = "A token source without a timer has nothing to dispose, and a late command still reads its token.")]
+internal sealed class NodeOperations(string file, Func<ProxyConfig> running, RunningParts parts, AuditLog audit, TimeProvider time)
+{
+    private readonly ConcurrentDictionary<Task, bool> _running = new();
+    private readonly CancellationTokenSource _finish = new();
+    private readonly CancellationTokenSource _stop = new();
+
+    /// <summary>Returns the reason why a client with this role may not ask for this, or null.</summary>
+    public static string? Refusal(Request request, AdminRole role) =>
+        OperationTable.For(request) is var operation && role == AdminRole.Reader && operation.IsAudited(request)
+            ? $"this token may only look, and '{operation.Command}' changes something: use the one in Admin:TokenFile" : null;
+
+    /// <summary>Runs an operation that <see cref="Refusal"/> has allowed.</summary>
+    /// <param name="hangUp">Cancelled when the client has disconnected. The operation then ends as after Ctrl-C.</param>
+    /// <exception cref="OperationException">The operation was refused, has failed, or was interrupted.</exception>
+    public Task<Answer> RunAsync(Request request, ApiCaller caller, CancellationToken hangUp)
+    {
+        var operation = OperationTable.For(request);
+        var result = new TaskCompletionSource<Answer>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var work = Task.Run(() => RunAndAuditAsync(operation, request, caller, result, hangUp), CancellationToken.None);
+        _running[work] = true;
+        _ = work.ContinueWith(done => _running.TryRemove(done, out _), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+        return result.Task;
+    }
+
+    /// <summary>Lets running commands finish the work that they have started. Cancels the commands when the time limit is reached.</summary>
+    public async Task EndAsync(TimeSpan limit)
+    {
+        await _finish.CancelAsync();
+        try
+        {
+            await Task.WhenAll(_running.Keys).WaitAsync(limit, time);
+        }
+        catch (TimeoutException)
+        {
+            await _stop.CancelAsync();
+        }
+    }
+
+    // The client gets the result before the audit line is written, because that line may wait for the new state.
+    private async Task RunAndAuditAsync(Operation operation, Request request, ApiCaller caller, TaskCompletionSource<Answer> result, CancellationToken hangUp)
+    {
+        var (isAudited, before, exit) = (operation.IsAudited(request), (string?)null, 1);
+        try
+        {
+            before = isAudited ? await audit.LookAsync(operation, request) : null;
+            var answer = await CallAsync(operation, request, caller, hangUp);
+            exit = answer.ExitCode;
+            result.SetResult(answer);
+        }
+        catch (Exception exception)
+        {
+            var failure = exception as OperationException ?? new OperationException(exception.Message, exception);
+            exit = failure.ExitCode;
+            result.SetException(failure);
+        }
+
+        if (isAudited)
+        {
+            await audit.WriteAsync(operation, request, caller, before, exit);
+        }
+    }
+
+    private async Task<Answer> CallAsync(Operation operation, Request request, ApiCaller caller, CancellationToken hangUp)
+    {
+        // When the node stops, a running "user move" is allowed to finish, because it takes only seconds. Other commands are told at once to start no new work.
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(
+            hangUp, operation.Interruption == Interruption.StopsMove ? _stop.Token : _finish.Token);
+        await using var cluster = new ClusterView(new ConfigurationFile(file, IsNamed: true), () => ClusterConfiguration.Of(running(), file), parts, caller.Notes);
+        var call = new OperationCall
+        {
+            Operator = caller.Name,
+            Cluster = cluster,
+            Report = caller.Report,
+            Notes = caller.Notes,
+            Remarks = caller.Remarks,
+            ReadPassword = _ => caller.Input.Length == 0 ? null : Encoding.UTF8.GetBytes(caller.Input.Split('\r', '\n')[0]),
+            Stop = either.Token,
+        };
+        return await operation.RunAsync(call, request);
+    }
+}
+
+/// <summary>A client of the admin API or of the web console. <see cref="OperationCall"/> explains the writers.</summary>
+/// <param name="Name">For the audit line, and for the locks and records of moves.</param>
+internal sealed record ApiCaller(string Name, IPAddress? Address, Action<Answer> Report, TextWriter Notes)
+{
+    public TextWriter? Remarks { get; init; }
+
+    /// <summary>The line with the password for <c>user test</c>.</summary>
+    public string Input { get; init; } = "";
+}

@@ -1,0 +1,103 @@
+using System.Collections.Concurrent;
+using System.Security.Claims;
+using System.Text.Json;
+using MailProxy.Http.Admin;
+using MailProxy.Moves;
+using MailProxy.Operations;
+using MailProxy.Operations.Moving;
+using MailProxy.Operations.Proxies;
+using MailProxy.Operations.Sessions;
+using MailProxy.Operations.Stores;
+using MailProxy.Operations.Users;
+using MailProxy.Routing.Catalog;
+using MailProxy.WebConsole.Api;
+
+namespace MailProxy.WebConsole.Tests;
+
+/// <summary>Answers like a cluster with two proxies, and remembers the changes that it was asked for.</summary>
+internal sealed class FixedOperations : IOperations
+{
+    private const string Route = """
+        {"store":"store-1","state":"online","dial":"10.0.1.1:993","outcome":"Routed","detail":"home in the directory","addresses":[],
+         "rules":[{"rule":"DirectoryHome","key":"home in the directory","says":"store-1, online","decides":true}]}
+        """;
+
+    private static readonly DateTimeOffset Then = DateTimeOffset.UnixEpoch;
+
+    public ConcurrentQueue<Request> Changes { get; } = new();
+
+    /// <summary>The error with which every request fails, or null for normal answers.</summary>
+    public string? Problem { get; set; }
+
+    /// <summary>True for a cluster without stores, users and sessions.</summary>
+    public bool IsEmpty { get; set; }
+
+    public int Sessions { get; set; } = 40;
+
+    public async Task<Answer> RunAsync(Request request, ClaimsPrincipal who, Action<Answer> report, CancellationToken cancellationToken)
+    {
+        await Task.Yield();
+        return request switch
+        {
+            _ when Problem is { } problem => throw new OperationException(problem),
+            ProxiesRequest => new ProxiesAnswer([Proxy("proxy-1", Node("proxy-1")), Proxy("proxy-2", null)]),
+            StoresRequest => new StoresAnswer(IsEmpty ? [] : [Store("store-1", null), Store("store-2", StoreState.Offline), Store("store-3", null)], []),
+            ServersRequest => new ServersAnswer(IsEmpty ? [] : [Servers()]),
+            SlotsRequest => IsEmpty ? new SlotsAnswer(0, 0, null)
+                : new SlotsAnswer(4096, 3, [new("store-1", 3072, 0.75, 3, "0-1023, 2048-4095"), new("store-2", 1024, 0.25, 1, "1024-2047")]),
+            LoginsRequest => new LoginsAnswer([.. Enumerable.Range(0, 60).Select(Minute)], []),
+            SessionsRequest sessions => SessionList(IsEmpty ? 0 : sessions.User is null ? Sessions : 2),
+            WhyRequest why => Why(why.User),
+            TraceRequest => Trace(report),
+            _ => Change(request, report),
+        };
+    }
+
+    private static Ended Trace(Action<Answer> report)
+    {
+        report(new TraceLine("proxy-1", Then, 0, "s1", "client", null, "a LOGIN (left out)"));
+        report(new TraceLine("proxy-1", Then.AddSeconds(1), 1000, "s1", "store", null, "L OK <b>Logged in</b>"));
+        return new(IsDone: true);
+    }
+
+    private static ProxyAnswer Proxy(string name, AdminNode? node) =>
+        new(new(name, "0.1.0+abc", Then, 0, new Uri("https://10.0.0.1:8083/")), node, node is null ? "10.0.0.2:8083 did not answer within 5 s" : null);
+
+    private static AdminNode Node(string name) => new(
+        name, "0.1.0", "serving", IsReady: true, [new("certificates", null, "mail.pem ends in 3 days", NeedsCare: true)], 4321, 4000,
+        new Dictionary<string, int>(), null);
+
+    private static StoreAnswer Store(string id, StoreState? set) =>
+        new(id, "10.0.1.1", new Dictionary<string, int> { ["imaps"] = 993 }, StoreState.Online, set, "", 2000, []);
+
+    private static SharedStore Servers() => new(
+        "store-1", 4, [], [], [], [new("mail-1", "10.0.1.1", 1, 600, 1200, "up", null, ""), new("mail-2", "10.0.1.2", 1, 424, 800, "draining", null, "by an operator")]);
+
+    private static SessionsAnswer SessionList(int count) => new(
+        [
+            .. Enumerable.Range(0, count).Select(index => new SessionLine(
+                "proxy-1", $"s{index}", "imaps", "Splicing", 60.0 * index, $"192.0.2.{index % 250}:40000", $"user{index}@example.org", "store-1",
+                "home in the directory", "Tls13", 1000L * index, 20000L * index, 0, IsEnding: false)),
+        ],
+        count, []);
+
+    private AdminLoginMinute Minute(int minute) => new(
+        Then.AddMinutes(minute), 100, IsEmpty ? [] : new Dictionary<string, int> { ["bad_credentials"] = minute % 7, ["store_unreachable"] = minute > 50 ? 20 : 0 });
+
+    private WhyAnswer Why(string name) => new(
+        name, IsEmpty ? "none" : "bad_credentials", IsEmpty ? $"Nothing keeps {name} from logging in." : $"{name} sends a wrong password.",
+        [
+            new(
+                "proxy-1", name, new("active", "", []), [], JsonElement.Parse(Route), [], 2,
+                IsEmpty ? [] : [new(Then, Then, 3, "imaps", "192.0.2.1:5", name, "bad_credentials", "<script>alert(1)</script>", "Thunderbird", "s1")]),
+        ],
+        []);
+
+    private Ended Change(Request request, Action<Answer> report)
+    {
+        Changes.Enqueue(request);
+        report(new MoveAnswer(new MoveStepLine("copying", 0.1, "store-2 copies the mail", null, null), "store-2 copies the mail"));
+        report(new MoveAnswer(new MoveEnd(Done: true, "alice@example.org", "store-2", null, 0.2, 0, 0), "alice@example.org lives at store-2 now."));
+        return new(IsDone: true);
+    }
+}
