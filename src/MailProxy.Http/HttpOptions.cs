@@ -1,5 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using MailProxy.Configuration;
 using MailProxy.Directory.Pipeline.Access;
 using MailProxy.Http.Autoconfig;
 using MailProxy.Http.SignIn;

@@ -10,7 +10,7 @@ namespace MailProxy.Routing;
 /// </summary>
 public sealed class RoutingService : IRoutingSource
 {
-    private readonly CancellationTokenSource _stop = new();
+    private readonly BackgroundLoop _loop = new();
     private readonly IConsulClient _consul;
     private readonly IReadOnlyList<IFeed> _feeds;
     private readonly Router _router;
@@ -21,7 +21,6 @@ public sealed class RoutingService : IRoutingSource
     private RoutingSnapshotWriter? _lastGood;
     private ProxyMembership? _membership;
     private MoveConfirmer? _confirmer;
-    private Task _running = Task.CompletedTask;
     private int _disposed;
 
     /// <summary>Uses the Consul agent whose address is in the options or in Consul's environment variables.</summary>
@@ -115,8 +114,8 @@ public sealed class RoutingService : IRoutingSource
         _lastGood?.Seed();
         _places.Start();
         _membership?.Start();
-        _running = Task.WhenAll(
-            WatchAsync(), Task.Run(() => _lastGood?.RunAsync(_stop.Token) ?? Task.CompletedTask), Reach?.RunAsync(_stop.Token) ?? Task.CompletedTask);
+        _loop.Start(() => Task.WhenAll(
+            WatchAsync(), Task.Run(() => _lastGood?.RunAsync(_loop.Token) ?? Task.CompletedTask), Reach?.RunAsync(_loop.Token) ?? Task.CompletedTask));
     }
 
     public Task ReadyAsync(CancellationToken cancellationToken) => _router.Ready.WaitAsync(cancellationToken);
@@ -129,13 +128,11 @@ public sealed class RoutingService : IRoutingSource
         }
 
         await _places.DisposeAsync();
-        await _stop.CancelAsync();
-        await _running;
+        await _loop.DisposeAsync();
         _lastGood?.WriteIfDue();
         await (_confirmer?.DisposeAsync() ?? ValueTask.CompletedTask);
         await (_membership?.DisposeAsync() ?? ValueTask.CompletedTask);
         _consul.Dispose();
-        _stop.Dispose();
     }
 
     // The proxy must be listed in Consul before it loads routes. When a user is moved, only the listed proxies have to confirm the move. An unlisted proxy
@@ -146,14 +143,14 @@ public sealed class RoutingService : IRoutingSource
         {
             try
             {
-                await _membership.ListedAsync.WaitAsync(_stop.Token);
+                await _membership.ListedAsync.WaitAsync(_loop.Token);
             }
-            catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+            catch (OperationCanceledException) when (_loop.IsStopping)
             {
                 return;
             }
         }
 
-        await Task.WhenAll(_feeds.Select(feed => Task.Run(() => feed.RunAsync(_stop.Token))));
+        await Task.WhenAll(_feeds.Select(feed => Task.Run(() => feed.RunAsync(_loop.Token))));
     }
 }

@@ -9,21 +9,23 @@ public sealed class ReferenceTests
     {
         ["MailProxy.Protocols"] = [],
         ["MailProxy.Transport"] = [],
-        ["MailProxy.Directory"] = [],
-        ["MailProxy.Routing"] = [],
+        ["MailProxy.Runtime"] = [],
+        ["MailProxy.Logging"] = ["MailProxy.Runtime"],
+        ["MailProxy.Directory"] = ["MailProxy.Runtime"],
+        ["MailProxy.Routing"] = ["MailProxy.Runtime"],
 
         // To move a user to another store, this project looks up the user (Directory), changes the route (Routing), and calls the stores' move API (Store).
         ["MailProxy.Moves"] = ["MailProxy.Directory", "MailProxy.Routing", "MailProxy.Store"],
-        ["MailProxy.Dev"] = ["MailProxy.Routing"],
-        ["MailProxy.Proxy"] = ["MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
-        ["MailProxy.Http"] = ["MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
-        ["MailProxy.Operations"] = ["MailProxy.Http", "MailProxy.Moves", "MailProxy.Proxy"],
+        ["MailProxy.Dev"] = ["MailProxy.Runtime", "MailProxy.Routing"],
+        ["MailProxy.Proxy"] = ["MailProxy.Runtime", "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
+        ["MailProxy.Http"] = ["MailProxy.Runtime", "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
+        ["MailProxy.Operations"] = ["MailProxy.Runtime", "MailProxy.Http", "MailProxy.Moves", "MailProxy.Proxy"],
         ["MailProxy.WebConsole"] = ["MailProxy.Http", "MailProxy.Operations"],
-        ["MailProxy.Store"] = ["MailProxy.Protocols", "MailProxy.Transport"],
+        ["MailProxy.Store"] = ["MailProxy.Runtime", "MailProxy.Protocols", "MailProxy.Transport"],
         ["MailProxy"] =
         [
             "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing", "MailProxy.Proxy", "MailProxy.Http",
-            "MailProxy.WebConsole", "MailProxy.Store", "MailProxy.Moves", "MailProxy.Operations", "MailProxy.Dev",
+            "MailProxy.WebConsole", "MailProxy.Store", "MailProxy.Moves", "MailProxy.Operations", "MailProxy.Dev", "MailProxy.Runtime", "MailProxy.Logging",
         ],
     };
 
@@ -36,10 +38,11 @@ public sealed class ReferenceTests
         ["MailProxy.Directory"] =
             ["System.DirectoryServices.Protocols", "Npgsql", "Microsoft.Data.Sqlite", "BitFaster.Caching", "Konscious.Security.Cryptography.Argon2",
                 "StackExchange.Redis", "MySqlConnector", "Microsoft.IdentityModel.JsonWebTokens"],
+        ["MailProxy.Logging"] = ["Serilog.AspNetCore"],
         ["MailProxy.Http"] = ["Yarp.ReverseProxy"],
         ["MailProxy.WebConsole"] = ["MudBlazor"],
         ["MailProxy.Store"] = ["AWSSDK.S3", "RocksDB", "Npgsql", "K4os.Compression.LZ4", "MimeKit", "Microsoft.IdentityModel.JsonWebTokens"],
-        ["MailProxy"] = ["Serilog.AspNetCore", "System.CommandLine", "Microsoft.IdentityModel.JsonWebTokens", "OpenTelemetry.Exporter.OpenTelemetryProtocol",
+        ["MailProxy"] = ["System.CommandLine", "Microsoft.IdentityModel.JsonWebTokens", "OpenTelemetry.Exporter.OpenTelemetryProtocol",
             "Microsoft.AspNetCore.OpenApi", "Microsoft.Extensions.Hosting.Systemd", "BouncyCastle.Cryptography"],
     };
 

@@ -34,8 +34,6 @@ public sealed partial class SourceTests
             from project in Repository.Projects("src")
             from file in Code
             where file.RelativePath.StartsWith($"src/{project.Name}/", StringComparison.Ordinal)
-                // SettingRanges.cs is exempt, because it is compiled into several projects.
-                && file.Stem != "SettingRanges"
             from name in project.Usings
             where file.Lines.Contains($"using {name};")
             select $"{file.RelativePath}: {name}");

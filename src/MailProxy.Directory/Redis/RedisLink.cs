@@ -14,9 +14,8 @@ internal sealed class RedisLink : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly RedisMetrics _metrics = new();
-    private readonly CancellationTokenSource _stop = new();
+    private readonly BackgroundLoop _loop = new();
     private readonly Lock _gate = new();
-    private Task _probing = Task.CompletedTask;
     private ConnectionMultiplexer? _connection;
     private IDatabase? _database;
     private volatile bool _isUp;
@@ -65,7 +64,7 @@ internal sealed class RedisLink : IAsyncDisposable
     public async Task StartAsync()
     {
         await ProbeAsync();
-        _probing = Task.Run(KeepProbingAsync);
+        _loop.Run(KeepProbingAsync);
     }
 
     /// <summary>Runs a script and returns its result. Returns null if Redis did not answer in time. Scripts run in the order of the calls.</summary>
@@ -84,8 +83,7 @@ internal sealed class RedisLink : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync();
-        await _probing;
+        await _loop.DisposeAsync();
         _isUp = false;
         if (_connection is { } connection)
         {
@@ -94,7 +92,6 @@ internal sealed class RedisLink : IAsyncDisposable
             await connection.DisposeAsync();
         }
 
-        _stop.Dispose();
         _metrics.Dispose();
     }
 
@@ -129,7 +126,7 @@ internal sealed class RedisLink : IAsyncDisposable
         {
             _isUp = false;
             _problem = $"{_servers}: {reason}; this node counts by itself";
-            if (_isToldDown || _stop.IsCancellationRequested)
+            if (_isToldDown || _loop.IsStopping)
             {
                 return;
             }
@@ -158,7 +155,7 @@ internal sealed class RedisLink : IAsyncDisposable
         using var timer = new PeriodicTimer(ProbePeriod);
         try
         {
-            while (await timer.WaitForNextTickAsync(_stop.Token))
+            while (await timer.WaitForNextTickAsync(_loop.Token))
             {
                 if (!_isUp)
                 {

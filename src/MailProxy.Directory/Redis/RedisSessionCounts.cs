@@ -18,11 +18,10 @@ public sealed class RedisSessionCounts : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly Dictionary<ulong, (RedisKey User, RedisKey? From)> _live = [];
     private readonly SemaphoreSlim _sweepNow = new(0, 1);
-    private readonly CancellationTokenSource _stop = new();
+    private readonly BackgroundLoop _loop = new();
     private readonly RedisLink _link;
     private readonly RedisNames _names;
     private readonly ILogger _logger;
-    private Task _sweeping = Task.CompletedTask;
 
     internal RedisSessionCounts(RedisLink link, RedisNames names, ILogger logger)
     {
@@ -76,13 +75,11 @@ public sealed class RedisSessionCounts : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _link.CameUp -= SweepSoon;
-        await _stop.CancelAsync();
-        await _sweeping;
-        _stop.Dispose();
+        await _loop.DisposeAsync();
         _sweepNow.Dispose();
     }
 
-    internal void Start() => _sweeping = Task.Run(KeepSweepingAsync);
+    internal void Start() => _loop.Run(KeepSweepingAsync);
 
     private static string TextOf(ulong session) => session.ToString("x16", CultureInfo.InvariantCulture);
 
@@ -112,7 +109,7 @@ public sealed class RedisSessionCounts : IAsyncDisposable
         {
             while (true)
             {
-                await _sweepNow.WaitAsync(SweepPeriod, _stop.Token);
+                await _sweepNow.WaitAsync(SweepPeriod, _loop.Token);
                 await SweepAsync();
             }
         }
@@ -154,7 +151,7 @@ public sealed class RedisSessionCounts : IAsyncDisposable
                 isLost |= await one is null;
             }
 
-            if (isLost || _stop.IsCancellationRequested)
+            if (isLost || _loop.IsStopping)
             {
                 return;
             }

@@ -1,5 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using MailProxy.Configuration;
 
 namespace MailProxy.Http.Autoconfig;
 

@@ -1,5 +1,3 @@
-using MailProxy.Configuration;
-
 namespace MailProxy.Store.Access;
 
 /// <summary>

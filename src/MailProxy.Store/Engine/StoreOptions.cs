@@ -1,5 +1,4 @@
 using System.ComponentModel.DataAnnotations;
-using MailProxy.Configuration;
 using MailProxy.Store.Engine.Archive;
 using MailProxy.Store.Engine.Filters;
 using MailProxy.Store.Engine.Heap;

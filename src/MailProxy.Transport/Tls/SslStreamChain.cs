@@ -1,7 +1,7 @@
 using System.Collections.ObjectModel;
 using Certificate = System.Security.Cryptography.X509Certificates.X509Certificate2;
+using Compiler = System.Runtime.CompilerServices;
 using Context = System.Net.Security.SslStreamCertificateContext;
-using Runtime = System.Runtime.CompilerServices;
 using X509 = System.Security.Cryptography.X509Certificates;
 
 namespace MailProxy.Transport.Tls;
@@ -45,6 +45,6 @@ internal static class SslStreamChain
     public static Certificate Usable(Certificate certificate) =>
         OperatingSystem.IsLinux() ? new Certificate(certificate) : X509.X509CertificateLoader.LoadPkcs12(certificate.Export(X509.X509ContentType.Pkcs12), null);
 
-    [Runtime.UnsafeAccessor(Runtime.UnsafeAccessorKind.Field, Name = "<IntermediateCertificates>k__BackingField")]
+    [Compiler.UnsafeAccessor(Compiler.UnsafeAccessorKind.Field, Name = "<IntermediateCertificates>k__BackingField")]
     private static extern ref ReadOnlyCollection<Certificate> IntermediatesOf(Context context);
 }

@@ -4,7 +4,6 @@ using MailProxy.Hosting.Draining;
 using MailProxy.Hosting.Systemd;
 using MailProxy.Http;
 using MailProxy.Http.Health;
-using MailProxy.Logging.Access;
 using MailProxy.Proxy.Sessions;
 using MailProxy.Routing.Consul.Feeds;
 using MailProxy.Routing.Consul.Registration;

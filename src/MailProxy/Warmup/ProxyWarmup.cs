@@ -1,5 +1,4 @@
 using MailProxy.Directory.Providers.Static;
-using MailProxy.Logging.Access;
 using MailProxy.Proxy.Login.Authenticate;
 using MailProxy.Proxy.Sessions;
 
@@ -29,7 +28,7 @@ internal sealed class ProxyWarmup : WarmupRunner
         _node = new ProxyNode(settings, _transport, _directory, _routing, NullLogger<ProxyNode>.Instance, time, Random.Shared);
         if (hasAccessLog)
         {
-            _accessLog = new AccessLog(new NoTarget(), new SessionJson(Host, hash: null), time);
+            _accessLog = AccessLog.Discarding(Host, time);
             _node.RecordSessions(_accessLog.Add);
         }
 
@@ -90,14 +89,5 @@ internal sealed class ProxyWarmup : WarmupRunner
         var (from, to) = (now.AddDays(-1), now.AddDays(1));
         var issuer = CertificateIssuer.Create("rehearsal", from, to);
         return (new ServerTls(new TlsServerSettings([issuer.IssueServer(Host, [Host], [], from, to)], [])), new TlsClientSettings(Host, [issuer.Root], null));
-    }
-
-    private sealed class NoTarget : IAccessTarget
-    {
-        public string? Write(AccessBatch batch)
-        {
-            batch.Remove(batch.Count);
-            return null;
-        }
     }
 }

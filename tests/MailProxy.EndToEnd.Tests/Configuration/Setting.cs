@@ -3,6 +3,7 @@ using System.Reflection;
 using MailProxy.Configuration;
 using MailProxy.Configuration.Reading;
 using MailProxy.Routing;
+using MailProxy.Runtime;
 
 namespace MailProxy.EndToEnd.Tests.Configuration;
 

@@ -2,6 +2,7 @@ using MailProxy.Configuration;
 using MailProxy.Proxy.Accept;
 using MailProxy.Proxy.Sessions;
 using MailProxy.Routing.Catalog;
+using MailProxy.Runtime;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Configuration;

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using MailProxy.Configuration;
 using MailProxy.Configuration.Reading;
+using MailProxy.Runtime;
 
 namespace MailProxy.EndToEnd.Tests.Configuration;
 

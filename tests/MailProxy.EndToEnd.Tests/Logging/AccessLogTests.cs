@@ -8,7 +8,7 @@ using System.Text.Json.Nodes;
 using CsCheck;
 using MailProxy.EndToEnd.Tests.Moves;
 using MailProxy.EndToEnd.Tests.Rig;
-using MailProxy.Logging.Access;
+using MailProxy.Proxy.Access;
 using MailProxy.Proxy.Sessions;
 using MailProxy.Testing;
 using Xunit;
@@ -101,6 +101,25 @@ public sealed class AccessLogTests : IDisposable
     }
 
     [Fact]
+    public void A_line_has_a_fixed_form()
+    {
+        var batch = new AccessBatch();
+        var session = new SessionRecord("s1", "imaps")
+        {
+            Client = Alice.Client,
+            User = "j\u00f6rg+<\"\n\ud800",
+            Tls = "",
+            Phases = [(SessionPhase.StoreLogin, TimeSpan.FromSeconds(3.5))],
+        };
+        new SessionJson("a+b", null).Write(batch, session, Noon);
+        Assert.Equal(
+            """{"time":"2026-12-24T12:00:00.000Z","node":"a\u002Bb","session":"s1","protocol":"imaps","client":"192.0.2.7","clientPort":50552,"user":"""
+            + "\"j\u00f6rg+<\\\"\\n\ufffd\""
+            + ""","failedLogins":0,"tls":"","bytesIn":0,"bytesOut":0,"messages":0,"seconds":0.000,"phases":{"StoreLogin":3.500}}""",
+            batch.First.Json);
+    }
+
+    [Fact]
     public void Any_text_and_any_time_can_be_read_again() => Gen.Select(Gen.String, Gen.Long[0, 1_000_000_000_000]).Sample((text, microseconds) =>
     {
         var batch = new AccessBatch();
@@ -127,29 +146,6 @@ public sealed class AccessLogTests : IDisposable
         Assert.Null(target.Write(BatchOf("two", "three")));
         Assert.Equal(["one"], File.ReadAllLines(path + ".1"));
         Assert.Equal(["two", "three"], File.ReadAllLines(path));
-    }
-
-    [Fact]
-    public async Task A_large_file_does_not_stay_in_the_page_cache()
-    {
-        const int Megabyte = 1024 * 1024;
-        ForeignProgram.Require("fincore");
-        Assert.SkipWhen(new DriveInfo(_folder.Path).DriveType == DriveType.Ram, "the temporary folder is in memory");
-        var path = _folder.File("access.log");
-        var target = new FileTarget(path);
-        var line = new string('x', Megabyte);
-        for (var count = 0; count < 16; count++)
-        {
-            Assert.Null(target.Write(BatchOf(line)));
-
-            // Linux can drop pages from the page cache only after they are written to disk.
-            using var file = File.OpenHandle(path, access: FileAccess.Write);
-            RandomAccess.FlushToDisk(file);
-        }
-
-        var cached = await ForeignProgram.RunAsync("fincore", ["--bytes", "--noheadings", "--output", "RES", path]);
-        Assert.InRange(long.Parse(cached.Output, CultureInfo.InvariantCulture), 0, 6 * Megabyte);
-        Assert.Equal(16, File.ReadLines(path).Count(read => read == line));
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using MailProxy.Routing.Disk;
 
 namespace MailProxy.Dev.Agent.State;
 

@@ -13,10 +13,9 @@ internal sealed class KeyRing(Func<CancellationToken, Task<KeySet>> load, OAuthO
     // valid token is refused if its key is new. The user then has to log in again.
     private static readonly TimeSpan UnknownKeyPause = TimeSpan.FromSeconds(10);
 
-    private readonly CancellationTokenSource _stop = new();
+    private readonly BackgroundLoop _loop = new();
     private readonly Lock _lock = new();
     private Task? _loading;
-    private Task _refreshing = Task.CompletedTask;
     private long _triedAt;
     private long _loadedAt;
     private long _version;
@@ -39,7 +38,7 @@ internal sealed class KeyRing(Func<CancellationToken, Task<KeySet>> load, OAuthO
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         await LoadAsync().WaitAsync(cancellationToken);
-        _refreshing = RefreshAsync();
+        _loop.Start(RefreshAsync);
     }
 
     /// <summary>Finds the keys that may have signed a token. The keys must fit the token's key id, algorithm and issuer.</summary>
@@ -71,8 +70,7 @@ internal sealed class KeyRing(Func<CancellationToken, Task<KeySet>> load, OAuthO
             return;
         }
 
-        await _stop.CancelAsync();
-        await _refreshing;
+        await _loop.DisposeAsync();
         Task? loading;
         lock (_lock)
         {
@@ -80,22 +78,14 @@ internal sealed class KeyRing(Func<CancellationToken, Task<KeySet>> load, OAuthO
         }
 
         await (loading ?? Task.CompletedTask);
-        _stop.Dispose();
     }
 
     private async Task RefreshAsync()
     {
-        try
+        while (true)
         {
-            while (true)
-            {
-                await Task.Delay(Pause(), time, _stop.Token);
-                await LoadAsync();
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The key ring was disposed.
+            await Task.Delay(Pause(), time, _loop.Token);
+            await LoadAsync();
         }
     }
 
@@ -117,7 +107,7 @@ internal sealed class KeyRing(Func<CancellationToken, Task<KeySet>> load, OAuthO
         Interlocked.Exchange(ref _triedAt, time.GetTimestamp());
         try
         {
-            var keys = await load(_stop.Token);
+            var keys = await load(_loop.Token);
             var isNew = !keys.IsSame(Volatile.Read(ref _keys));
             Interlocked.Exchange(ref _loadedAt, time.GetTimestamp());
             Volatile.Write(ref _keys, keys);

@@ -7,7 +7,7 @@ namespace MailProxy.Routing.Consul.Feeds;
 /// </summary>
 public sealed class ConsulRelays : IRelayPool, IWatchSource<IReadOnlyList<ServiceHealth>>, IAsyncDisposable
 {
-    private readonly CancellationTokenSource _stop = new();
+    private readonly BackgroundLoop _loop = new();
     private readonly IConsulClient _consul;
     private readonly string _service;
     private readonly BlockingWatch<IReadOnlyList<ServiceHealth>> _watch;
@@ -15,7 +15,6 @@ public sealed class ConsulRelays : IRelayPool, IWatchSource<IReadOnlyList<Servic
     private readonly ServiceProblems _problems;
     private volatile StoreNode? _node;
     private volatile bool _isDoubted;
-    private Task _running = Task.CompletedTask;
 
     /// <param name="service">The name of the Consul service.</param>
     /// <exception cref="ConsulException">The address of Consul is not valid. To avoid this exception, call <see cref="ConsulOptions.Validate"/>
@@ -43,7 +42,7 @@ public sealed class ConsulRelays : IRelayPool, IWatchSource<IReadOnlyList<Servic
     string IWatchSource<IReadOnlyList<ServiceHealth>>.Name => _service;
 
     /// <summary>Begins to watch the service. Call this only once.</summary>
-    public void Start() => _running = Task.Run(() => _watch.RunAsync(_stop.Token));
+    public void Start() => _loop.Run(() => _watch.RunAsync(_loop.Token));
 
     Task<ConsulAnswer<IReadOnlyList<ServiceHealth>>> IWatchSource<IReadOnlyList<ServiceHealth>>.ReadAsync(
         ConsulQuery query, CancellationToken cancellationToken) =>
@@ -76,9 +75,7 @@ public sealed class ConsulRelays : IRelayPool, IWatchSource<IReadOnlyList<Servic
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync();
-        await _running;
+        await _loop.DisposeAsync();
         _consul.Dispose();
-        _stop.Dispose();
     }
 }

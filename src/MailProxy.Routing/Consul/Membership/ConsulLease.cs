@@ -20,19 +20,18 @@ internal sealed class ConsulLease : IAsyncDisposable
 
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(3);
 
-    private readonly CancellationTokenSource _stop = new();
+    private readonly BackgroundLoop _loop = new();
     private readonly CancellationTokenSource _lost = new();
     private readonly IConsulClient _consul;
     private readonly TimeSpan _ttl;
     private readonly TimeProvider _time;
-    private readonly Task _renewing;
     private long _lastSent;
     private int _disposed;
 
     private ConsulLease(IConsulClient consul, string id, TimeSpan ttl, long created, TimeProvider time)
     {
         (_consul, Id, _ttl, _time, _lastSent) = (consul, id, ttl, time, created);
-        _renewing = Task.Run(RenewAsync);
+        _loop.Run(RenewAsync);
     }
 
     public string Id { get; }
@@ -66,8 +65,7 @@ internal sealed class ConsulLease : IAsyncDisposable
             return;
         }
 
-        await _stop.CancelAsync();
-        await _renewing;
+        await _loop.DisposeAsync();
         using var limit = new CancellationTokenSource(StopLimit, _time);
         try
         {
@@ -78,8 +76,6 @@ internal sealed class ConsulLease : IAsyncDisposable
             // Consul did not answer, but will end the session after the TTL.
             await _lost.CancelAsync();
         }
-
-        _stop.Dispose();
     }
 
     private async Task RenewAsync()
@@ -88,14 +84,14 @@ internal sealed class ConsulLease : IAsyncDisposable
         {
             while (!_lost.IsCancellationRequested)
             {
-                await Task.Delay(_ttl / 3, _time, _stop.Token);
+                await Task.Delay(_ttl / 3, _time, _loop.Token);
                 if (!await TryRenewAsync() || _time.GetElapsedTime(_lastSent) >= _ttl)
                 {
                     await _lost.CancelAsync();
                 }
             }
         }
-        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (_loop.IsStopping)
         {
             // The lease was disposed, so the session need not be renewed.
             return;
@@ -106,7 +102,7 @@ internal sealed class ConsulLease : IAsyncDisposable
     {
         var sent = _time.GetTimestamp();
         using var limit = new CancellationTokenSource(_ttl / 3, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stop.Token);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _loop.Token);
         try
         {
             if (!await _consul.Session.RenewAsync(Id, either.Token))
@@ -117,7 +113,7 @@ internal sealed class ConsulLease : IAsyncDisposable
             _lastSent = sent;
             return true;
         }
-        catch (Exception e) when (e is ConsulException || (e is OperationCanceledException && !_stop.IsCancellationRequested))
+        catch (Exception e) when (e is ConsulException || (e is OperationCanceledException && !_loop.IsStopping))
         {
             // The renewal failed, but the session may still be alive. The renewal is retried until the TTL is over.
             return true;

@@ -12,7 +12,7 @@ internal sealed class MoveConfirmer : IAsyncDisposable
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
     private readonly Channel<bool> _signals = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
-    private readonly CancellationTokenSource _stop = new();
+    private readonly BackgroundLoop _loop = new();
     private readonly HashSet<string> _confirmed = new(StringComparer.Ordinal);
     private readonly IConsulClient _consul;
     private readonly ConsulKeys _keys;
@@ -21,7 +21,6 @@ internal sealed class MoveConfirmer : IAsyncDisposable
     private readonly Router _router;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly Task _running;
     private volatile Dictionary<string, string> _pending = [];
     private volatile string? _problem;
 
@@ -30,7 +29,7 @@ internal sealed class MoveConfirmer : IAsyncDisposable
         (_consul, _keys, _node, _presence, _router, _time, _logger) = (consul, keys, node, presence, router, time, logger);
         router.Changed += OnChanged;
         presence.Left += OnLeft;
-        _running = Task.Run(RunAsync);
+        _loop.Run(RunAsync);
     }
 
     /// <summary>For /readyz: the reason why this proxy cannot confirm moves. Null if the proxy can confirm moves.</summary>
@@ -40,9 +39,7 @@ internal sealed class MoveConfirmer : IAsyncDisposable
     {
         _router.Changed -= OnChanged;
         _presence.Left -= OnLeft;
-        await _stop.CancelAsync();
-        await _running;
-        _stop.Dispose();
+        await _loop.DisposeAsync();
     }
 
     private static Dictionary<string, string> HeldByMoves(IReadOnlyDictionary<string, Pin> pins) =>
@@ -73,16 +70,16 @@ internal sealed class MoveConfirmer : IAsyncDisposable
         try
         {
             OnChanged(RouteChange.Anybody);
-            await foreach (var _ in _signals.Reader.ReadAllAsync(_stop.Token))
+            await foreach (var _ in _signals.Reader.ReadAllAsync(_loop.Token))
             {
                 if (!await ConfirmAllAsync())
                 {
-                    await Task.Delay(RetryPause, _time, _stop.Token);
+                    await Task.Delay(RetryPause, _time, _loop.Token);
                     _signals.Writer.TryWrite(true);
                 }
             }
         }
-        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (_loop.IsStopping)
         {
             _logger.LogDebug("This node has stopped confirming moves");
         }
@@ -132,7 +129,7 @@ internal sealed class MoveConfirmer : IAsyncDisposable
                 new TxnKvOperation { Verb = "get", Key = _keys.Move(move) },
                 new TxnKvOperation { Verb = "set", Key = _keys.Ack(move, _node), Value = ack },
             ],
-            _stop.Token);
+            _loop.Token);
         if (answer.Errors is { Count: > 0 } errors)
         {
             _logger.LogInformation("Move {Move} of {User} has ended: {What}", move, user, errors[0].What);

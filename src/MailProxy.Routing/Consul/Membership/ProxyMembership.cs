@@ -25,10 +25,9 @@ internal sealed class ProxyMembership(
     private static readonly TimeSpan TellPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(3);
 
-    private readonly CancellationTokenSource _stop = new();
+    private readonly BackgroundLoop _loop = new();
     private readonly TaskCompletionSource _listed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly DateTimeOffset _started = time.GetUtcNow();
-    private Task _running = Task.CompletedTask;
     private string? _session;
     private string? _problem;
     private AppliedRoutes? _told;
@@ -44,12 +43,11 @@ internal sealed class ProxyMembership(
     /// <summary>Supplies a part of the proxy's key. Set this before <see cref="Start"/>.</summary>
     public StoreReach? Reach { get; set; }
 
-    public void Start() => _running = Task.Run(RunAsync);
+    public void Start() => _loop.Run(RunAsync);
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync();
-        await _running;
+        await _loop.DisposeAsync();
         if (_session is not null)
         {
             using var limit = new CancellationTokenSource(StopLimit, time);
@@ -64,8 +62,6 @@ internal sealed class ProxyMembership(
                     2 * Ttl.TotalSeconds);
             }
         }
-
-        _stop.Dispose();
     }
 
     private async Task RunAsync()
@@ -77,7 +73,7 @@ internal sealed class ProxyMembership(
                 await PauseAsync(await TurnAsync());
             }
         }
-        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (_loop.IsStopping)
         {
             logger.LogDebug("{Node} is not listed as a live proxy any more", options.NodeId);
         }
@@ -89,7 +85,7 @@ internal sealed class ProxyMembership(
         do
         {
             var left = pause - time.GetElapsedTime(began);
-            await Task.Delay(left < TimeSpan.Zero ? TimeSpan.Zero : left < TellPause ? left : TellPause, time, _stop.Token);
+            await Task.Delay(left < TimeSpan.Zero ? TimeSpan.Zero : left < TellPause ? left : TellPause, time, _loop.Token);
         }
         while (time.GetElapsedTime(began) < pause && (Problem is not null || (_told, _toldReach) == (applied(), Reach?.Report)));
     }
@@ -99,7 +95,7 @@ internal sealed class ProxyMembership(
     {
         try
         {
-            if (_session is not null && !await consul.Session.RenewAsync(_session, _stop.Token))
+            if (_session is not null && !await consul.Session.RenewAsync(_session, _loop.Token))
             {
                 logger.LogWarning("Consul has lost this node's session; {Key} is written again", keys.Proxy(options.NodeId));
                 _session = null;
@@ -111,7 +107,7 @@ internal sealed class ProxyMembership(
                 return Ttl / 3;
             }
 
-            _session ??= await consul.Session.CreateAsync(ConsulLease.Definition($"mailproxy proxy {options.NodeId}", "delete", Ttl), _stop.Token);
+            _session ??= await consul.Session.CreateAsync(ConsulLease.Definition($"mailproxy proxy {options.NodeId}", "delete", Ttl), _loop.Token);
             var value = JsonSerializer.SerializeToUtf8Bytes(
                 new ProxyDocument
                 {
@@ -123,7 +119,7 @@ internal sealed class ProxyMembership(
                     Reach = reach,
                     Admin = options.Admin
                 }, RoutingJson.Default.ProxyDocument);
-            if (!await consul.Kv.AcquireAsync(keys.Proxy(options.NodeId), value, _session, _stop.Token))
+            if (!await consul.Kv.AcquireAsync(keys.Proxy(options.NodeId), value, _session, _loop.Token))
             {
                 return await EvictAsync();
             }
@@ -143,11 +139,11 @@ internal sealed class ProxyMembership(
     // has crashed.
     private async Task<TimeSpan> EvictAsync()
     {
-        var holder = (await consul.Kv.GetAsync(keys.Proxy(options.NodeId), default, _stop.Token)).Value;
+        var holder = (await consul.Kv.GetAsync(keys.Proxy(options.NodeId), default, _loop.Token)).Value;
         if (holder?.Session is { } other && other != _session)
         {
             logger.LogWarning("{Key} is held by another session: this node has crashed, or another node has the same name. The key is taken over", holder.Key);
-            await consul.Session.DestroyAsync(other, _stop.Token);
+            await consul.Session.DestroyAsync(other, _loop.Token);
             return EvictPause;
         }
 

@@ -14,10 +14,9 @@ internal sealed class ServiceRegistration(
     private const int DuplicateChecks = 2;
 
     private readonly Backoff _backoff = new(timing.FirstBackoff, timing.MaxBackoff, random);
-    private readonly CancellationTokenSource _stop = new();
+    private readonly BackgroundLoop _loop = new();
     private readonly TaskCompletionSource _registered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _nameTaken = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Task _running = Task.CompletedTask;
     private int _checksLeft = duplicates is null ? 0 : DuplicateChecks;
     private bool _isRegistered;
     private bool _mustDeregister;
@@ -28,7 +27,7 @@ internal sealed class ServiceRegistration(
     public void Start()
     {
         _mustDeregister = true;
-        _running = Task.Run(RunAsync);
+        _loop.Run(RunAsync);
     }
 
     /// <summary>Completes when the agent has accepted the registration and the first report.</summary>
@@ -45,15 +44,13 @@ internal sealed class ServiceRegistration(
             return;
         }
 
-        await _stop.CancelAsync();
-        await _running;
+        await _loop.DisposeAsync();
         if (_mustDeregister)
         {
             await DeregisterAsync();
         }
 
         consul.Dispose();
-        _stop.Dispose();
     }
 
     private async Task RunAsync()
@@ -62,10 +59,10 @@ internal sealed class ServiceRegistration(
         {
             while (true)
             {
-                await Task.Delay(await TurnAsync(), time, _stop.Token);
+                await Task.Delay(await TurnAsync(), time, _loop.Token);
             }
         }
-        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (_loop.IsStopping)
         {
             logger.LogDebug("The registration of {Service} ends", service.Id);
         }
@@ -93,7 +90,7 @@ internal sealed class ServiceRegistration(
             {
                 var trouble = timing.Trouble?.Invoke();
                 await consul.Agent.UpdateCheckAsync(
-                    "service:" + service.Id, new CheckUpdate(trouble is null ? HealthStatus.Passing : HealthStatus.Warning, trouble ?? ""), _stop.Token);
+                    "service:" + service.Id, new CheckUpdate(trouble is null ? HealthStatus.Passing : HealthStatus.Warning, trouble ?? ""), _loop.Token);
             }
 
             if (_checksLeft > 0)
@@ -113,7 +110,7 @@ internal sealed class ServiceRegistration(
 
     private async Task RegisterAsync()
     {
-        if (_isRegistered && await consul.Agent.ServiceAsync(service.Id, _stop.Token) is null)
+        if (_isRegistered && await consul.Agent.ServiceAsync(service.Id, _loop.Token) is null)
         {
             logger.LogWarning("The Consul agent at {Address} has lost service {Service}; registering it again", consul.Address, service.Id);
         }
@@ -123,14 +120,14 @@ internal sealed class ServiceRegistration(
             await RequireNameAsync(isRegistered: false);
         }
 
-        await consul.Agent.RegisterServiceAsync(service, _stop.Token);
+        await consul.Agent.RegisterServiceAsync(service, _loop.Token);
         _lastVerified = time.GetTimestamp();
         _isRegistered = true;
     }
 
     private async Task RequireNameAsync(bool isRegistered)
     {
-        if (await duplicates!.FindAsync(isRegistered, _stop.Token) is { } problem)
+        if (await duplicates!.FindAsync(isRegistered, _loop.Token) is { } problem)
         {
             throw new StoreNameTakenException(problem);
         }
@@ -140,7 +137,7 @@ internal sealed class ServiceRegistration(
     {
         try
         {
-            return await consul.Agent.ServiceAsync(service.Id, _stop.Token) is { } there && there.Address == service.Address && there.Port == service.Port
+            return await consul.Agent.ServiceAsync(service.Id, _loop.Token) is { } there && there.Address == service.Address && there.Port == service.Port
                 && there.Meta is { } meta && service.Meta.All(entry => meta.GetValueOrDefault(entry.Key) == entry.Value);
         }
         catch (Exception exception) when (exception is ConsulException or OperationCanceledException)

@@ -1,4 +1,3 @@
-using MailProxy.Routing.Disk;
 using MailProxy.Routing.Places;
 
 namespace MailProxy.Routing.Consul.Servers;

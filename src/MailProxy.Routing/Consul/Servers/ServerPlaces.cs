@@ -14,7 +14,7 @@ internal sealed class ServerPlaces : IAsyncDisposable
     // 10 s after its connection breaks (PlaceUse.EndLater).
     private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(11);
 
-    private readonly CancellationTokenSource _stop = new();
+    private readonly BackgroundLoop _loop = new();
     private readonly Signal _needed = new();
     private readonly FeedContext _context;
     private readonly ConsulKeys _keys;
@@ -25,7 +25,6 @@ internal sealed class ServerPlaces : IAsyncDisposable
     private PlaceCoordinator? _coordinator;
     private ServerSilence? _silence;
     private PlaceFile? _file;
-    private Task _running = Task.CompletedTask;
     private volatile string? _problem;
     private bool _isDisposed;
 
@@ -66,11 +65,11 @@ internal sealed class ServerPlaces : IAsyncDisposable
             view => view with { Places = new PlaceView(new Dictionary<string, PlaceTable>(), PlaceBook.NotRead, _book.UsesOf) },
             RouteChange.Nobody);
         _context.Router.Changed += OnRoutes;
-        _running = Task.Run(RunAsync);
+        _loop.Run(RunAsync);
     }
 
     /// <summary>Reports that a login could not use this server, so that the server is tested.</summary>
-    public void Suspect(string store, string server) => _silence?.Suspect(store, server, _stop.Token);
+    public void Suspect(string store, string server) => _silence?.Suspect(store, server, _loop.Token);
 
     /// <summary>
     /// Tells the other proxies that this proxy has stopped serving users of stores with several servers. Call this after the last session has ended. The call
@@ -89,16 +88,14 @@ internal sealed class ServerPlaces : IAsyncDisposable
             await LeaveAsync();
         }
 
-        await _stop.CancelAsync();
-        await _running;
-        _stop.Dispose();
+        await _loop.DisposeAsync();
     }
 
     private void OnRoutes(RouteChange change) => _needed.Set();
 
     private async Task RunAsync()
     {
-        var stop = _stop.Token;
+        var stop = _loop.Token;
         try
         {
             while (!_context.Router.View.Services.Values.Any(PlaceView.IsOneServer))
@@ -122,7 +119,7 @@ internal sealed class ServerPlaces : IAsyncDisposable
         }
     }
 
-    private void OnBook() => _silence!.FollowOthers(_stop.Token);
+    private void OnBook() => _silence!.FollowOthers(_loop.Token);
 
     // Only reads the tables that assign users to servers, without announcing a proxy in Consul. This is enough for operators' commands, which serve no users.
     private async Task ReadAsync(CancellationToken stop)

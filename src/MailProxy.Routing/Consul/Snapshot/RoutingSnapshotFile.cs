@@ -1,5 +1,3 @@
-using MailProxy.Routing.Disk;
-
 namespace MailProxy.Routing.Consul.Snapshot;
 
 internal sealed class RoutingSnapshotFile(string path)

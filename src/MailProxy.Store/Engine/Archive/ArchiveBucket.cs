@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
-using MailProxy.Configuration;
 using MailProxy.Store.Engine.Maildir;
 
 namespace MailProxy.Store.Engine.Archive;

@@ -1,4 +1,3 @@
-using MailProxy.Configuration;
 using Npgsql;
 
 namespace MailProxy.Store.Engine.Postgres;

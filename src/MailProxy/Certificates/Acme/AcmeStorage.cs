@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using MailProxy.Routing.Consul.Client;
-using MailProxy.Routing.Disk;
 
 namespace MailProxy.Certificates.Acme;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace MailProxy.Logging.Access;
+namespace MailProxy.Proxy.Access;
 
 /// <summary>Replaces users' names by a keyed hash. Without the key, nobody can identify a user by hashing guessed names.</summary>
 internal sealed class UserNameHash(byte[] key)

@@ -5,7 +5,7 @@ using Serilog.Formatting.Display;
 
 namespace MailProxy.Logging;
 
-internal static class LoggingSetup
+public static class LoggingSetup
 {
     private const string Template = "{Timestamp:HH:mm:ss.fff} {Level:u3} {Message:l}{NewLine}{Exception}";
 

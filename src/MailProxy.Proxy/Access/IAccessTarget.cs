@@ -1,4 +1,4 @@
-namespace MailProxy.Logging.Access;
+namespace MailProxy.Proxy.Access;
 
 /// <summary>Where the lines of the access log go. Only one thread at a time uses a target.</summary>
 internal interface IAccessTarget

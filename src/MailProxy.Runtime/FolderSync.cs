@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace MailProxy.Routing.Disk;
+namespace MailProxy.Runtime;
 
 /// <summary>Writes a folder's entries to disk (fsync), which .NET does not offer. Windows does not need this, because NTFS journals renames.</summary>
 internal static class FolderSync

@@ -1,6 +1,4 @@
-using System.Buffers;
-
-namespace MailProxy.Logging.Access;
+namespace MailProxy.Proxy.Access;
 
 /// <summary>
 /// Lines of the access log that are waiting to be written. All lines share one reusable buffer, because allocating thousands of lines a second would keep the

@@ -3,13 +3,10 @@ using System.ComponentModel.DataAnnotations;
 using System.Globalization;
 using System.Reflection;
 
-namespace MailProxy.Configuration;
+namespace MailProxy.Runtime;
 
-/// <summary>
-/// Checks settings against their <c>[Range]</c> attributes. The same ranges appear in the schemas and in docs/settings.md. This source file is compiled into
-/// each project that has settings.
-/// </summary>
-internal static class SettingRanges
+/// <summary>Checks settings against their <c>[Range]</c> attributes. The same ranges appear in the schemas and in docs/settings.md.</summary>
+public static class SettingRanges
 {
     private static readonly (string Unit, TimeSpan Length)[] Units =
         [("d", TimeSpan.FromDays(1)), ("h", TimeSpan.FromHours(1)), ("m", TimeSpan.FromMinutes(1)), ("s", TimeSpan.FromSeconds(1))];

@@ -1,4 +1,4 @@
-namespace MailProxy.Configuration;
+namespace MailProxy.Logging;
 
 public sealed class LogOptions
 {

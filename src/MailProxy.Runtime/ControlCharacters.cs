@@ -1,8 +1,9 @@
+using System.Globalization;
 using System.Text;
 
-namespace MailProxy.Operations;
+namespace MailProxy.Runtime;
 
-internal static class ControlCharacters
+public static class ControlCharacters
 {
     /// <summary>Escapes control characters, for example as <c>\u001b</c>.</summary>
     public static string Escape(string text)

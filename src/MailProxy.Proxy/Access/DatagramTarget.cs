@@ -1,4 +1,4 @@
-namespace MailProxy.Logging.Access;
+namespace MailProxy.Proxy.Access;
 
 /// <summary>Sends each line as a datagram to journald or syslog.</summary>
 /// <param name="name">The target's name in error messages.</param>

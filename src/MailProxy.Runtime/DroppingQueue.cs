@@ -1,46 +1,30 @@
-using Serilog.Debugging;
-using Serilog.Parsing;
+using System.Diagnostics.CodeAnalysis;
 
-namespace MailProxy.Logging;
+namespace MailProxy.Runtime;
 
 /// <summary>
-/// Writes log lines on its own thread, so that sessions never wait for a slow or blocked standard output. If too many lines wait, new lines are dropped, and a
-/// later line tells how many are missing. A thread that logs a debug line waits until this line is written, but at most 1 s. This wait keeps the debug lines of
-/// several processes in the right order.
+/// Writes lines on its own thread, so that callers never wait for a slow or blocked output. If too many lines wait, new lines are dropped, and a later line
+/// tells how many are missing.
 /// </summary>
-internal sealed class LogQueue : ILogEventSink, IDisposable
+[SuppressMessage("Naming", "CA1711", Justification = "It is a queue, although not a collection.")]
+public sealed class DroppingQueue<T> : IDisposable
 {
-    /// <summary>
-    /// Maximum number of lines in the queue. The writing thread may hold another 10,000 that it has already taken from the queue. A busy node logs 10,000 lines
-    /// in about ten seconds. That many lines take a few megabytes.
-    /// </summary>
-    public const int Capacity = 10_000;
-
-    // Maximum number of lines in one system call: some tens of kilobytes of text.
-    private const int Portion = 100;
-
-    // The writing thread collects lines for 20 ms. Waking the thread for each line would cost more than writing the line.
-    private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(20);
-
     // After an error, such as a full disk, the thread waits for a second before it tries again.
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    // A thread that logs a debug line waits until the line is written, but at most 1 second. After one such timeout, no thread waits for its debug lines until
-    // the queue is empty again.
-    private static readonly TimeSpan DebugPatience = TimeSpan.FromSeconds(1);
+    // The longest wait of a caller for its line. After one such timeout, no caller waits until the queue is empty again.
+    private static readonly TimeSpan LinePatience = TimeSpan.FromSeconds(1);
 
     // Before the process ends, it waits until the last lines are written, but at most 2 seconds.
     private static readonly TimeSpan LastPatience = TimeSpan.FromSeconds(2);
 
-    private static readonly MessageTemplate Missing = new MessageTemplateParser().Parse("{Count} log lines are missing here: {Reason}");
-
     private readonly object _gate = new();
-    private readonly LogMetrics _metrics = new();
-    private readonly ILogOutput _output;
-    private readonly TimeProvider _time;
+    private readonly ILineOutput<T> _output;
     private readonly int _capacity;
-    private List<LogEvent> _waiting = [];
-    private List<LogEvent> _taken = [];
+    private readonly int _portion;
+    private readonly TimeSpan _gathering;
+    private List<T> _waiting = [];
+    private List<T> _taken = [];
 
     // _dropped counts the lines that were dropped after the last line in the queue (_waiting). _droppedBehind counts those that were dropped after the last
     // line that the writing thread has taken (_taken).
@@ -49,7 +33,7 @@ internal sealed class LogQueue : ILogEventSink, IDisposable
     private string? _problem;
 
     // _added is the number of lines received since the start, and _done the number of lines written. _waiters is the number of threads that wait for their
-    // debug line. _isSlow is true if one of these threads has waited too long.
+    // line. _isSlow is true if one of these threads has waited too long.
     private long _added;
     private long _done;
     private int _waiters;
@@ -57,61 +41,64 @@ internal sealed class LogQueue : ILogEventSink, IDisposable
     private bool _isIdle = true;
     private bool _isEnding;
 
-    public LogQueue(ILogOutput output, TimeProvider time, int capacity = Capacity)
+    /// <param name="name">The name of the thread.</param>
+    /// <param name="capacity">The most lines that wait. The thread may hold as many again that it has already taken.</param>
+    /// <param name="portion">The most lines between two calls of <see cref="ILineOutput{T}.Flush"/>.</param>
+    /// <param name="gathering">How long the thread collects lines before it writes them.</param>
+    public DroppingQueue(string name, ILineOutput<T> output, int capacity, int portion, TimeSpan gathering)
     {
-        (_output, _time, _capacity) = (output, time, capacity);
+        (_output, _capacity, _portion, _gathering) = (output, capacity, portion, gathering);
 
         // The last lines often tell why the process ends, so the process must not end before they are written.
         AppDomain.CurrentDomain.ProcessExit += OnEnd;
         AppDomain.CurrentDomain.UnhandledException += OnEnd;
-        new Thread(Run) { IsBackground = true, Name = "log" }.Start();
+        new Thread(Run) { IsBackground = true, Name = name }.Start();
     }
 
-    /// <summary>A text that says how many log lines were dropped, and why. Null if no line was dropped, or if the output works again.</summary>
-    public string? Notice
+    /// <summary>The number of dropped lines that no written line tells of yet, and the output's error, if there is one.</summary>
+    public (long Dropped, string? Problem) Trouble
     {
         get
         {
             lock (_gate)
             {
-                return _dropped + _droppedBehind is > 0 and var count ? $"{count} log lines were dropped: {Reason}" : null;
+                return (_dropped + _droppedBehind, _problem);
             }
         }
     }
 
-    private string Reason => _problem ?? "standard output was not read fast enough";
-
-    public void Emit(LogEvent logEvent)
+    /// <summary>Returns false if the line was dropped because the queue is full. After disposal, lines are ignored.</summary>
+    /// <param name="waits">True to wait until the line is written, but at most 1 s.</param>
+    public bool TryAdd(T line, bool waits = false)
     {
         lock (_gate)
         {
             if (_isEnding)
             {
-                return;
+                return true;
             }
 
-            if (_waiting.Count < _capacity)
+            if (_waiting.Count >= _capacity)
             {
-                _waiting.Add(logEvent);
-                _added++;
-                if (_isIdle)
-                {
-                    _isIdle = false;
-                    Monitor.PulseAll(_gate);
-                }
-
-                if (logEvent.Level < LogEventLevel.Information && !_isSlow)
-                {
-                    WaitUntilWritten(_added);
-                }
-
-                return;
+                _dropped++;
+                return false;
             }
 
-            _dropped++;
-        }
+            _waiting.Add(line);
+            _added++;
+            if (_isIdle)
+            {
+                _isIdle = false;
+                Monitor.PulseAll(_gate);
+            }
 
-        _metrics.Dropped();
+            if (waits && !_isSlow)
+            {
+                WaitUntilWritten(_added);
+            }
+
+            return true;
+        }
     }
 
     /// <summary>Waits until all lines are written, but at most 2 s.</summary>
@@ -139,7 +126,6 @@ internal sealed class LogQueue : ILogEventSink, IDisposable
         }
 
         Flush();
-        _metrics.Dispose();
     }
 
     private void OnEnd(object? sender, EventArgs arguments) => Flush();
@@ -160,7 +146,7 @@ internal sealed class LogQueue : ILogEventSink, IDisposable
     // The caller must hold the lock _gate.
     private void WaitUntilWritten(long line)
     {
-        var end = Environment.TickCount64 + (long)DebugPatience.TotalMilliseconds;
+        var end = Environment.TickCount64 + (long)LinePatience.TotalMilliseconds;
         _waiters++;
         Monitor.PulseAll(_gate);
         while (_done < line && !_isSlow && !_isEnding)
@@ -197,9 +183,9 @@ internal sealed class LogQueue : ILogEventSink, IDisposable
                 Monitor.Wait(_gate);
             }
 
-            if (!_isEnding && _waiters == 0)
+            if (!_isEnding && _waiters == 0 && _waiting.Count < _capacity)
             {
-                Monitor.Wait(_gate, Gathering);
+                Monitor.Wait(_gate, _gathering);
             }
 
             (_waiting, _taken) = (_taken, _waiting);
@@ -212,8 +198,8 @@ internal sealed class LogQueue : ILogEventSink, IDisposable
     {
         for (var index = 0; index < _taken.Count; index++)
         {
-            Add(_taken[index]);
-            if ((index + 1) % Portion == 0 && !TryFlush())
+            _output.Add(_taken[index]);
+            if ((index + 1) % _portion == 0 && !TryFlush())
             {
                 return false;
             }
@@ -237,23 +223,9 @@ internal sealed class LogQueue : ILogEventSink, IDisposable
         return _droppedBehind == 0 || TryTellDropped();
     }
 
-    private void Add(LogEvent line)
-    {
-        try
-        {
-            _output.Add(line);
-        }
-        catch (Exception exception)
-        {
-            // If one line causes an exception, the log must still go on.
-            SelfLog.WriteLine("A log line could not be written: {0}", exception);
-        }
-    }
-
     private bool TryTellDropped()
     {
-        var properties = new[] { new LogEventProperty("Count", new ScalarValue(_droppedBehind)), new LogEventProperty("Reason", new ScalarValue(Reason)) };
-        Add(new LogEvent(_time.GetLocalNow(), LogEventLevel.Warning, exception: null, Missing, properties));
+        _output.AddGap(_droppedBehind, _problem);
         if (!TryFlush())
         {
             return false;

@@ -1,4 +1,4 @@
-namespace MailProxy.Routing;
+namespace MailProxy.Runtime;
 
 /// <summary>
 /// Marks a setting, or a section of settings, that is only read when the node starts. All other settings are applied when the configuration file changes.

@@ -1,4 +1,4 @@
-namespace MailProxy.Logging.Access;
+namespace MailProxy.Proxy.Access;
 
 /// <summary>
 /// Appends lines to a file. The file is opened for each group of lines, so that logrotate can rename it at any time and needs no signal.
@@ -22,7 +22,6 @@ internal sealed class FileTarget(string path) : IAccessTarget
                 throw;
             }
 
-            PageCache.Release(file.SafeFileHandle, end, end + batch.Waiting.Length);
             batch.Remove(batch.Count);
             return null;
         }

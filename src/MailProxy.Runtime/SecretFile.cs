@@ -1,10 +1,10 @@
-namespace MailProxy.Configuration;
+namespace MailProxy.Runtime;
 
 /// <summary>
-/// Reads files with passwords and tokens: UTF-8, or UTF-16 with a byte order mark, and any line ends. This source file is compiled into each project that
-/// reads such files, so that both ends of a connection get the same secret from the same file.
+/// Reads files with passwords and tokens: UTF-8, or UTF-16 with a byte order mark, and any line ends. All projects read them here, so that
+/// both ends of a connection get the same secret from the same file.
 /// </summary>
-internal static class SecretFile
+public static class SecretFile
 {
     /// <summary>Returns the whole text, without white space around it.</summary>
     public static string Text(string path) => File.ReadAllText(path).Trim();

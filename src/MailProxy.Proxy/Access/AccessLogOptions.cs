@@ -1,4 +1,4 @@
-namespace MailProxy.Configuration;
+namespace MailProxy.Proxy.Access;
 
 /// <summary>The section <c>AccessLog</c> of the configuration: one JSON line for each session.</summary>
 public sealed class AccessLogOptions

@@ -1,4 +1,4 @@
-namespace MailProxy.Routing.Disk;
+namespace MailProxy.Runtime;
 
 /// <summary>
 /// Replaces a file as a whole, so that a crash leaves either the old or the new content. Only the owner may read the file, because it has user names

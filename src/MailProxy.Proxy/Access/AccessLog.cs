@@ -1,0 +1,85 @@
+namespace MailProxy.Proxy.Access;
+
+/// <summary>
+/// Writes one JSON line for each session. Sessions never wait for the output (a file, journald or syslog). If the output is too slow, lines are dropped, and a
+/// later line tells how many.
+/// </summary>
+public sealed class AccessLog : IDisposable
+{
+    /// <summary>
+    /// The maximum number of session records in the queue. A full queue takes about 10 MB. The writer thread can hold the same number of records outside the
+    /// queue.
+    /// </summary>
+    internal const int MostWaiting = 20_000;
+
+    private const string TooSlow = "the target was too slow";
+
+    // Lines are collected for this time and written as a batch, because opening the file costs more than writing a line.
+    private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(100);
+
+    private readonly DroppingQueue<(SessionRecord Session, DateTimeOffset At)> _queue;
+    private readonly TimeProvider _time;
+
+    internal AccessLog(IAccessTarget target, SessionJson json, TimeProvider time) =>
+        (_queue, _time) = (new("access log", new Lines(target, json, time), MostWaiting, MostWaiting, Gathering), time);
+
+    /// <summary>A problem for <c>/readyz?verbose</c>, or null if there is none.</summary>
+    public string? Notice => _queue.Trouble switch
+    {
+        (0, null) => null,
+        (0, var problem) => $"access log: {problem}",
+        var (dropped, problem) => $"access log: {dropped} lines were dropped: {problem ?? TooSlow}",
+    };
+
+    /// <summary>Returns null if there is no access log.</summary>
+    public static AccessLog? Create(AccessLogOptions options, string node, TimeProvider time) =>
+        options.Target.Length == 0 ? null : new AccessLog(TargetOf(options, node), new SessionJson(node, HashOf(options.NameKeyFile)), time);
+
+    /// <summary>Returns a log that formats its lines and then discards them, for the warm-up.</summary>
+    public static AccessLog Discarding(string node, TimeProvider time) => new(new NoTarget(), new SessionJson(node, hash: null), time);
+
+    public void Add(SessionRecord session) => _queue.TryAdd((session, _time.GetUtcNow()));
+
+    /// <summary>Waits until all lines are written, but not longer than two seconds.</summary>
+    public void Dispose() => _queue.Dispose();
+
+    private static IAccessTarget TargetOf(AccessLogOptions options, string node) => options switch
+    {
+        { Target: "journald" } => DatagramTarget.Journal(),
+        { Target: "syslog" } => DatagramTarget.Syslog(),
+        { SyslogServer: { } server } => DatagramTarget.Syslog(server.Host, server.Port, node),
+        _ => new FileTarget(options.Target),
+    };
+
+    private static UserNameHash? HashOf(string keyFile)
+    {
+        if (keyFile.Length == 0)
+        {
+            return null;
+        }
+
+        var (key, problem) = KeyFile.Read(keyFile);
+        return new UserNameHash(key ?? throw new IOException(problem));
+    }
+
+    private sealed class NoTarget : IAccessTarget
+    {
+        public string? Write(AccessBatch batch)
+        {
+            batch.Remove(batch.Count);
+            return null;
+        }
+    }
+
+    private sealed class Lines(IAccessTarget target, SessionJson json, TimeProvider time) : ILineOutput<(SessionRecord Session, DateTimeOffset At)>
+    {
+        private readonly AccessBatch _batch = new();
+
+        public void Add((SessionRecord Session, DateTimeOffset At) line) => json.Write(_batch, line.Session, line.At);
+
+        public void AddGap(long count, string? problem) =>
+            json.Write(_batch, string.Create(CultureInfo.InvariantCulture, $"{count} lines are missing here: {problem ?? TooSlow}"), time.GetUtcNow());
+
+        public string? Flush() => _batch.Count == 0 ? null : target.Write(_batch);
+    }
+}
