@@ -1,8 +1,8 @@
 namespace MailProxy.Directory.Providers.AuthHttp;
 
 [SuppressMessage("Reliability", "CA1001", Justification = "A semaphore without a wait handle has nothing to dispose, and a late login gives its place back.")]
-internal sealed class AuthService(Uri url, HttpMessageInvoker client, HttpAuthOptions options, TimeProvider time)
-    : ServiceUrl(url, url.AbsoluteUri, options.ShortestPause, options.LongestPause, time)
+internal sealed class AuthService(Uri url, HttpMessageInvoker client, HttpAuthOptions options, ILogger logger, TimeProvider time)
+    : DirectoryServer(url.AbsoluteUri, options.ShortestPause, options.LongestPause, time)
 {
     private readonly Admission _admission = new(options.Connections, options.Waiting);
     private readonly KeyValuePair<string, string>[] _headers = [.. options.HeaderPairs];
@@ -58,11 +58,42 @@ internal sealed class AuthService(Uri url, HttpMessageInvoker client, HttpAuthOp
         }
     }
 
+    // Connects to the URL, but sends no request, because a request would need a user's password.
+    public override async Task ProbeAsync(CancellationToken cancellationToken)
+    {
+        using var limit = new CancellationTokenSource(options.Timeout, Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            await socket.ConnectAsync(new DnsEndPoint(url.IdnHost, url.Port), either.Token);
+            Restore(hasAnswered: false);
+        }
+        catch (SocketException exception)
+        {
+            PutAside(exception.Message);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            PutAside($"no connection within {options.Timeout.TotalSeconds:0.###} s");
+        }
+    }
+
+    protected override void OnPause(TimeSpan pause, string problem, bool isNew) => HttpAuthLog.PutAside(logger, Name, pause.TotalSeconds, problem);
+
+    protected override void OnRestored(bool hadFailed)
+    {
+        if (hadFailed)
+        {
+            HttpAuthLog.Back(logger, Name);
+        }
+    }
+
     private HttpRequestMessage RequestOf(IReadOnlyList<KeyValuePair<string, string>> headers)
     {
         // As in nginx, this is a GET request, and its Host header has no port.
-        var request = new HttpRequestMessage(HttpMethod.Get, Url) { Version = HttpVersion.Version11 };
-        request.Headers.Host = Url.Host;
+        var request = new HttpRequestMessage(HttpMethod.Get, url) { Version = HttpVersion.Version11 };
+        request.Headers.Host = url.Host;
         foreach (var (name, value) in headers)
         {
             request.Headers.TryAddWithoutValidation(name, value);

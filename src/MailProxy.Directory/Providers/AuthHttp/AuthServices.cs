@@ -7,16 +7,14 @@ namespace MailProxy.Directory.Providers.AuthHttp;
 internal sealed class AuthServices : IAsyncDisposable
 {
     private readonly HttpMessageInvoker _client;
-    private readonly ServiceUrls<AuthService> _services;
-    private readonly HttpAuthOptions _options;
+    private readonly ServerSet<AuthService> _services;
     private readonly ILogger _logger;
-    private readonly TimeProvider _time;
 
     public AuthServices(HttpAuthOptions options, ILogger logger, TimeProvider time)
     {
-        (_options, _logger, _time) = (options, logger, time);
+        _logger = logger;
         _client = new HttpMessageInvoker(new Transport.Tls.AbsoluteNames(HandlerOf(options)));
-        _services = new([.. options.Urls.Select(url => new AuthService(new Uri(url), _client, options, time))], ProbeAsync, time);
+        _services = new([.. options.Urls.Select(url => new AuthService(new Uri(url), _client, options, logger, time))]);
     }
 
     public string? Unreadiness => _services.Unreadiness;
@@ -30,13 +28,13 @@ internal sealed class AuthServices : IAsyncDisposable
         string user, IReadOnlyList<KeyValuePair<string, string>> headers, CancellationToken cancellationToken)
     {
         (HttpAnswer Answer, string Url) last = default;
-        foreach (var service in _services.Candidates())
+        foreach (var service in _services.Due())
         {
             var answer = await service.AskAsync(headers, cancellationToken);
             last = (answer, service.Name);
             if (answer is HttpAnswer.Unusable { IsOfServer: true } failed)
             {
-                Fail(service, failed.Problem, failed.IsUnreachable ? null : user);
+                service.PutAside(failed.Problem, failed.IsUnreachable ? null : user);
                 continue;
             }
 
@@ -46,7 +44,7 @@ internal sealed class AuthServices : IAsyncDisposable
             }
             else
             {
-                Recover(service, hasAnswered: true);
+                service.Restore();
             }
 
             break;
@@ -59,43 +57,6 @@ internal sealed class AuthServices : IAsyncDisposable
     {
         await _services.DisposeAsync();
         _client.Dispose();
-    }
-
-    private void Fail(AuthService service, string problem, string? user)
-    {
-        if (service.Pause(problem, user) is { } pause)
-        {
-            HttpAuthLog.PutAside(_logger, service.Name, pause.TotalSeconds, problem);
-        }
-    }
-
-    private void Recover(AuthService service, bool hasAnswered)
-    {
-        if (service.Restore(hasAnswered))
-        {
-            HttpAuthLog.Back(_logger, service.Name);
-        }
-    }
-
-    // Connects to the URL, but sends no request, because a request would need a user's password.
-    private async Task ProbeAsync(AuthService service, CancellationToken cancellationToken)
-    {
-        using var limit = new CancellationTokenSource(_options.Timeout, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            await socket.ConnectAsync(new DnsEndPoint(service.Url.IdnHost, service.Url.Port), either.Token);
-            Recover(service, hasAnswered: false);
-        }
-        catch (SocketException exception)
-        {
-            Fail(service, exception.Message, null);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            Fail(service, $"no connection within {_options.Timeout.TotalSeconds:0.###} s", null);
-        }
     }
 
     private static SocketsHttpHandler HandlerOf(HttpAuthOptions options)

@@ -2,7 +2,7 @@ namespace MailProxy.Directory.Providers.Ldap;
 
 internal sealed class LdapParts : IAsyncDisposable
 {
-    private LdapParts(LdapDirectoryOptions options, LdapServers servers, string delimiters, ILogger logger, TimeProvider time)
+    private LdapParts(LdapDirectoryOptions options, ServerSet<LdapServer> servers, string delimiters, ILogger logger, TimeProvider time)
     {
         Servers = servers;
         Queries = new LdapQueries(options, servers);
@@ -15,7 +15,7 @@ internal sealed class LdapParts : IAsyncDisposable
         ClearText = inClear.Count == 0 ? null : $"passwords travel in clear to {string.Join(", ", inClear)}: use ldaps:// or {nameof(options.StartTls)}";
     }
 
-    public LdapServers Servers { get; }
+    public ServerSet<LdapServer> Servers { get; }
 
     public LdapQueries Queries { get; }
 
@@ -47,8 +47,7 @@ internal sealed class LdapParts : IAsyncDisposable
             options.Servers.Select(
                 url => LdapServerAddress.TryParse(url, out var address)
                     ? address : throw new ArgumentException($"'{url}' is not an LDAP URL", nameof(options)));
-        return new LdapParts(
-            options, new LdapServers([.. servers.Select(address => new LdapServer(address, dialler, options, logger, time))]), delimiters, logger, time);
+        return new LdapParts(options, new([.. servers.Select(address => new LdapServer(address, dialler, options, logger, time))]), delimiters, logger, time);
     }
 
     /// <summary>Waits for the running requests, and then closes all connections.</summary>
@@ -59,11 +58,7 @@ internal sealed class LdapParts : IAsyncDisposable
             server.Dispose();
         }
 
-        await Workers.DisposeAsync();
-        foreach (var server in Servers.All)
-        {
-            await server.Ended;
-        }
+        await Task.WhenAll(Servers.DisposeAsync().AsTask(), Workers.DisposeAsync().AsTask());
     }
 
     private static void Work(IEnumerable<Action> queue, ILogger logger)

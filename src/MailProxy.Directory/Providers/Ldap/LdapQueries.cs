@@ -4,14 +4,14 @@ namespace MailProxy.Directory.Providers.Ldap;
 internal sealed class LdapQueries
 {
     private readonly LdapDirectoryOptions _options;
-    private readonly LdapServers _servers;
+    private readonly ServerSet<LdapServer> _servers;
     private readonly AccountReader _reader;
     private readonly FilterTemplate _user;
     private readonly FilterTemplate _address;
     private readonly FilterTemplate? _domain;
     private readonly TimeSpan _timeout;
 
-    public LdapQueries(LdapDirectoryOptions options, LdapServers servers)
+    public LdapQueries(LdapDirectoryOptions options, ServerSet<LdapServer> servers)
     {
         (_options, _servers, _reader) = (options, servers, new AccountReader(options));
         (_user, _address) = (Template(options.UserFilter), Template(options.AddressFilter));

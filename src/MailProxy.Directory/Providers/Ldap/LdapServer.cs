@@ -4,7 +4,8 @@ namespace MailProxy.Directory.Providers.Ldap;
 /// Keeps the idle connections to one LDAP server, and knows whether that server works. Each request blocks, so it must be sent on one of the
 /// provider's own threads.
 /// </summary>
-internal sealed class LdapServer(LdapServerAddress address, LdapDialler dialler, LdapDirectoryOptions options, ILogger logger, TimeProvider time) : IDisposable
+internal sealed class LdapServer(LdapServerAddress address, LdapDialler dialler, LdapDirectoryOptions options, ILogger logger, TimeProvider time)
+    : DirectoryServer(address.ToString(), FirstPause, options.LongestPause, time, "not asked yet"), IDisposable
 {
     /// <summary>The server counts as slow after this many late answers in a row. A single late answer may be due to a slow request.</summary>
     private const int SlowAnswersInARow = 2;
@@ -13,17 +14,9 @@ internal sealed class LdapServer(LdapServerAddress address, LdapDialler dialler,
 
     private readonly LdapLinks _searching = new(time, options.IdleLimit);
     private readonly LdapLinks _binding = new(time, options.IdleLimit);
-    private readonly CancellationTokenSource _end = new();
-    private readonly Lock _gate = new();
-    private string? _problem = "not asked yet";
-    private Task _recovery = Task.CompletedTask;
     private int _slow;
-    private int _failedProbes;
 
     public LdapServerAddress Address => address;
-
-    /// <summary>The reason why the server is not used at the moment, or null if it is used.</summary>
-    public string? Problem => Volatile.Read(ref _problem);
 
     /// <summary>
     /// Sends a request. Password checks do not share connections with searches, because a search runs as the service account, and a password check logs in as
@@ -60,40 +53,25 @@ internal sealed class LdapServer(LdapServerAddress address, LdapDialler dialler,
         return On(fresh, links, question, judge: true);
     }
 
-    /// <summary>
-    /// Opens a connection and keeps it. If the connection fails, <see cref="Problem"/> gives the reason, and further attempts follow in the background.
-    /// </summary>
-    public void Probe()
-    {
-        try
-        {
-            _searching.Return(dialler.Dial(address, isForUsers: false, new Deadline(time, options.Budget)));
-            Back();
-        }
-        catch (LdapFaultException fault)
-        {
-            PutAside(fault.Message);
-        }
-    }
+    /// <summary>Opens a connection and keeps it. Connecting blocks, so it runs on a dedicated thread: the thread pool must stay free for sessions.</summary>
+    public override Task ProbeAsync(CancellationToken cancellationToken) =>
+        Task.Factory.StartNew(Probe, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     public void Dispose()
     {
-        _end.Cancel();
         _searching.Clear(forGood: true);
         _binding.Clear(forGood: true);
     }
 
-    /// <summary>A task that completes after <see cref="Dispose"/>, once the background attempts to reconnect have stopped.</summary>
-    public Task Ended
+    protected override void OnPause(TimeSpan pause, string problem, bool isNew)
     {
-        get
+        if (isNew)
         {
-            lock (_gate)
-            {
-                return _recovery;
-            }
+            LdapLog.PutAside(logger, address, Math.Round(pause.TotalSeconds, 1), problem);
         }
     }
+
+    protected override void OnRestored(bool hadFailed) => LdapLog.Answers(logger, address);
 
     private T On<T>(LdapLink link, LdapLinks links, Func<LdapConnection, T> question, bool judge = false)
     {
@@ -138,78 +116,22 @@ internal sealed class LdapServer(LdapServerAddress address, LdapDialler dialler,
         if (isUseless)
         {
             PutAside(fault.Message);
+            _searching.Clear();
+            _binding.Clear();
         }
     }
 
-    private void PutAside(string problem)
-    {
-        lock (_gate)
-        {
-            var isNew = _recovery.IsCompleted;
-            Volatile.Write(ref _problem, problem);
-            if (!isNew || _end.IsCancellationRequested)
-            {
-                return;
-            }
-
-            _failedProbes = 0;
-            var pause = NextPause();
-            LdapLog.PutAside(logger, address, Math.Round(pause.TotalSeconds, 1), problem);
-            _recovery = RecoverAsync(pause);
-        }
-
-        _searching.Clear();
-        _binding.Clear();
-    }
-
-    private async Task RecoverAsync(TimeSpan pause)
-    {
-        while (true)
-        {
-            await Task.Delay(pause, time, _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (_end.IsCancellationRequested)
-            {
-                return;
-            }
-
-            // Connecting blocks, so it runs on a dedicated thread. The thread pool must stay free for client sessions.
-            var problem = await Task.Factory.StartNew(Try, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-            lock (_gate)
-            {
-                if (problem is null)
-                {
-                    _recovery = Task.CompletedTask;
-                    Back();
-                    return;
-                }
-
-                Volatile.Write(ref _problem, problem);
-                pause = NextPause();
-            }
-        }
-    }
-
-    private string? Try()
+    private void Probe()
     {
         try
         {
-            _searching.Return(dialler.Dial(address, isForUsers: false, new Deadline(time, options.Budget)));
-            return null;
+            _searching.Return(dialler.Dial(address, isForUsers: false, new Deadline(Time, options.Budget)));
+            Volatile.Write(ref _slow, 0);
+            Restore();
         }
         catch (LdapFaultException fault)
         {
-            return fault.Message;
+            PutAside(fault.Message);
         }
     }
-
-    private void Back()
-    {
-        Volatile.Write(ref _slow, 0);
-        if (Interlocked.Exchange(ref _problem, null) is not null)
-        {
-            LdapLog.Answers(logger, address);
-        }
-    }
-
-    private TimeSpan NextPause() => Backoff.After(_failedProbes++, FirstPause, options.LongestPause, Random.Shared.NextDouble());
 }

@@ -29,7 +29,7 @@ public sealed class LdapUserDirectory : IDirectoryProvider
         (_options, _logger, _time, _delimiters) = (options, logger, time, delimiters);
     }
 
-    public string? Unreadiness => _parts is not { } parts ? _problem : parts.Servers.AreAllAside ? $"no LDAP server answers: {parts.Servers.Problems}" : null;
+    public string? Unreadiness => _parts is not { } parts ? _problem : parts.Servers.Unreadiness is { } why ? $"no LDAP server answers: {why}" : null;
 
     public DecidingFacts DecidesBy => DecidingFacts.None;
 
@@ -48,12 +48,8 @@ public sealed class LdapUserDirectory : IDirectoryProvider
             return;
         }
 
-        // Connect to all servers in parallel, because connecting to a server that is down is slow. Errors are reported by the properties Unreadiness and
-        // Notice.
-        await Task.WhenAll(
-            _parts.Servers.All.Select(
-                server => Task.Factory.StartNew(server.Probe, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)))
-            .WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // Errors are reported by the properties Unreadiness and Notice.
+        await _parts.Servers.StartAsync(cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     public async ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken)

@@ -16,24 +16,20 @@ internal sealed class IntrospectionVerifier : ITokenVerifier
     // An invalid token, which is sent only to test whether the issuer answers.
     private const string Probe = "mailproxy-probe";
 
-    private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
-
     private readonly OAuthOptions _options;
-    private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly TokenRules _rules;
     private readonly IssuerClient _client;
     private readonly Admission _admission;
-    private readonly ServiceUrls<ServiceUrl> _servers;
+    private readonly ServerSet<IntrospectionUrl> _servers;
 
     public IntrospectionVerifier(OAuthOptions options, ILogger logger, TimeProvider time)
     {
-        (_options, _logger, _time) = (options, logger, time);
+        (_options, _time) = (options, time);
         _rules = new TokenRules(options, time);
         _client = new IssuerClient(options, time);
         _admission = new Admission(options.Introspection.Connections, options.Introspection.Waiting);
-        _servers = new([.. options.Introspection.Urls.Select(url => UrlOf(new Uri(url), time))], ProbeAsync, time);
+        _servers = new([.. options.Introspection.Urls.Select(url => new IntrospectionUrl(new Uri(url), ProbeAsync, logger, time))]);
     }
 
     public string? Unreadiness => _servers.Unreadiness;
@@ -74,14 +70,10 @@ internal sealed class IntrospectionVerifier : ITokenVerifier
         _client.Dispose();
     }
 
-    // The URL in log lines has no query, because a query may contain secrets.
-    private static ServiceUrl UrlOf(Uri url, TimeProvider time) =>
-        new(url, url.GetLeftPart(UriPartial.Path), ShortestPause, LongestPause, time, "not asked yet");
-
     private async Task<TokenVerdict> AskAllAsync(string token, AuthenticationRequest login, CancellationToken cancellationToken)
     {
         var last = "";
-        foreach (var server in _servers.Candidates())
+        foreach (var server in _servers.Due())
         {
             try
             {
@@ -110,7 +102,7 @@ internal sealed class IntrospectionVerifier : ITokenVerifier
         return verdict.Outcome == AuthenticationOutcome.Authenticated ? verdict with { Until = verdict.Until ?? _time.GetUtcNow() + GoodWithoutEnd } : verdict;
     }
 
-    private async Task<TokenClaims> AskAsync(ServiceUrl server, string token, string? traceParent, CancellationToken cancellationToken)
+    private async Task<TokenClaims> AskAsync(IntrospectionUrl server, string token, string? traceParent, CancellationToken cancellationToken)
     {
         try
         {
@@ -123,20 +115,12 @@ internal sealed class IntrospectionVerifier : ITokenVerifier
                     $"{server.Name}: its answer is not an introspection response (RFC 7662 2.2, or Google's tokeninfo): no JSON object, or without \"active\" or \"aud\"");
             }
 
-            if (server.Restore())
-            {
-                OAuthLog.Back(_logger, server.Name);
-            }
-
+            server.Restore();
             return claims;
         }
         catch (IssuerFaultException fault)
         {
-            if (server.Pause(fault.Message, token == Probe ? null : token) is { } pause)
-            {
-                OAuthLog.PutAside(_logger, server.Name, pause.TotalSeconds, fault.Message);
-            }
-
+            server.PutAside(fault.Message, token == Probe ? null : token);
             throw;
         }
     }
@@ -188,7 +172,7 @@ internal sealed class IntrospectionVerifier : ITokenVerifier
     }
 
     // Asks about a token that does not exist. A valid answer shows that the URL, the client id and the secret are right.
-    private async Task ProbeAsync(ServiceUrl server, CancellationToken cancellationToken)
+    private async Task ProbeAsync(IntrospectionUrl server, CancellationToken cancellationToken)
     {
         try
         {

@@ -3,7 +3,7 @@ using MySqlConnector;
 namespace MailProxy.Directory.Providers.Sql;
 
 /// <summary>Sends queries to one MySQL or MariaDB server. Queries run in the background, so that no caller waits for a server that hangs.</summary>
-internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStringBuilder settings, TimeProvider time) : IAsyncDisposable
+internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStringBuilder settings, TimeProvider time) : ISqlHost
 {
     private readonly Admission _admission = new(options.Connections, options.Waiting);
     private readonly CancellationTokenSource _stopping = new();
@@ -11,18 +11,18 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
 
     public string Address { get; } = settings.Server.StartsWith('/') ? settings.Server : $"{settings.Server}:{settings.Port}";
 
-    private string Name => $"MySQL at {Address}";
+    public string Name => $"MySQL at {Address}";
 
-    /// <summary>Runs a query. The method throws only when the caller cancels it.</summary>
-    public async Task<SqlAnswer> AskAsync(SqlQuery query, SqlArguments arguments, TimeSpan patience, CancellationToken cancellationToken)
+    public async Task<SqlReply> AskAsync(SqlQuery query, SqlArguments arguments, bool isPicky, TimeSpan patience, CancellationToken cancellationToken)
     {
         try
         {
-            return await Task.Run(() => WorkAsync(query, arguments, patience), CancellationToken.None).WaitAsync(patience, time, cancellationToken);
+            var answer = await Task.Run(() => WorkAsync(query, arguments, patience), CancellationToken.None).WaitAsync(patience, time, cancellationToken);
+            return new SqlReply(answer, answer.Fault is { IsOfQuestion: false } ? SqlReplyKind.IsAway : SqlReplyKind.Final);
         }
         catch (TimeoutException)
         {
-            return TimedOut(query, patience);
+            return new SqlReply(TimedOut(query, patience), SqlReplyKind.IsAway);
         }
     }
 

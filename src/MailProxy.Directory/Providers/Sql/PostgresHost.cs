@@ -7,7 +7,7 @@ namespace MailProxy.Directory.Providers.Sql;
 /// Sends queries to one PostgreSQL server. Queries run in the background, so a caller can stop waiting even if the server ignores the cancellation. A
 /// connection is used for the next query only after the server has finished the previous query.
 /// </summary>
-internal sealed class PostgresHost : IAsyncDisposable
+internal sealed class PostgresHost : ISqlHost
 {
     private readonly NpgsqlDataSource _source;
     private readonly PostgresRole _role;
@@ -30,12 +30,9 @@ internal sealed class PostgresHost : IAsyncDisposable
         Name = $"PostgreSQL at {address}";
     }
 
-    /// <summary>The server's name for log lines and messages, such as <c>PostgreSQL at db1.example.org</c>.</summary>
     public string Name { get; }
 
-    /// <summary>Runs a query. The method throws only when the caller cancels it.</summary>
-    /// <param name="isPicky">True if the server must have the configured role, such as primary or standby.</param>
-    public async Task<PostgresReply> AskAsync(SqlQuery query, SqlArguments arguments, bool isPicky, TimeSpan patience, CancellationToken cancellationToken)
+    public async Task<SqlReply> AskAsync(SqlQuery query, SqlArguments arguments, bool isPicky, TimeSpan patience, CancellationToken cancellationToken)
     {
         // The query runs on the thread pool, because the lookup of the host name can block a thread. Other connections may need the caller's thread.
         var work = Task.Run(() => WorkAsync(query, arguments, isPicky, patience, cancellationToken), CancellationToken.None);
@@ -61,7 +58,7 @@ internal sealed class PostgresHost : IAsyncDisposable
     }
 
     /// <summary>Runs a query. The method never throws, because the caller may have stopped waiting for the result.</summary>
-    private async Task<PostgresReply> WorkAsync(SqlQuery query, SqlArguments arguments, bool isPicky, TimeSpan patience, CancellationToken cancellationToken)
+    private async Task<SqlReply> WorkAsync(SqlQuery query, SqlArguments arguments, bool isPicky, TimeSpan patience, CancellationToken cancellationToken)
     {
         try
         {
@@ -69,7 +66,7 @@ internal sealed class PostgresHost : IAsyncDisposable
             using var given = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, _stopping.Token, cancellationToken);
             if (!await _admission.EnterAsync(given.Token))
             {
-                return new PostgresReply(SqlAnswer.Of(new SqlFault($"{Name}: too many queries are waiting for a connection", IsOfQuestion: true)));
+                return new SqlReply(SqlAnswer.Of(new SqlFault($"{Name}: too many queries are waiting for a connection", IsOfQuestion: true)));
             }
 
             try
@@ -83,15 +80,15 @@ internal sealed class PostgresHost : IAsyncDisposable
         }
         catch (Exception exception)
         {
-            return _stopping.IsCancellationRequested ? new PostgresReply(SqlAnswer.Of(new SqlFault($"{Name}: stopped", IsOfQuestion: true)))
+            return _stopping.IsCancellationRequested ? new SqlReply(SqlAnswer.Of(new SqlFault($"{Name}: stopped", IsOfQuestion: true)))
                 : exception is OperationCanceledException ? TimedOut(query, patience)
-                : new PostgresReply(
+                : new SqlReply(
                     SqlAnswer.Of(PostgresFault.Of(exception, query, Name)),
-                    PostgresFault.IsOfServer(exception) ? PostgresReplyKind.IsAway : PostgresReplyKind.Final);
+                    PostgresFault.IsOfServer(exception) ? SqlReplyKind.IsAway : SqlReplyKind.Final);
         }
     }
 
-    private async Task<PostgresReply> AttemptAsync(SqlQuery query, SqlArguments arguments, bool isPicky, CancellationToken cancellationToken)
+    private async Task<SqlReply> AttemptAsync(SqlQuery query, SqlArguments arguments, bool isPicky, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -100,8 +97,8 @@ internal sealed class PostgresHost : IAsyncDisposable
             {
                 connection = await OpenAsync(cancellationToken);
                 return isPicky && !await _role.SuitsAsync(connection, cancellationToken)
-                    ? new PostgresReply(SqlAnswer.Of(new SqlFault($"{Name}: is not what Target Session Attributes asks for")), PostgresReplyKind.IsOther)
-                    : new PostgresReply(await QueryAsync(connection, query, arguments, cancellationToken));
+                    ? new SqlReply(SqlAnswer.Of(new SqlFault($"{Name}: is not what Target Session Attributes asks for")), SqlReplyKind.IsOther)
+                    : new SqlReply(await QueryAsync(connection, query, arguments, cancellationToken));
             }
             catch (NpgsqlException exception) when (attempt < _attempts && IsBroken(connection, exception) && !cancellationToken.IsCancellationRequested)
             {
@@ -177,22 +174,6 @@ internal sealed class PostgresHost : IAsyncDisposable
         || exception.InnerException is IOException
         || (connection is not null && exception.InnerException is SocketException);
 
-    private PostgresReply TimedOut(SqlQuery query, TimeSpan patience) =>
-        PostgresReply.Away(new SqlFault($"{Name}: no answer to {query.Name} within {patience.TotalSeconds:0.###} s"));
-}
-
-internal readonly record struct PostgresReply(SqlAnswer Answer, PostgresReplyKind Kind = PostgresReplyKind.Final)
-{
-    public static PostgresReply Away(SqlFault fault) => new(SqlAnswer.Of(fault), PostgresReplyKind.IsAway);
-}
-
-internal enum PostgresReplyKind
-{
-    /// <summary>The answer is final, because other servers would give the same answer.</summary>
-    Final,
-
-    IsAway,
-
-    /// <summary>The server has the wrong role, for example standby instead of primary.</summary>
-    IsOther,
+    private SqlReply TimedOut(SqlQuery query, TimeSpan patience) =>
+        SqlReply.Away(new SqlFault($"{Name}: no answer to {query.Name} within {patience.TotalSeconds:0.###} s"));
 }

@@ -10,6 +10,7 @@ public sealed class SqlUserDirectory : IDirectoryProvider
     private readonly SqlQueries _queries;
     private readonly string? _defaultDomain;
     private readonly SqlHealth _health;
+    private readonly BackgroundLoop _probes = new();
     private readonly SqlAddresses _addresses;
     private readonly LearntDecoys _decoys = new();
     private readonly PasswordChecks _checks = new();
@@ -23,7 +24,7 @@ public sealed class SqlUserDirectory : IDirectoryProvider
         _addresses = new SqlAddresses(queries, AskAsync, delimiters, new MissingMembers(logger, time));
     }
 
-    public string? Unreadiness => _health.Problem;
+    public string? Unreadiness => Volatile.Read(ref _disposed) == 1 ? $"{_database.Name}: stopped" : _health.Problem;
 
     public string? Notice => Unreadiness is null ? _database.Notice : null;
 
@@ -35,7 +36,7 @@ public sealed class SqlUserDirectory : IDirectoryProvider
     {
         ArgumentNullException.ThrowIfNull(options);
         var queries = SqlQueries.Of(options, SqlDialect.PostgreSql);
-        return new SqlUserDirectory(new PostgresDatabase(options, queries.Domain, logger, time), queries, options, delimiters, logger, time);
+        return new SqlUserDirectory(SqlServers.PostgreSql(options, queries.Domain, logger, time), queries, options, delimiters, logger, time);
     }
 
     /// <summary>Creates the directory for MySQL or MariaDB, but does not connect yet.</summary>
@@ -43,7 +44,8 @@ public sealed class SqlUserDirectory : IDirectoryProvider
         SqlDirectoryOptions options, ILogger<SqlUserDirectory> logger, TimeProvider time, string delimiters = AddressName.UsualDelimiters)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return new SqlUserDirectory(new MySqlDatabase(options, time), SqlQueries.Of(options, SqlDialect.MySql), options, delimiters, logger, time);
+        var queries = SqlQueries.Of(options, SqlDialect.MySql);
+        return new SqlUserDirectory(SqlServers.MySql(options, queries.User, logger, time), queries, options, delimiters, logger, time);
     }
 
     /// <summary>Creates the directory for SQLite, but does not open the file yet.</summary>
@@ -54,7 +56,11 @@ public sealed class SqlUserDirectory : IDirectoryProvider
         return new SqlUserDirectory(new SqliteDatabase(options, time), SqlQueries.Of(options, SqlDialect.Sqlite), options, delimiters, logger, time);
     }
 
-    public async ValueTask StartAsync(CancellationToken cancellationToken) => await _health.StartAsync(cancellationToken);
+    public async ValueTask StartAsync(CancellationToken cancellationToken)
+    {
+        await _health.ProbeAsync(cancellationToken);
+        _health.Watch(_probes);
+    }
 
     public async ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken)
     {
@@ -148,7 +154,7 @@ public sealed class SqlUserDirectory : IDirectoryProvider
             return;
         }
 
-        await _health.DisposeAsync();
+        await _probes.DisposeAsync();
         await _database.DisposeAsync();
         await _checks.DisposeAsync();
     }

@@ -54,6 +54,7 @@ public sealed class MySqlTests(MariaDbServer server) : IClassFixture<MariaDbServ
         options.ConnectionString = options.ConnectionString.Replace("Host=", "Host=127.0.0.9,", StringComparison.Ordinal);
         await using var directory = await MariaDbServer.OpenAsync(options);
         Assert.Equal(AuthenticationOutcome.Authenticated, await directory.OutcomeAsync("alice@example.org", "secret"));
+        Assert.StartsWith("MySQL at 127.0.0.9:", directory.Notice, StringComparison.Ordinal);
         await server.KillAsync();
         var away = await directory.OutcomeAsync("alice@example.org", "secret");
         await server.LaunchAsync();

@@ -1,0 +1,28 @@
+namespace MailProxy.Directory.Providers.Sql;
+
+/// <summary>Sends queries to one server of a database, and judges whether a failure is the server's fault.</summary>
+internal interface ISqlHost : IAsyncDisposable
+{
+    /// <summary>The server's name for log lines and messages, such as <c>PostgreSQL at db1.example.org</c>.</summary>
+    string Name { get; }
+
+    /// <summary>Runs a query. The method throws only when the caller cancels it.</summary>
+    /// <param name="isPicky">True if the server must have the configured role, such as primary or standby.</param>
+    Task<SqlReply> AskAsync(SqlQuery query, SqlArguments arguments, bool isPicky, TimeSpan patience, CancellationToken cancellationToken);
+}
+
+internal readonly record struct SqlReply(SqlAnswer Answer, SqlReplyKind Kind = SqlReplyKind.Final)
+{
+    public static SqlReply Away(SqlFault fault) => new(SqlAnswer.Of(fault), SqlReplyKind.IsAway);
+}
+
+internal enum SqlReplyKind
+{
+    /// <summary>The answer is final, because other servers would give the same answer.</summary>
+    Final,
+
+    IsAway,
+
+    /// <summary>The server has the wrong role, for example standby instead of primary.</summary>
+    IsOther,
+}
