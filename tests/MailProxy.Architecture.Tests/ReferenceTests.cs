@@ -17,6 +17,7 @@ public sealed class ReferenceTests
         // To move a user to another store, this project looks up the user (Directory), changes the route (Routing), and calls the stores' move API (Store).
         ["MailProxy.Moves"] = ["MailProxy.Directory", "MailProxy.Routing", "MailProxy.Store"],
         ["MailProxy.Dev"] = ["MailProxy.Runtime", "MailProxy.Routing"],
+        ["MailProxy.Certificates"] = ["MailProxy.Runtime", "MailProxy.Http"],
         ["MailProxy.Proxy"] = ["MailProxy.Runtime", "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
         ["MailProxy.Http"] = ["MailProxy.Runtime", "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
         ["MailProxy.Operations"] = ["MailProxy.Runtime", "MailProxy.Http", "MailProxy.Moves", "MailProxy.Proxy"],
@@ -26,6 +27,7 @@ public sealed class ReferenceTests
         [
             "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing", "MailProxy.Proxy", "MailProxy.Http",
             "MailProxy.WebConsole", "MailProxy.Store", "MailProxy.Moves", "MailProxy.Operations", "MailProxy.Dev", "MailProxy.Runtime", "MailProxy.Logging",
+            "MailProxy.Certificates",
         ],
     };
 
@@ -43,9 +45,10 @@ public sealed class ReferenceTests
         ["MailProxy.Logging"] = ["Serilog.AspNetCore"],
         ["MailProxy.Http"] = ["Yarp.ReverseProxy"],
         ["MailProxy.WebConsole"] = ["MudBlazor"],
+        ["MailProxy.Certificates"] = ["BouncyCastle.Cryptography"],
         ["MailProxy.Store"] = ["AWSSDK.S3", "RocksDB", "Npgsql", "K4os.Compression.LZ4", "MimeKit", "Microsoft.IdentityModel.JsonWebTokens"],
         ["MailProxy"] = ["System.CommandLine", "Microsoft.IdentityModel.JsonWebTokens", "OpenTelemetry.Exporter.OpenTelemetryProtocol",
-            "Microsoft.AspNetCore.OpenApi", "Microsoft.Extensions.Hosting.Systemd", "BouncyCastle.Cryptography"],
+            "Microsoft.AspNetCore.OpenApi", "Microsoft.Extensions.Hosting.Systemd"],
     };
 
     [Fact]

@@ -1,3 +1,4 @@
+using MailProxy.Certificates.Acme;
 using MailProxy.Http;
 using MailProxy.Proxy.Milter;
 using MailProxy.Proxy.Sessions;

@@ -1,4 +1,3 @@
-using MailProxy.Certificates;
 using MailProxy.Hosting.Api;
 using MailProxy.Hosting.Draining;
 using MailProxy.Hosting.Systemd;

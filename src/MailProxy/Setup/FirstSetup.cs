@@ -1,6 +1,9 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Security.Cryptography;
+using MailProxy.Certificates;
+using MailProxy.Certificates.Acme;
+using MailProxy.Http;
 
 namespace MailProxy.Setup;
 

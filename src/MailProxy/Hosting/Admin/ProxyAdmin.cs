@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using MailProxy.Certificates;
 using MailProxy.Hosting.Draining;
 using MailProxy.Http.Health;
 using MailProxy.Http;

@@ -1,5 +1,3 @@
-using MailProxy.Certificates;
-
 namespace MailProxy.Hosting.Reloading;
 
 internal sealed class ProxyReload(ProxyConfig first, ConfigSource<ProxyConfig>? source, ReloadParts parts, TimeProvider time, ILogger logger)

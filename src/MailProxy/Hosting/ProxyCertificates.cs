@@ -1,6 +1,8 @@
+using MailProxy.Certificates;
 using MailProxy.Certificates.Acme;
+using MailProxy.Certificates.Ocsp;
 
-namespace MailProxy.Certificates;
+namespace MailProxy.Hosting;
 
 /// <summary>The certificates that a proxy presents to clients and to stores, and the services that keep them up to date.</summary>
 internal sealed class ProxyCertificates : IAsyncDisposable
@@ -15,7 +17,8 @@ internal sealed class ProxyCertificates : IAsyncDisposable
     public ProxyCertificates(ProxyConfig config, ILoggerFactory loggers, ILogger logger, TimeProvider time)
     {
         (_node, _time) = (config.Node.Name, time);
-        _acme = config.Acme.IsOn ? new AcmeRenewal(config, loggers, time) : null;
+        var consul = config.Routing.Mode == RoutingMode.Consul ? config.Consul : null;
+        _acme = config.Acme.IsOn ? new AcmeRenewal(new AcmeNode(config.Node.Name, config.Node.HostName, config.Acme, consul), loggers, time) : null;
         Server = config.HasCertificates ? new ServerTlsFiles(config.Tls, _acme?.First, logger, time) : null;
         Stores = new StoreTlsFiles(config.Stores.Tls, logger, time);
         _ocsp = Server is null ? null : new OcspRefresh(Server.Tls, logger, time);

@@ -1,4 +1,4 @@
-namespace MailProxy.Certificates;
+namespace MailProxy.Hosting;
 
 /// <summary>
 /// Loads the files named in <c>Stores:Tls</c>, and reloads them when they change. If a changed file is invalid, the previous certificates stay in use.

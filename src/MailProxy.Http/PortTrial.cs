@@ -1,7 +1,11 @@
-namespace MailProxy.Hosting;
+using System.Net.Sockets;
+using MailProxy.Transport;
+using MailProxy.Transport.Serving;
+
+namespace MailProxy.Http;
 
 /// <summary>Checks that ports are free, but does not listen on them, so that no client can connect before the node is ready.</summary>
-internal static class PortTrial
+public static class PortTrial
 {
     /// <summary>Binds each port for a moment. Port 0 is skipped, because the system chooses a free port for it.</summary>
     /// <exception cref="ListenFailedException">A port is in use, or the process has no right to use it.</exception>

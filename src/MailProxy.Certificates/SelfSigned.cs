@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace MailProxy.Setup;
+namespace MailProxy.Certificates;
 
 /// <summary>Creates certificate requests for servers, and self-signed certificates.</summary>
 internal static class SelfSigned

@@ -1,6 +1,6 @@
 using MailProxy.Http;
 
-namespace MailProxy.Configuration;
+namespace MailProxy.Certificates.Acme;
 
 public sealed class AcmeOptions
 {

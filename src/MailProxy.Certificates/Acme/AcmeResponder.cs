@@ -3,7 +3,6 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.Http;
-using MailProxy.Setup;
 
 namespace MailProxy.Certificates.Acme;
 

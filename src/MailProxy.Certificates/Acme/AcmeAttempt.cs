@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace MailProxy.Certificates.Acme;
 
 /// <summary>Runs an order while the other proxies wait, and records its result in the shared state.</summary>
-internal sealed class AcmeAttempt(ProxyConfig config, IReadOnlyList<string> names, AcmeStorage storage, ILogger logger, TimeProvider time)
+internal sealed class AcmeAttempt(AcmeNode node, IReadOnlyList<string> names, AcmeStorage storage, ILogger logger, TimeProvider time)
 {
     // The time that the CA has for an order.
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
@@ -14,7 +14,7 @@ internal sealed class AcmeAttempt(ProxyConfig config, IReadOnlyList<string> name
     private static readonly TimeSpan LongestPause = TimeSpan.FromHours(6);
 
     // The operator's program runs twice for each name.
-    private TimeSpan Limit => Patience + (config.Acme.Challenge == AcmeOptions.ByDns ? 2 * names.Count * config.Acme.DnsTimeout : TimeSpan.Zero);
+    private TimeSpan Limit => Patience + (node.Acme.Challenge == AcmeOptions.ByDns ? 2 * names.Count * node.Acme.DnsTimeout : TimeSpan.Zero);
 
     /// <summary>Returns the state after the order, and why the order failed. Returns null if another proxy has changed the state since it was read.</summary>
     /// <param name="take">Gets the state with the new certificate before Consul does.</param>
@@ -27,20 +27,20 @@ internal sealed class AcmeAttempt(ProxyConfig config, IReadOnlyList<string> name
         state = state with { AccountKey = account.ExportPkcs8PrivateKeyPem(), Orderer = null, Challenges = [] };
 
         // If this proxy dies in the middle of the order, another proxy takes over after NotBefore.
-        var own = state with { Orderer = config.Node.Name, NotBefore = time.GetUtcNow() + Limit + Patience };
+        var own = state with { Orderer = node.Name, NotBefore = time.GetUtcNow() + Limit + Patience };
         if (await storage.WriteAsync(own, index, stop) is not { } written)
         {
             return null;
         }
 
-        logger.LogInformation("ACME: ordering a certificate for {Names} from {Server}", string.Join(", ", names), config.Acme.Server);
+        logger.LogInformation("ACME: ordering a certificate for {Names} from {Server}", string.Join(", ", names), node.Acme.Server);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(Limit);
         string? failure = null;
         try
         {
-            using var client = new AcmeClient(config.Acme, account);
-            state = Succeeded(state, plan, await new AcmeOrder(client, config.Acme, names, logger, time).RunAsync(plan, PublishAsync, limit.Token));
+            using var client = new AcmeClient(node.Acme, account);
+            state = Succeeded(state, plan, await new AcmeOrder(client, node.Acme, names, logger, time).RunAsync(plan, PublishAsync, limit.Token));
 
             // The certificate is saved locally before it is written to Consul. That write may fail, and ordering again would count against the CA's rate limit.
             take(state);

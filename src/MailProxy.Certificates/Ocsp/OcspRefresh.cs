@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography.X509Certificates;
 
-namespace MailProxy.Certificates;
+namespace MailProxy.Certificates.Ocsp;
 
 /// <summary>
 /// Fetches the OCSP responses for the certificates in use, and refreshes each one halfway to its expiry. Handshakes never wait for a CA: if there is no valid

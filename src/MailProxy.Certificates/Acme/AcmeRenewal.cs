@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using MailProxy.Setup;
 
 namespace MailProxy.Certificates.Acme;
 
@@ -18,7 +17,7 @@ internal sealed class AcmeRenewal : IAsyncDisposable
     // The least time between two early renewals that the CA asks for. A CA that asks for each new certificate at once would otherwise get endless orders.
     private static readonly TimeSpan AdviceRest = TimeSpan.FromHours(6);
 
-    private readonly ProxyConfig _config;
+    private readonly AcmeNode _node;
     private readonly string[] _names;
     private readonly AcmeStorage _storage;
     private readonly AcmeResponder _responder;
@@ -37,12 +36,12 @@ internal sealed class AcmeRenewal : IAsyncDisposable
     private volatile AdminRenewal? _request;
     private string? _requestProblem;
 
-    public AcmeRenewal(ProxyConfig config, ILoggerFactory loggers, TimeProvider time)
+    public AcmeRenewal(AcmeNode node, ILoggerFactory loggers, TimeProvider time)
     {
-        (_config, _logger, _time) = (config, loggers.CreateLogger<AcmeRenewal>(), time);
-        _names = config.Acme.NamesOr(config.Node.HostName);
-        _storage = new AcmeStorage(config, _names, time);
-        _responder = new AcmeResponder(config.Acme, _storage, loggers, time);
+        (_node, _logger, _time) = (node, loggers.CreateLogger<AcmeRenewal>(), time);
+        _names = node.Acme.NamesOr(node.HostName);
+        _storage = new AcmeStorage(node, _names, time);
+        _responder = new AcmeResponder(node.Acme, _storage, loggers, time);
         _held = HeldOf(_storage.ReadCopy());
 
         // If an operator has added a host name, no certificate for the new list of names exists yet. The old certificate is used until the new one is issued.
@@ -114,7 +113,7 @@ internal sealed class AcmeRenewal : IAsyncDisposable
     }
 
     private HeldCertificate? HeldOf(AcmeState state) =>
-        state.Load() is { } served ? new HeldCertificate(state, served, new RenewalAdvice(served.Certificate, _config.Acme, _logger, _time)) : null;
+        state.Load() is { } served ? new HeldCertificate(state, served, new RenewalAdvice(served.Certificate, _node.Acme, _logger, _time)) : null;
 
     // Returns true if the proxy has a valid certificate from a file or from its copy, or can get one from Consul.
     private async Task<bool> FindValidAsync(CancellationToken stop)
@@ -204,7 +203,7 @@ internal sealed class AcmeRenewal : IAsyncDisposable
         {
             // Consul may have lost the state, or may not have received the last certificate. This proxy then uploads its own copy, because the other proxies
             // need the certificate.
-            if (_config.Routing.Mode == RoutingMode.Consul && (index == 0 || state.Pem != _held!.State.Pem))
+            if (_node.Consul is not null && (index == 0 || state.Pem != _held!.State.Pem))
             {
                 await _storage.WriteAsync(_held!.State, index, _stop.Token);
             }
@@ -227,7 +226,7 @@ internal sealed class AcmeRenewal : IAsyncDisposable
 
         // Consul may have been restored from a backup, so the order starts from this proxy's certificate, which is the newest.
         state = _held is null ? state : state with { Pem = _held.State.Pem, Received = _held.State.Received };
-        if (await new AcmeAttempt(_config, _names, _storage, _logger, _time).RunAsync(state, index, plan, Take, _stop.Token) is not var (after, failure))
+        if (await new AcmeAttempt(_node, _names, _storage, _logger, _time).RunAsync(state, index, plan, Take, _stop.Token) is not var (after, failure))
         {
             return state.Problem;
         }
@@ -242,7 +241,7 @@ internal sealed class AcmeRenewal : IAsyncDisposable
         if (state.NotBefore <= now || state.Orderer is not null)
         {
             // If the shared state says that this proxy is ordering, the proxy was stopped in the middle of an order. It may order again at once.
-            return state.NotBefore <= now || state.Orderer == _config.Node.Name;
+            return state.NotBefore <= now || state.Orderer == _node.Name;
         }
 
         return isAsked || (state.Failures == 0 && reason == OrderReason.Advice && !(state.WasAdvised && now < state.Received + AdviceRest));
@@ -251,14 +250,14 @@ internal sealed class AcmeRenewal : IAsyncDisposable
     private OrderPlan Plan(bool isNewKey)
     {
         var reason = UntilDue > TimeSpan.Zero ? OrderReason.Operator : _time.GetUtcNow() < _held?.ByCalendar ? OrderReason.Advice : OrderReason.Calendar;
-        return new OrderPlan(reason, _held?.Served.Certificate, _config.Acme.KeepKey && !isNewKey ? KeyOwner() : null);
+        return new OrderPlan(reason, _held?.Served.Certificate, _node.Acme.KeepKey && !isNewKey ? KeyOwner() : null);
     }
 
     // A TLSA record names the key that clients get now. Before the first order for these names, that is the key of an earlier order, or of a file.
     private X509Certificate2? KeyOwner() => _held?.Served.Certificate ?? _names
         .SelectMany(name => new CertificateChoice(_tls.Tls.Current).For(name, _time.GetUtcNow())
             .Where(served => served.MatchesHostname(name.Replace('*', 'x'))))
-        .FirstOrDefault(served => CertificateListing.KeyTypeOf(served) == _config.Acme.KeyType && !IsPlaceholder(served));
+        .FirstOrDefault(served => CertificateListing.KeyTypeOf(served) == _node.Acme.KeyType && !IsPlaceholder(served));
 
     private bool IsPlaceholder(X509Certificate2 certificate) => First.IsPlaceholder && ReferenceEquals(certificate, First.Certificate);
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using MailProxy.Routing.Consul.Client;
+using MailProxy.Routing.Consul.Servers;
 
 namespace MailProxy.Certificates.Acme;
 
@@ -19,15 +20,15 @@ internal sealed class AcmeStorage : IDisposable
     private readonly string _file;
     private readonly byte[] _secret;
 
-    public AcmeStorage(ProxyConfig config, IReadOnlyList<string> names, TimeProvider time)
+    public AcmeStorage(AcmeNode node, IReadOnlyList<string> names, TimeProvider time)
     {
         // The state's id depends on the CA, the key type and the host names. So proxies that differ in these settings never overwrite each other's certificate.
-        var wanted = Encoding.UTF8.GetBytes(string.Join('\n', [config.Acme.Server, config.Acme.KeyType, .. names.Order(StringComparer.Ordinal)]));
+        var wanted = Encoding.UTF8.GetBytes(string.Join('\n', [node.Acme.Server, node.Acme.KeyType, .. names.Order(StringComparer.Ordinal)]));
         var id = Convert.ToHexStringLower(SHA256.HashData(wanted).AsSpan(0, 8));
-        var (material, problem) = KeyFile.Read(config.Acme.KeyFile);
+        var (material, problem) = KeyFile.Read(node.Acme.KeyFile);
         _secret = HKDF.DeriveKey(HashAlgorithmName.SHA256, material ?? throw new IOException(problem), 32, info: "MailProxy ACME"u8.ToArray());
-        (_key, _file) = ($"{config.Consul.Prefix}/acme/{id}", Path.Combine(config.Acme.Folder, id));
-        _consul = config.Routing.Mode == RoutingMode.Consul ? new ConsulClient(config.Consul, time) : null;
+        (_key, _file) = ($"{node.Consul?.Prefix}/acme/{id}", Path.Combine(node.Acme.Folder, id));
+        _consul = node.Consul is null ? null : new ConsulClient(node.Consul, time);
     }
 
     /// <summary>Returns the local copy of the state. A copy that is missing or cannot be read counts as an empty state.</summary>

@@ -4,7 +4,7 @@ using Org.BouncyCastle.Ocsp;
 using Org.BouncyCastle.Security;
 using BouncyCertificate = Org.BouncyCastle.X509.X509Certificate;
 
-namespace MailProxy.Certificates;
+namespace MailProxy.Certificates.Ocsp;
 
 /// <summary>Builds an OCSP request, which asks a CA whether it has revoked a certificate, and validates the response (RFC 6960).</summary>
 internal sealed class OcspQuestion
