@@ -56,13 +56,6 @@ public sealed class StoreEngine : IStoreEngine
         parts.Sweeper.Start(parts.Committer, removesMailboxes: !parts.Base.IsCopy);
     }
 
-    /// <summary>Raised before a large mailbox is read from the disk. A user is waiting for the mailbox, so background work should yield.</summary>
-    public event Action? LoadingLargeMailbox
-    {
-        add => _parts.Loaded.LoadingLarge += value;
-        remove => _parts.Loaded.LoadingLarge -= value;
-    }
-
     public EngineKind Kind => _parts.Base.Engine;
 
     public StoreCounters Counters => _parts.Base.Counters;

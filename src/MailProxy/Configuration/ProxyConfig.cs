@@ -26,7 +26,7 @@ public sealed class ProxyConfig : INodeConfig
     /// warm-up takes only seconds, so a limit above 5 minutes would be a mistake.
     /// </remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:05:00"), RestartOnly]
-    public TimeSpan Rehearsal { get; set; } = TimeSpan.FromSeconds(10);
+    public TimeSpan Rehearsal { get; set; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Addresses at which clients and other mail servers connect. At least one.</summary>
     [Required]

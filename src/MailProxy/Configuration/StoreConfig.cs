@@ -19,13 +19,9 @@ public sealed class StoreConfig : INodeConfig
     [RestartOnly]
     public TransportKind Transport { get; set; } = TransportKind.Auto;
 
-    /// <summary>
-    /// Time limit for the warm-up. After its start, while there are few clients, the node runs test sessions against itself until its code is compiled. 0: no
-    /// warm-up.
-    /// </summary>
-    /// <remarks>Without test sessions, the first few thousand messages cost twice as much CPU time as later ones (docs/performance.md).</remarks>
+    /// <summary>Has no effect: a store does not warm up.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:05:00"), RestartOnly]
-    public TimeSpan Rehearsal { get; set; } = TimeSpan.FromSeconds(10);
+    public TimeSpan Rehearsal { get; set; }
 
     /// <summary>Where the mail is kept, and the limits for messages and mailboxes.</summary>
     [Required, RestartOnly]

@@ -55,7 +55,6 @@ internal sealed class DevConfigs(DevSettings settings, DevFiles files)
     public StoreConfig Store(int number) => new()
     {
         Node = new NodeOptions { Name = StoreName(number), HostName = "localhost", Address = Loopback },
-        Rehearsal = TimeSpan.Zero,
         Store = new() { Data = files.StoreData(number) },
         Listeners =
         [

@@ -32,7 +32,6 @@ internal static class DevNodeFile
         new
         {
             Node = new { config.Node.Name, config.Node.HostName, config.Node.Address },
-            Rehearsal = config.Rehearsal.ToString(),
             Log = new { Level = logLevel },
             Store = new { config.Store.Data },
             Listeners = config.Listeners.Select(

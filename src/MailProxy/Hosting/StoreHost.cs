@@ -10,7 +10,6 @@ using MailProxy.Store.Moves;
 using MailProxy.Store.Pairs;
 using MailProxy.Store.Pop3;
 using MailProxy.Transport.Portable;
-using MailProxy.Warmup;
 
 namespace MailProxy.Hosting;
 
@@ -28,7 +27,6 @@ internal sealed class StoreHost : INode
     private readonly bool _ownsLoggers;
     private readonly TimeProvider _time;
     private readonly ConfigSource<StoreConfig>? _source;
-    private readonly BackgroundWarmup _warmup = new();
     private StoreReload? _reload;
     private IMailTransport? _sharedTransport;
     private ServerTlsFiles? _tls;
@@ -103,7 +101,6 @@ internal sealed class StoreHost : INode
 
         _isStopped = true;
         _logger.LogInformation("Store {Name} stops", _config.Node.Name);
-        await _warmup.DisposeAsync();
         await (_reload?.DisposeAsync() ?? ValueTask.CompletedTask);
         if (_registration is not null)
         {
@@ -155,7 +152,6 @@ internal sealed class StoreHost : INode
         }
 
         _engine = _pair?.Engine ?? await StoreEngine.OpenAsync(_config.Store, new MimeKitMessageAnalyzer(), _logger, _time, cancellationToken);
-        _engine.LoadingLargeMailbox += _warmup.End;
         _tokens = StoreTokenFile.Verifier(_config.Access, _config.Node.Name, _logger, _time);
         var access = new StoreAccess(_config.Access, _tokens);
         _moves = new StoreMoves(
@@ -181,7 +177,6 @@ internal sealed class StoreHost : INode
         }
 
         _desk = DeskServer.TryStart(_engine);
-        _warmup.Start(_config, _logger, _time);
         _registration = Register();
         _reload.Follow();
         _logger.LogInformation("Store {Name} serves {Ports}", _config.Node.Name, string.Join(", ", _ports.Select(port => $"{port.Key} {port.Value}")));
@@ -199,7 +194,7 @@ internal sealed class StoreHost : INode
         var server = new ConnectionServer(
             transport,
             EndPointOf(listener),
-            _warmup.Count(ServerFor(listener, access, startTls)),
+            ServerFor(listener, access, startTls),
             new ConnectionServerOptions { ImplicitTls = listener.Tls == ListenerTlsMode.Implicit ? _tls?.Tls : null },
             _logger,
             _time);

@@ -5,10 +5,11 @@ using MailProxy.Proxy.Sessions;
 namespace MailProxy.Warmup;
 
 /// <summary>Warms up every protocol of a proxy. The warm-up has its own listeners on free ports, its own directory and a fake store.</summary>
-internal sealed class ProxyWarmup : WarmupRunner
+internal sealed class ProxyWarmup : IAsyncDisposable
 {
     private const string Host = "localhost";
 
+    private readonly WarmupRunner _runner = new();
     private readonly WarmupStore _store;
     private readonly IMailTransport _transport;
     private readonly StaticUserDirectory _directory = new(new StaticDirectoryOptions { Password = $"{{PLAIN}}{WarmupScript.Password}" });
@@ -32,7 +33,7 @@ internal sealed class ProxyWarmup : WarmupRunner
             _node.RecordSessions(_accessLog.Add);
         }
 
-        foreach (var script in WarmupScript.ForProxy.Where(script => hasTls || !script.IsEncrypted))
+        foreach (var script in WarmupScript.All.Where(script => hasTls || !script.IsEncrypted))
         {
             var listener = new ListenerOptions
             {
@@ -41,24 +42,53 @@ internal sealed class ProxyWarmup : WarmupRunner
                 Port = 0,
                 Tls = script.IsEncrypted ? ListenerTlsMode.Implicit : ListenerTlsMode.None,
             };
-            Add(_transport, (served, stop) => _node.ServeAsync(served, listener, stop), script, client, time);
+            _runner.Add(_transport, (served, stop) => _node.ServeAsync(served, listener, stop), script, client, time);
         }
     }
 
+    /// <summary>
+    /// Runs sessions until the JIT compiler has nothing more to do, or the time limit is reached. Errors are logged and never thrown, because a failed warm-up
+    /// only makes the node slower for some seconds.
+    /// </summary>
     /// <param name="limit">Maximum duration; zero for no warm-up.</param>
-    public static Task RunAsync(ProxyConfig config, TimeSpan limit, bool hasTls, ILogger logger, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task RunAsync(ProxyConfig config, TimeSpan limit, bool hasTls, ILogger logger, TimeProvider time, CancellationToken cancellationToken)
     {
-        if (limit > TimeSpan.Zero)
+        if (limit <= TimeSpan.Zero)
         {
-            logger.LogInformation("Warming up for at most {Seconds:0.##} s, then listening", limit.TotalSeconds);
+            return;
         }
 
-        return RunAsync(() => OpenAsync(config, hasTls, time), limit, logger, time, cancellationToken);
+        logger.LogInformation("Warming up for at most {Seconds:0.##} s, then listening", limit.TotalSeconds);
+        var began = time.GetTimestamp();
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        end.CancelAfter(limit);
+        try
+        {
+            int sessions;
+            await using (var warmup = await OpenAsync(config, hasTls, time))
+            {
+                sessions = await warmup._runner.RunAsync(time, end.Token);
+            }
+
+            FreeMemory();
+            logger.LogInformation("Warmed up with {Sessions} sessions in {Seconds:0.0} s", sessions, time.GetElapsedTime(began).TotalSeconds);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            FreeMemory();
+            logger.LogInformation("The warm-up ended at its limit of {Seconds:0.0} s (Rehearsal)", limit.TotalSeconds);
+        }
+        catch (Exception exception)
+            when (exception is IOException or UnauthorizedAccessException or InvalidDataException or System.Net.Sockets.SocketException
+                or ListenFailedException)
+        {
+            logger.LogWarning("The warm-up failed, so the first seconds will be slower: {Reason}", exception.Message);
+        }
     }
 
-    public override async ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
-        await base.DisposeAsync();
+        await _runner.DisposeAsync();
         await _store.DisposeAsync();
         (_transport as IDisposable)?.Dispose();
         _node.Dispose();
@@ -67,7 +97,13 @@ internal sealed class ProxyWarmup : WarmupRunner
         await _directory.DisposeAsync();
     }
 
-    private static async Task<WarmupRunner> OpenAsync(ProxyConfig config, bool hasTls, TimeProvider time)
+    private static void FreeMemory()
+    {
+        UnusedMemory.Compact();
+        UnusedMemory.ReleaseNative();
+    }
+
+    private static async Task<ProxyWarmup> OpenAsync(ProxyConfig config, bool hasTls, TimeProvider time)
     {
         var transport = TransportFactory.Create(config.Transport, time, NullLogger.Instance);
         var store = new WarmupStore(transport, time);

@@ -1,5 +1,4 @@
 using System.Runtime;
-using MailProxy.Proxy.Sessions;
 
 namespace MailProxy.Warmup;
 
@@ -7,7 +6,7 @@ namespace MailProxy.Warmup;
 /// Runs test sessions on loopback, so that the JIT compiler has optimized the code before clients connect. Without test sessions, a node would be slow in the
 /// first seconds after a restart. No real client, user or store takes part.
 /// </summary>
-internal abstract class WarmupRunner : IAsyncDisposable
+internal sealed class WarmupRunner : IAsyncDisposable
 {
     // The JIT compiler optimizes a method after 30 calls, and once more after another 30. The compiler begins to count calls only after it has compiled nothing
     // for 100 ms. Therefore each round of sessions ends with a pause of more than 100 ms.
@@ -20,48 +19,8 @@ internal abstract class WarmupRunner : IAsyncDisposable
 
     private readonly List<(ConnectionServer Server, Func<CancellationToken, Task> Session)> _servers = [];
 
-    /// <summary>
-    /// Runs sessions until the JIT compiler has nothing more to do, or the time limit is reached. Errors are logged and never thrown, because a failed warm-up
-    /// only makes the node slower for some seconds.
-    /// </summary>
-    /// <param name="limit">Maximum duration; zero for no warm-up.</param>
-    public static async Task RunAsync(Func<Task<WarmupRunner>> open, TimeSpan limit, ILogger logger, TimeProvider time, CancellationToken cancellationToken)
+    public async ValueTask DisposeAsync()
     {
-        if (limit <= TimeSpan.Zero)
-        {
-            return;
-        }
-
-        var began = time.GetTimestamp();
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        end.CancelAfter(limit);
-        try
-        {
-            int sessions;
-            await using (var warmup = await open())
-            {
-                sessions = await warmup.RunSessionsAsync(time, end.Token);
-            }
-
-            FreeMemory();
-            logger.LogInformation("Warmed up with {Sessions} sessions in {Seconds:0.0} s", sessions, time.GetElapsedTime(began).TotalSeconds);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            FreeMemory();
-            logger.LogInformation("The warm-up ended at its limit of {Seconds:0.0} s (Rehearsal)", limit.TotalSeconds);
-        }
-        catch (Exception exception)
-            when (exception is IOException or UnauthorizedAccessException or InvalidDataException or System.Net.Sockets.SocketException
-                or ListenFailedException)
-        {
-            logger.LogWarning("The warm-up failed, so the first seconds will be slower: {Reason}", exception.Message);
-        }
-    }
-
-    public virtual async ValueTask DisposeAsync()
-    {
-        GC.SuppressFinalize(this);
         await Task.WhenAll(_servers.Select(entry => entry.Server.StopAsync(TimeSpan.Zero)));
         foreach (var (server, _) in _servers)
         {
@@ -73,20 +32,15 @@ internal abstract class WarmupRunner : IAsyncDisposable
     /// <param name="transport">
     /// The server and its test clients both use this transport. A second transport for the clients would put more compiled code into memory.
     /// </param>
-    protected void Add(
+    public void Add(
         IMailTransport transport, Func<ServedConnection, CancellationToken, Task> serve, WarmupScript script, TlsClientSettings? tls, TimeProvider time)
     {
         var server = new ConnectionServer(transport, new IPEndPoint(IPAddress.Loopback, 0), serve, new ConnectionServerOptions(), NullLogger.Instance, time);
         _servers.Add((server, stop => script.RunAsync(transport, server.BoundEndPoint, tls, stop)));
     }
 
-    private static void FreeMemory()
-    {
-        UnusedMemory.Compact();
-        UnusedMemory.ReleaseNative();
-    }
-
-    private async Task<int> RunSessionsAsync(TimeProvider time, CancellationToken cancellationToken)
+    /// <summary>Runs sessions until the JIT compiler has nothing more to do, and returns their number.</summary>
+    public async Task<int> RunAsync(TimeProvider time, CancellationToken cancellationToken)
     {
         foreach (var (server, _) in _servers)
         {

@@ -8,13 +8,7 @@ internal sealed record WarmupScript(MailProtocol Protocol, bool IsEncrypted, str
 {
     public const string Password = "rehearsal";
 
-    /// <summary>The name of the store's master user. Proxies use this account to log in on behalf of other users.</summary>
-    public const string Master = "rehearsal";
-
     private const string User = "nobody@example.invalid";
-
-    // The number of messages in a test session. Real proxies also send several messages over one connection.
-    private const int TransactionsEach = 10;
 
     private static readonly string PlainCredentials = Convert.ToBase64String(Encoding.UTF8.GetBytes($"\0{User}\0{Password}"));
 
@@ -32,7 +26,7 @@ internal sealed record WarmupScript(MailProtocol Protocol, bool IsEncrypted, str
         ($"{Message}.\r\n", "250"), ("QUIT\r\n", "221"),
     ];
 
-    public static IReadOnlyList<WarmupScript> ForProxy { get; } =
+    public static IReadOnlyList<WarmupScript> All { get; } =
     [
         new(MailProtocol.Imap, false, "* OK", ImapSteps),
         new(MailProtocol.Imap, false, "* OK", [($"a AUTHENTICATE PLAIN {PlainCredentials}\r\n", "a OK"), .. ImapSteps[1..]]),
@@ -42,23 +36,6 @@ internal sealed record WarmupScript(MailProtocol Protocol, bool IsEncrypted, str
             [("EHLO localhost\r\n", "250 "), ($"AUTH PLAIN {PlainCredentials}\r\n", "235"), ("NOOP\r\n", "250"), ("QUIT\r\n", "221")]),
         new(MailProtocol.Mx, false, "220", [("EHLO localhost\r\n", "250 "), .. MessageSteps]),
         new(MailProtocol.Lmtp, false, "220", [("LHLO localhost\r\n", "250 "), .. MessageSteps]),
-    ];
-
-    public static IReadOnlyList<WarmupScript> ForStore { get; } =
-    [
-        new(
-            MailProtocol.Lmtp, false, "220",
-            [
-                ("LHLO localhost\r\n", "250 "),
-                .. Enumerable.Repeat(($"MAIL FROM:<{User}>\r\nRCPT TO:<{User}>\r\nBDAT {Message.Length} LAST\r\n{Message}", "250 2.1.5 <"), TransactionsEach),
-                ("QUIT\r\n", "221"),
-            ]),
-        new(
-            MailProtocol.Imap, false, "* OK",
-            [
-                ($"a AUTHENTICATE PLAIN {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{User}\0{Master}\0{Password}"))}\r\n", "a OK"),
-                ("b SELECT INBOX\r\n", "b OK"), ("c FETCH 1:10 (UID FLAGS ENVELOPE)\r\n", "c OK"), ("d FETCH 1 BODY[]\r\n", "d OK"), ("e LOGOUT\r\n", "e OK"),
-            ]),
     ];
 
     /// <exception cref="InvalidDataException">The connection was closed too early.</exception>

@@ -65,7 +65,7 @@ public sealed partial class WarmupRunnerTests
     }
 
     [Fact]
-    public async Task A_store_serves_while_it_warms_up_and_many_clients_end_that()
+    public async Task A_store_accepts_the_setting_and_serves_at_once()
     {
         using var folder = new TempDirectory();
         await File.WriteAllTextAsync(folder.File("store.json"), JsonSerializer.Serialize(new
@@ -76,22 +76,10 @@ public sealed partial class WarmupRunnerTests
             Access = new { AllowClearText = true },
             Consul = new { Address = "http://127.0.0.1:1" },
         }));
-        await using (var calm = MailProxyProcess.Start("store", "--config", folder.File("store.json"), "--set", "Rehearsal=00:05:00"))
-        {
-            await calm.SeeAsync("Warmed up with ");
-            Assert.True(
-                calm.Output.IndexOf("Store store-1 serves", StringComparison.Ordinal) < calm.Output.IndexOf("Warmed up with ", StringComparison.Ordinal));
-        }
-
         await using var store = MailProxyProcess.Start("store", "--config", folder.File("store.json"), "--set", "Rehearsal=00:05:00");
         var port = int.Parse(LmtpPort().Match(await store.SeeAsync("Store store-1 serves")).Groups[1].Value, CultureInfo.InvariantCulture);
-        for (var i = 0; i < 20; i++)
-        {
-            await using var client = new DialogueClient(await new PortableTransport().ConnectAsync(new IPEndPoint(IPAddress.Loopback, port)));
-            await client.ExpectAsync("220 *");
-        }
-
-        await store.SeeAsync("The warm-up ended early");
+        await using var client = new DialogueClient(await new PortableTransport().ConnectAsync(new IPEndPoint(IPAddress.Loopback, port)));
+        await client.ExpectAsync("220 *");
     }
 
     [GeneratedRegex("Lmtp ([0-9]+)")]

@@ -3,17 +3,9 @@ namespace MailProxy.Store.Engine.State;
 /// <summary>Keeps the messages of all open mailboxes in memory. Messages of recently used mailboxes stay in memory as well, up to a limit.</summary>
 internal sealed class LoadedMailboxes(StoreDatabase database, int maxIdleEntries) : IdleCache<MailboxState>(maxIdleEntries)
 {
-    /// <summary>Raised before a large mailbox is loaded.</summary>
-    public event Action? LoadingLarge;
-
     /// <summary>Loads a mailbox's messages and keeps them in memory until the mailbox is released.</summary>
     public void Load(MailboxState mailbox)
     {
-        if (!mailbox.IsLoaded && (mailbox.Counters.Usage?.Messages ?? mailbox.Counters.UidNext) >= MailboxRows.LargeMailbox)
-        {
-            LoadingLarge?.Invoke();
-        }
-
         Hold(mailbox);
         try
         {
