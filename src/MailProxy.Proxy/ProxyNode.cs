@@ -19,7 +19,7 @@ public sealed class ProxyNode : IDisposable
     private readonly OwnListeners _own = new();
     private readonly StoreHealthMonitor? _ownHealth;
     private readonly IRelayPool? _relays;
-    private volatile SessionServices _services;
+    private volatile NodeServices _services;
 
     /// <param name="sharedSessions">Counts each user's sessions on all nodes. If null, only the sessions on this node are counted.</param>
     /// <param name="health">The monitor that knows which stores are down. If null, the node creates its own monitor.</param>
@@ -37,24 +37,24 @@ public sealed class ProxyNode : IDisposable
         _deadlines = new(time);
         Limits = new ConnectionLimits(limits.Connections, limits.ConnectionsPerAddress);
         _ids = new(random);
-        _services = new SessionServices(
+        var shared = new SessionServices(
             settings,
             directory,
             RoutingOf(settings, time),
             ConnectorOf(settings, time),
             new ReturningUsers(Health, settings.Stores.Health),
-            SmarthostOf(settings, logger, time, random),
-            new LmtpConnectionPool(time),
-            new SessionRegistry(router),
             new UserActivity(),
             new UserSessions(limits, sharedSessions),
             _deadlines,
             new SessionMetrics(() => router.ViewAge, time),
             logger,
             time,
-            random)
-        { Rates = new SubmissionRates(sharedRates, time) };
-        Sessions = new LiveSessions(_services.Registry, _deadlines);
+            random);
+        _services = new NodeServices(
+            shared,
+            new LoginServices(shared, new SessionRegistry(router)),
+            new RelayServices(shared, SmarthostOf(settings, logger, time, random), new SubmissionRates(sharedRates, time)));
+        Sessions = new LiveSessions(_services.Login.Registry, _deadlines);
     }
 
     public StoreHealthMonitor Health { get; }
@@ -62,74 +62,76 @@ public sealed class ProxyNode : IDisposable
     /// <summary>
     /// Tells whether a user has sessions or logins on this node. A user is moved to another store only after the user's sessions and logins have ended.
     /// </summary>
-    public IUserPresence Presence => new UserPresence(_services.Registry, _services.Activity);
+    public IUserPresence Presence => new UserPresence(_services.Login.Registry, _services.Shared.Activity);
 
     /// <summary>
     /// Call this when an HTTP request of a user begins, and dispose the result when the request ends. The user is not moved to another store while the request
     /// runs.
     /// </summary>
-    public IDisposable Busy(string user, StoreNode store) => _services.Activity.Count(user, store);
+    public IDisposable Busy(string user, StoreNode store) => _services.Shared.Activity.Count(user, store);
 
     /// <summary>Tests a single server. It is used for stores that have several servers and assign each user to one of them.</summary>
     public IServerProbe ServerProbe => Health.Servers;
 
     public LiveSessions Sessions { get; }
 
-    public RefusedLogins RefusedLogins => _services.RefusedLogins;
+    public RefusedLogins RefusedLogins => _services.Shared.RefusedLogins;
 
-    public LoginHistory Logins => _services.Metrics.Logins;
+    public LoginHistory Logins => _services.Shared.Metrics.Logins;
 
-    public LoginTranscripts Transcripts => _services.Transcripts;
+    public LoginTranscripts Transcripts => _services.Shared.Transcripts;
 
     /// <summary>
     /// Returns the name of the user whose password the client must send. Normally this is the name that the client sent. For a name such as
     /// <c>alice@example.org*admin</c> (see <see cref="MasterName"/>), it is the master user, <c>admin</c>.
     /// </summary>
-    public string LoginOf(string typedName) => MasterName.Of(typedName, _services.Settings.MasterSeparator)?.Master ?? typedName;
+    public string LoginOf(string typedName) => MasterName.Of(typedName, _services.Shared.Settings.MasterSeparator)?.Master ?? typedName;
 
     /// <summary>The number of sessions that are connected to a store.</summary>
-    public int LinkedSessions => _services.Registry.Count;
+    public int LinkedSessions => _services.Login.Registry.Count;
 
     /// <summary>The number of per-user session counters that are not zero. It is 0 if there are no sessions, or if no per-user limit is set.</summary>
-    public int CountedUsers => _services.UserSessions.Entries;
+    public int CountedUsers => _services.Shared.UserSessions.Entries;
 
     public ConnectionLimits Limits { get; }
 
     /// <summary>The problem of the smarthosts, as one line for <c>/readyz?verbose</c>, or null if there is none.</summary>
-    public string? RelayNotice => _services.Smarthost?.Notice;
+    public string? RelayNotice => _services.Relay.Smarthost?.Notice;
 
     /// <summary>
     /// Returns the logins, sessions and deliveries that began while the store had only one server. They are missing from the counters for each server.
     /// </summary>
     // Logins are read first, so that none is missed while it becomes a session.
-    public IEnumerable<UncountedUse> UncountedUsersOf(string store) => _services.Activity.UncountedAt(store).Concat(_services.Registry.UncountedUsersOf(store));
+    public IEnumerable<UncountedUse> UncountedUsersOf(string store) =>
+        _services.Shared.Activity.UncountedAt(store).Concat(_services.Login.Registry.UncountedUsersOf(store));
 
-    public RouteReport RouteOf(DirectoryUser user, MailProtocol protocol) => RouteInspection.Inspect(_router, _services.Settings.Stores, user, protocol);
+    public RouteReport RouteOf(DirectoryUser user, MailProtocol protocol) => RouteInspection.Inspect(_router, _services.Shared.Settings.Stores, user, protocol);
 
     /// <summary>Connects to every address of the user's store, and returns which addresses work.</summary>
     public Task<IReadOnlyList<StoreAddressLook>> LookAtStoreAsync(DirectoryUser user, MailProtocol protocol, CancellationToken cancellationToken) =>
         StoreInspection.LookAsync(
-            RouteInspection.Decide(_router, _services.Settings.Stores, user, protocol).Decision, protocol, user.Name, Health, cancellationToken);
+            RouteInspection.Decide(_router, _services.Shared.Settings.Stores, user, protocol).Decision, protocol, user.Name, Health, cancellationToken);
 
     /// <summary>Uses new settings for new connections. Existing sessions keep the settings with which they started. Thread-safe.</summary>
     public void Use(ProxySettings settings)
     {
         Limits.Use(settings.Limits.Connections, settings.Limits.ConnectionsPerAddress);
-        _services.UserSessions.Use(settings.Limits);
+        _services.Shared.UserSessions.Use(settings.Limits);
         Health.ProbeWith(new StoreProbe(_transport, settings.StoreTls, settings.HostName));
-        var before = _services;
-        _services = before.With(
-            settings, RoutingOf(settings, before.Time), ConnectorOf(settings, before.Time), SmarthostOf(settings, before.Logger, before.Time, before.Random));
+        var before = _services.Relay;
+        _services = _services.With(
+            _services.Shared.With(settings, RoutingOf(settings, before.Time), ConnectorOf(settings, before.Time)),
+            SmarthostOf(settings, before.Logger, before.Time, before.Random));
 
         // Dispose only stops the health probes of the old smarthosts. Existing sessions can still use the old smarthosts.
         before.Smarthost?.Dispose();
     }
 
     /// <summary>Sets a method that gets the record of each ended session, for the access log. It must not block. Call this before the first session.</summary>
-    public void RecordSessions(Action<SessionRecord> record) => _services = _services with { Record = record };
+    public void RecordSessions(Action<SessionRecord> record) => _services = _services.With(_services.Shared with { Record = record }, _services.Relay.Smarthost);
 
     /// <summary>Sets the fraction of logins that are traced, from 0 (none) to 1 (all). Call this before the first session.</summary>
-    public void TraceLogins(double share) => _services = _services with { TracedLogins = share };
+    public void TraceLogins(double share) => _services = _services.With(_services.Shared with { TracedLogins = share }, _services.Relay.Smarthost);
 
     /// <summary>Sets the addresses on which this node listens, so that it never mistakes one of them for a store and connects to itself.</summary>
     public void SetOwnListeners(IReadOnlyList<System.Net.EndPoint> bound) => _own.Set(bound);
@@ -139,7 +141,7 @@ public sealed class ProxyNode : IDisposable
         MaxConnections = listener.Connections,
         PeersSpeakForClients = listener.ProxyHeader != ProxyHeaderMode.Off,
         Limits = Limits,
-        Refused = _ => _services.Metrics.Failed(listener.Name, ProxyFailure.TooManySessions),
+        Refused = _ => _services.Shared.Metrics.Failed(listener.Name, ProxyFailure.TooManySessions),
         OnRefused = listener.Tls == ListenerTlsMode.Implicit ? null : connection => GoodbyeLines.SendTooManyAsync(connection, listener.Protocol!.Value),
     };
 
@@ -151,18 +153,18 @@ public sealed class ProxyNode : IDisposable
     {
         // A session keeps these services to its end, even when the settings are reloaded.
         var services = _services;
-        var now = services.Time.GetTimestamp();
+        var now = services.Shared.Time.GetTimestamp();
         return AcceptedConnection.ServeAsync(
-            services, new SessionContext(_ids.Next(), listener, served.Connection, services.Time, now), served, now, stop);
+            services, new SessionContext(_ids.Next(), listener, served.Connection, services.Shared.Time, now), served, now, stop);
     }
 
     public void Dispose()
     {
         _deadlines.Dispose();
-        _services.IdleConnections.Dispose();
-        _services.Smarthost?.Dispose();
-        _services.Registry.Dispose();
-        _services.Metrics.Dispose();
+        _services.Relay.IdleConnections.Dispose();
+        _services.Relay.Smarthost?.Dispose();
+        _services.Login.Registry.Dispose();
+        _services.Shared.Metrics.Dispose();
         _ownHealth?.Dispose();
     }
 

@@ -13,41 +13,41 @@ internal static class AcceptedConnection
     /// Returns when the session has ended, or when the user is logged in. After login, <see cref="Splice.LiveSession"/> serves the session. Errors of the
     /// client or store cause no exception.
     /// </summary>
-    public static async Task ServeAsync(SessionServices services, SessionContext session, ServedConnection served, long acceptedAt, CancellationToken stop)
+    public static async Task ServeAsync(NodeServices node, SessionContext session, ServedConnection served, long acceptedAt, CancellationToken stop)
     {
-        services.Metrics.Began(session.Listener.Name);
-        using var deadline = new SessionDeadline(services.Deadlines, session, services.Settings.Limits, acceptedAt, stop);
+        node.Shared.Metrics.Began(session.Listener.Name);
+        using var deadline = new SessionDeadline(node.Shared.Deadlines, session, node.Shared.Settings.Limits, acceptedAt, stop);
         try
         {
             if (session.Listener.ProxyHeader != ProxyHeaderMode.Off
-                && await ProxyHeaderReading.RunAsync(session, served, services.Settings.Limits, deadline) is { } failure)
+                && await ProxyHeaderReading.RunAsync(session, served, node.Shared.Settings.Limits, deadline) is { } failure)
             {
-                await EndWithoutClientAsync(services, session, failure);
+                await EndWithoutClientAsync(node.Shared, session, failure);
                 return;
             }
 
-            session.Transcript = services.Transcripts.Begin(session, services.Time);
+            session.Transcript = node.Shared.Transcripts.Begin(session, node.Shared.Time);
             session.Transcript?.Note($"{session.Client} connects to {session.Listener.Name}");
-            var tls = TlsFor(services, session.Listener.Protocol!.Value);
-            if (session.Listener.Tls == ListenerTlsMode.Implicit && !await EncryptAsync(services, session, tls, deadline))
+            var tls = TlsFor(node.Shared, session.Listener.Protocol!.Value);
+            if (session.Listener.Tls == ListenerTlsMode.Implicit && !await EncryptAsync(node.Shared, session, tls, deadline))
             {
                 return;
             }
 
             var wire = new ProtocolConnection(served.Connection, session.Transcript?.OfClient);
-            var settings = new DialogueSettings(services, session, served, deadline, tls);
+            var settings = new DialogueSettings(node.Shared, session, served, deadline, tls);
             if (session.Listener.Protocol is MailProtocol.Mx or MailProtocol.Lmtp)
             {
-                await new RelaySession(session, services, settings, wire).RunAsync(stop);
+                await new RelaySession(session, node.Relay, settings, wire).RunAsync(stop);
                 return;
             }
 
-            var (client, store, relay) = DialoguesFor(services, wire, settings, session);
-            await new LoginSession(session, services, served, deadline, client, store, relay).RunAsync(stop);
+            var (client, store, relay) = DialoguesFor(node, wire, settings, session);
+            await new LoginSession(session, node.Login, served, deadline, client, store, relay).RunAsync(stop);
         }
         catch (OperationCanceledException)
         {
-            await EndCancelledAsync(services, session, deadline.Cause);
+            await EndCancelledAsync(node.Shared, session, deadline.Cause);
         }
         catch (Exception exception) when (exception is IOException or ConnectionAbortedException or ConnectionResetException)
         {
@@ -56,14 +56,14 @@ internal static class AcceptedConnection
         catch (Exception exception)
         {
             session.EndedBy = "an internal error";
-            SessionLog.Broke(services.Logger, exception, session.Listener.Name, session.Id, session.Phase);
+            SessionLog.Broke(node.Shared.Logger, exception, session.Listener.Name, session.Id, session.Phase);
         }
         finally
         {
             // After login at a store, LiveSession serves the session and calls Finish at its end. All other sessions end here.
             if (!session.IsSpliced)
             {
-                services.Finish(session);
+                node.Shared.Finish(session);
             }
         }
     }
@@ -104,8 +104,9 @@ internal static class AcceptedConnection
     };
 
     private static (IClientDialogue Client, IStoreDialogue Store, SubmissionRelay? Relay) DialoguesFor(
-        SessionServices services, ProtocolConnection wire, DialogueSettings settings, SessionContext session)
+        NodeServices node, ProtocolConnection wire, DialogueSettings settings, SessionContext session)
     {
+        var services = node.Login;
         var tellClientAddress = services.Settings.Stores.TellClientAddress;
         switch (session.Listener.Protocol)
         {
@@ -120,7 +121,7 @@ internal static class AcceptedConnection
                 var client =
                     new SubmissionClientDialogue(wire, settings, services.Settings.Submission.Mode == SubmissionMode.Relay ? null : services.HomeExtensions);
                 return (client, new SmtpStoreDialogue(tellClientAddress, services.HomeExtensions),
-                    new SubmissionRelay(session, services, settings, wire, client));
+                    new SubmissionRelay(session, node.Relay, settings, wire, client));
         }
     }
 

@@ -9,7 +9,7 @@ namespace MailProxy.Proxy.Login;
 /// Null in protocols other than submission.
 /// </param>
 internal sealed class LoginSession(
-    SessionContext session, SessionServices services, ServedConnection served, SessionDeadline deadline, IClientDialogue client, IStoreDialogue store,
+    SessionContext session, LoginServices services, ServedConnection served, SessionDeadline deadline, IClientDialogue client, IStoreDialogue store,
     SubmissionRelay? relay)
 {
     /// <summary>Returns when the session has ended, or when the user is logged in. After login, <see cref="LiveSession"/> serves the session.</summary>

@@ -4,7 +4,7 @@ namespace MailProxy.Proxy.Login;
 /// The steps of one login, in the order in which <see cref="LoginSession"/> calls them: authenticate, find the route, connect, and log in at the store.
 /// </summary>
 internal sealed class UserLogin(
-    SessionContext session, SessionServices services, ServedConnection served, SessionDeadline deadline, LoginAttempt attempt, IStoreDialogue dialogue)
+    SessionContext session, LoginServices services, ServedConnection served, SessionDeadline deadline, LoginAttempt attempt, IStoreDialogue dialogue)
     : IDisposable
 {
     // If a user moves three times during one login, the routing data must be wrong.

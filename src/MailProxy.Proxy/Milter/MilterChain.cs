@@ -11,7 +11,7 @@ internal sealed class MilterChain : IAsyncDisposable
     private static readonly RelayReply NoRoom = new(452, "4.3.1 This server has no room for the message now, please try again later.");
 
     private readonly SessionContext _session;
-    private readonly SessionServices _services;
+    private readonly RelayServices _services;
     private readonly List<MilterServerOptions> _servers;
     private readonly List<MilterSession> _milters = [];
     private readonly List<MessageSpool> _spools = [];
@@ -25,7 +25,7 @@ internal sealed class MilterChain : IAsyncDisposable
     // If a required milter has failed, all further commands of this transaction get this reply. Otherwise null.
     private RelayReply? _failureReply;
 
-    private MilterChain(SessionContext session, SessionServices services, MilterFacts facts, List<MilterServerOptions> servers)
+    private MilterChain(SessionContext session, RelayServices services, MilterFacts facts, List<MilterServerOptions> servers)
     {
         (_session, _services, _facts, _servers) = (session, services, facts, servers);
         _message = NewSpool();
@@ -36,7 +36,7 @@ internal sealed class MilterChain : IAsyncDisposable
     /// </summary>
     public bool HasRefusedRecipients { get; private set; }
 
-    public static MilterChain? For(SessionContext session, SessionServices services, RelayPolicy policy, string helo)
+    public static MilterChain? For(SessionContext session, RelayServices services, RelayPolicy policy, string helo)
     {
         var all = services.Settings.Milter.Servers;
         if (all.Count == 0 || policy.IsLmtp)

@@ -5,7 +5,7 @@ namespace MailProxy.Proxy.Milter;
 /// it.
 /// </summary>
 /// <param name="clock">The deadline for the whole message.</param>
-internal sealed class MilteredMessage(MilterChain chain, RelayTransaction transaction, SessionContext session, SessionServices services, SessionDeadline clock)
+internal sealed class MilteredMessage(MilterChain chain, RelayTransaction transaction, SessionContext session, RelayServices services, SessionDeadline clock)
 {
     // If the milters take longer than one minute, the stores may have stopped waiting. The proxy then starts its transactions with the stores again. Stores
     // should wait 5 minutes for the next command (RFC 5321 4.5.3.2.7), but some wait less.

@@ -14,7 +14,7 @@ internal static class ContentReader
     }
 
     /// <summary>Reads one BDAT chunk and drops it. Returns false if the client left.</summary>
-    public static async ValueTask<bool> SkipChunkAsync(ProtocolConnection wire, long size, SessionServices services)
+    public static async ValueTask<bool> SkipChunkAsync(ProtocolConnection wire, long size, RelayServices services)
     {
         using var clock = new SessionDeadline(services.Deadlines, services.Settings.Limits.RelayMessage, CancellationToken.None, CancellationToken.None);
         while (size > 0)

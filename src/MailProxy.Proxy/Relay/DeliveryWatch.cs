@@ -4,14 +4,14 @@ namespace MailProxy.Proxy.Relay;
 /// Records whether a server takes mail, so that its users can be moved if it does not. A transaction counts as one user however many recipients it has,
 /// because the cause of a failure may be the message.
 /// </summary>
-internal sealed class DeliveryWatch(LmtpConnection connection, StoreHealthMonitor health, SessionServices services)
+internal sealed class DeliveryWatch(LmtpConnection connection, StoreHealthMonitor health, RelayServices services)
 {
     private static readonly TimeSpan Again = TimeSpan.FromSeconds(1);
 
     private long _began = services.Time.GetTimestamp();
 
     /// <summary>Returns null unless the connection leads to one particular server of a store.</summary>
-    public static DeliveryWatch? Of(LmtpConnection connection, SessionServices services) =>
+    public static DeliveryWatch? Of(LmtpConnection connection, RelayServices services) =>
         connection.Node.Server is not null && services.Connector.Health is { } health ? new(connection, health, services) : null;
 
     /// <summary>Records failures while the server's answer is overdue. Dispose the result when the answer has come.</summary>

@@ -4,7 +4,7 @@ namespace MailProxy.Proxy.Relay;
 /// Opens and closes the transactions of one message with its stores. Several stores are connected in parallel, so that a slow store does not delay the others.
 /// With some transports this runs on several threads, so the code for different stores must not share mutable data.
 /// </summary>
-internal sealed class OpenTransactions(RelayEnvelope envelope, SessionContext session, SessionServices services, SessionDeadline deadline) : IAsyncDisposable
+internal sealed class OpenTransactions(RelayEnvelope envelope, SessionContext session, RelayServices services, SessionDeadline deadline) : IAsyncDisposable
 {
     // The transactions, with Delivery.TransactionKey as the key.
     private readonly Dictionary<string, StoreTransaction> _transactions = new(StringComparer.Ordinal);

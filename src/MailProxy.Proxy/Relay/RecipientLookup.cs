@@ -4,7 +4,7 @@ namespace MailProxy.Proxy.Relay;
 internal static class RecipientLookup
 {
     /// <summary>Looks up all recipients at the same time, and sets <see cref="Recipient.Found"/>. Recipients that are already refused are skipped.</summary>
-    public static async ValueTask LookUpAsync(IReadOnlyList<Recipient> recipients, SessionServices services, CancellationToken cancellationToken)
+    public static async ValueTask LookUpAsync(IReadOnlyList<Recipient> recipients, RelayServices services, CancellationToken cancellationToken)
     {
         if (recipients is [var only])
         {
@@ -20,7 +20,7 @@ internal static class RecipientLookup
 
     // Looks up a mail address in the directory. Quotes that only SMTP needs are removed first. Some LMTP clients send addresses without a domain. The directory
     // then assumes its default domain, as it does at login.
-    private static async ValueTask<LookupResult> LookUpAsync(string address, SessionServices services, CancellationToken cancellationToken)
+    private static async ValueTask<LookupResult> LookUpAsync(string address, RelayServices services, CancellationToken cancellationToken)
     {
         if (address.Contains('@', StringComparison.Ordinal))
         {
@@ -56,7 +56,7 @@ internal static class RecipientLookup
     }
 
     // Mail for our own domain must not go to the smarthost, which would send it back.
-    private static async ValueTask<LookupResult> JudgeDomainAsync(string address, SessionServices services, CancellationToken cancellationToken)
+    private static async ValueTask<LookupResult> JudgeDomainAsync(string address, RelayServices services, CancellationToken cancellationToken)
     {
         var domain = await services.Directory.LookUpAsync("postmaster" + address[address.LastIndexOf('@')..], cancellationToken);
         return domain.Outcome is LookupOutcome.Found or LookupOutcome.NoSuchUser ? new(LookupOutcome.NoSuchUser, [], "no user can have this name") : domain;

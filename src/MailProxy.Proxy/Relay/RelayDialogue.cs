@@ -4,7 +4,7 @@ namespace MailProxy.Proxy.Relay;
 /// <param name="submitter">The user who logged in, or null on MX and LMTP listeners.</param>
 /// <param name="helo">The name that the client sent with EHLO before login, or empty if it sent none.</param>
 internal sealed class RelayDialogue(
-    SessionContext session, SessionServices services, DialogueSettings settings, ProtocolConnection wire, DirectoryUser? submitter, string helo) :
+    SessionContext session, RelayServices services, DialogueSettings settings, ProtocolConnection wire, DirectoryUser? submitter, string helo) :
         IAsyncDisposable
 {
     private RelayPolicy _policy = RelayPolicy.Of(session.Listener.Protocol!.Value, submitter, services.Settings.Relay);

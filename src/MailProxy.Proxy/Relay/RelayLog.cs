@@ -13,7 +13,7 @@ internal static partial class RelayLog
     public static partial void Spared(ILogger logger, string protocol, string message, string recipients, string store);
 
     /// <summary>Counts and logs a refused recipient. Returns the reply to the client.</summary>
-    public static RelayReply Fail(SessionServices services, SessionContext session, string address, FailureReport report)
+    public static RelayReply Fail(RelayServices services, SessionContext session, string address, FailureReport report)
     {
         services.Metrics.Failed(session.Listener.Name, report.Failure);
         Failed(services, session, address, report);
@@ -21,7 +21,7 @@ internal static partial class RelayLog
     }
 
     /// <summary>Logs the failure of a recipient. If many recipients fail for the same reason, only some of them get a line.</summary>
-    public static void Failed(SessionServices services, SessionContext session, string address, FailureReport report)
+    public static void Failed(RelayServices services, SessionContext session, string address, FailureReport report)
     {
         if (services.GetsLine(report.Failure, report.Store, report.Detail, session.Client))
         {
@@ -29,12 +29,12 @@ internal static partial class RelayLog
         }
     }
 
-    public static void Failed(SessionServices services, SessionContext session, string address, LogLevel level, ProxyFailure failure, string detail) =>
+    public static void Failed(RelayServices services, SessionContext session, string address, LogLevel level, ProxyFailure failure, string detail) =>
         SessionLog.RecipientFailed(
             services.Logger, level, session.Listener.Name, TypedName.ForLog(address), ClientOf(session), session.Id, FailureTable.LabelOf(failure), detail);
 
     /// <summary>Logs that a store refused a recipient. If one client has many refused recipients, only some of them get a line.</summary>
-    public static void Refused(SessionServices services, SessionContext session, string address, string reply)
+    public static void Refused(RelayServices services, SessionContext session, string address, string reply)
     {
         if (services.Refusals.Takes(session.Client))
         {

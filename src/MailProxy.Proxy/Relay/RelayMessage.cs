@@ -12,7 +12,7 @@ internal sealed class RelayMessage : IDisposable
 
     private readonly RelayTransaction _transaction;
     private readonly SessionContext _session;
-    private readonly SessionServices _services;
+    private readonly RelayServices _services;
     private readonly RelayPolicy _policy;
     private readonly MessagePiece _piece = new();
     private readonly MessageChecks _checks;
@@ -38,7 +38,7 @@ internal sealed class RelayMessage : IDisposable
 
     /// <param name="transaction">The transaction of the message, which has at least one recipient.</param>
     /// <param name="milters">The milters that check the message before any store gets it, or null if there are none.</param>
-    public RelayMessage(RelayTransaction transaction, SessionContext session, SessionServices services, RelayPolicy policy, MilterChain? milters)
+    public RelayMessage(RelayTransaction transaction, SessionContext session, RelayServices services, RelayPolicy policy, MilterChain? milters)
     {
         (_transaction, _session, _services, _policy) = (transaction, session, services, policy);
         _repeats = new Repeats(transaction, session, services, policy, mayChange: policy.IsAuthenticated || milters is not null);

@@ -1,7 +1,7 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>A session on an MX or LMTP listener, which accepts mail for our own users without a login.</summary>
-internal sealed class RelaySession(SessionContext session, SessionServices services, DialogueSettings settings, ProtocolConnection wire)
+internal sealed class RelaySession(SessionContext session, RelayServices services, DialogueSettings settings, ProtocolConnection wire)
 {
     public async Task RunAsync(CancellationToken stop)
     {

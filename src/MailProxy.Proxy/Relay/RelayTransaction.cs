@@ -5,7 +5,7 @@ namespace MailProxy.Proxy.Relay;
 /// recipient's store at once. The client thus learns immediately if the store cannot take the recipient.
 /// </summary>
 internal sealed class RelayTransaction(
-    RelayEnvelope envelope, SessionContext session, SessionServices services, RelayPolicy policy, SessionDeadline deadline, string helo) : IAsyncDisposable
+    RelayEnvelope envelope, SessionContext session, RelayServices services, RelayPolicy policy, SessionDeadline deadline, string helo) : IAsyncDisposable
 {
     private readonly Dictionary<(string Store, string Mailbox), Delivery> _deliveries = [];
     private readonly UsersInDelivery _inDelivery = new(services);

@@ -15,7 +15,7 @@ internal sealed class Repeats : IDisposable
 
     private readonly RelayTransaction _transaction;
     private readonly SessionContext _session;
-    private readonly SessionServices _services;
+    private readonly RelayServices _services;
     private readonly RelayPolicy _policy;
 
     // The object that computes the message's digest, or null if nobody will need the digest. Hashing is skipped where possible, because it is a large part of
@@ -28,7 +28,7 @@ internal sealed class Repeats : IDisposable
     private bool _isChanged;
 
     /// <param name="mayChange">True if the proxy or a milter may change the message before stores get it.</param>
-    public Repeats(RelayTransaction transaction, SessionContext session, SessionServices services, RelayPolicy policy, bool mayChange)
+    public Repeats(RelayTransaction transaction, SessionContext session, RelayServices services, RelayPolicy policy, bool mayChange)
     {
         (_transaction, _session, _services, _policy) = (transaction, session, services, policy);
         _copy = mayChange || MayNeedMemory() || MayBeRepeat ? new CopyDigest(transaction.Envelope.Sender) : null;

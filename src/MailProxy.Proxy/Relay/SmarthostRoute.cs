@@ -6,7 +6,7 @@ internal static class SmarthostRoute
     private static RelayReply NoRelay { get; } = new(550, "5.4.4 This address leads to other domains as well, and this server has no way there.");
 
     /// <summary>Adds a delivery to the smarthost. Returns the reply if the recipient must be refused, otherwise null.</summary>
-    public static RelayReply? Add(RelayTransaction transaction, Recipient recipient, string mailbox, SessionContext session, SessionServices services)
+    public static RelayReply? Add(RelayTransaction transaction, Recipient recipient, string mailbox, SessionContext session, RelayServices services)
     {
         var smarthost = services.Smarthost!;
         if (smarthost.Node is not { State: not StoreState.Offline } relays)
@@ -24,7 +24,7 @@ internal static class SmarthostRoute
     /// node an open relay, because their addresses come from our own directory.
     /// </summary>
     /// <returns>The reply if the recipient must be refused, otherwise null.</returns>
-    public static RelayReply? AddMembers(RelayTransaction transaction, Recipient recipient, SessionContext session, SessionServices services)
+    public static RelayReply? AddMembers(RelayTransaction transaction, Recipient recipient, SessionContext session, RelayServices services)
     {
         foreach (var address in recipient.Found!.Elsewhere)
         {

@@ -1,7 +1,7 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>Opens transactions with stores by LMTP, and with smarthosts by SMTP. For a store, an idle connection is used if there is one.</summary>
-internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session, SessionServices services)
+internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session, RelayServices services)
 {
     /// <param name="isSmarthost">True for a smarthost, which always gets a new connection.</param>
     /// <param name="mayReuse">False if a new connection must be made, because an idle one turned out to be closed.</param>

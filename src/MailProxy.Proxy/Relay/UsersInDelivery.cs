@@ -1,7 +1,7 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>The users to whom a message is being delivered right now. A move of such a user waits until the delivery has ended.</summary>
-internal sealed class UsersInDelivery(SessionServices services)
+internal sealed class UsersInDelivery(RelayServices services)
 {
     private readonly List<(string User, PlaceUse Use)> _users = [];
 

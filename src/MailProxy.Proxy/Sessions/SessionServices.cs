@@ -3,16 +3,15 @@ using MailProxy.Proxy.Login.Route;
 
 namespace MailProxy.Proxy.Sessions;
 
-/// <summary>The settings and objects that all sessions of a node share.</summary>
-internal sealed record SessionServices(
+/// <summary>
+/// The settings and objects that all sessions of a node share. <see cref="LoginServices"/> and <see cref="RelayServices"/> add their own.
+/// </summary>
+internal record SessionServices(
     ProxySettings Settings,
     IUserDirectory Directory,
     UserRouting Routing,
     StoreConnector Connector,
     ReturningUsers Returning,
-    SmarthostConnector? Smarthost,
-    LmtpConnectionPool IdleConnections,
-    SessionRegistry Registry,
     UserActivity Activity,
     UserSessions UserSessions,
     SessionDeadlines Deadlines,
@@ -21,24 +20,7 @@ internal sealed record SessionServices(
     TimeProvider Time,
     Random Random)
 {
-    /// <summary>The time limits of sessions after login, while bytes are only copied between client and store (splice).</summary>
-    public SpliceSettings Splice { get; init; } = SpliceOf(Settings);
-
-    /// <summary>
-    /// The same as <see cref="Splice"/>, but for stores that assign each user to one of several servers. If the client's connection breaks, the proxy keeps its
-    /// connection to the server open until the server has finished with the mailbox. Until then, no other server may serve the user.
-    /// </summary>
-    public SpliceSettings CountedSplice { get; init; } = SpliceOf(Settings) with { KeepsStore = true };
-
     public ClientOffers Offers { get; init; } = new(Settings);
-
-    public RelayOffers RelayOffers { get; init; } = new(Settings);
-
-    public LearntSieveExtensions SieveExtensions { get; } = new();
-
-    public PartialDeliveries PartialDeliveries { get; init; } = new(Time);
-
-    public LearntMailExtensions HomeExtensions { get; } = new();
 
     /// <summary>The sampling rate for login traces, from 0 (none) to 1 (all). It applies only while a trace listener is active.</summary>
     public double TracedLogins { get; init; } = 1;
@@ -59,26 +41,11 @@ internal sealed record SessionServices(
 
     public LoginTranscripts Transcripts { get; } = new();
 
-    public required SubmissionRates Rates { get; init; }
-
-    public IMilterDialer MilterDialer { get; init; } = new SocketMilterDialer();
-
-    public IClientNames ClientNames { get; init; } = new DnsClientNames(Time);
-
     /// <summary>
-    /// Returns the services for new sessions after the settings were reloaded. Old and new sessions share the counters and the session registry.
+    /// Returns the services for new sessions after the settings were reloaded. Old and new sessions share the counters.
     /// </summary>
-    public SessionServices With(ProxySettings settings, UserRouting routing, StoreConnector connector, SmarthostConnector? smarthost) => this with
-    {
-        Settings = settings,
-        Routing = routing,
-        Connector = connector,
-        Smarthost = smarthost,
-        Splice = SpliceOf(settings),
-        CountedSplice = SpliceOf(settings) with { KeepsStore = true },
-        Offers = new(settings),
-        RelayOffers = new(settings),
-    };
+    public SessionServices With(ProxySettings settings, UserRouting routing, StoreConnector connector) =>
+        this with { Settings = settings, Routing = routing, Connector = connector, Offers = new(settings) };
 
     /// <summary>
     /// Counts a failure, and returns true if the caller should log it. The result is false if too many such lines were logged. A later line then says how many
@@ -109,6 +76,4 @@ internal sealed record SessionServices(
             Record(record);
         }
     }
-
-    private static SpliceSettings SpliceOf(ProxySettings settings) => new(settings.Limits.Idle, settings.Limits.HalfClose, settings.Limits.Goodbye);
 }

@@ -8,7 +8,7 @@ namespace MailProxy.Proxy.Splice;
 /// Counts this session at the user's server, until that server has closed the connection. Used only for stores that keep each user on one of several servers.
 /// </param>
 internal sealed class LiveSession(
-    SessionContext context, SessionServices services, ServedConnection served, SessionDeadline deadline, PlaceUse use = default) :
+    SessionContext context, LoginServices services, ServedConnection served, SessionDeadline deadline, PlaceUse use = default) :
     ISpliceOwner, IHandedOver
 {
     private const string NodeStops = "this node stops";

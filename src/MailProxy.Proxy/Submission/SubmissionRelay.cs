@@ -5,7 +5,7 @@ namespace MailProxy.Proxy.Submission;
 /// Mail for our own users then goes to their stores, and all other mail to the smarthost.
 /// </summary>
 internal sealed class SubmissionRelay(
-    SessionContext session, SessionServices services, DialogueSettings settings, ProtocolConnection wire, SubmissionClientDialogue client)
+    SessionContext session, RelayServices services, DialogueSettings settings, ProtocolConnection wire, SubmissionClientDialogue client)
 {
     public async Task RunAsync(DirectoryUser user, CancellationToken stop)
     {

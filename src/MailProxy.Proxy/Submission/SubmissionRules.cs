@@ -4,7 +4,7 @@ namespace MailProxy.Proxy.Submission;
 /// Checks which sender addresses a user may use, and how much the user may send within an hour. The details of a refusal are only in the log, and not in the
 /// reply to the client.
 /// </summary>
-internal sealed class SubmissionRules(DirectoryUser user, SessionContext session, SessionServices services, SessionDeadline deadline)
+internal sealed class SubmissionRules(DirectoryUser user, SessionContext session, RelayServices services, SessionDeadline deadline)
 {
     private readonly SubmissionOptions _options = services.Settings.Submission;
 

@@ -1,0 +1,30 @@
+namespace MailProxy.Proxy.Sessions;
+
+/// <summary>What sessions need in which this node itself takes messages: MX, LMTP, and submission in the mode relay.</summary>
+internal sealed record RelayServices : SessionServices
+{
+    /// <param name="before">The services before a reload of the settings. Their connections and what they remember are kept.</param>
+    public RelayServices(SessionServices shared, SmarthostConnector? smarthost, SubmissionRates rates, RelayServices? before = null)
+        : base(shared)
+    {
+        (Smarthost, Rates) = (smarthost, rates);
+        RelayOffers = new(Settings);
+        IdleConnections = before?.IdleConnections ?? new(Time);
+        PartialDeliveries = before?.PartialDeliveries ?? new(Time);
+        ClientNames = before?.ClientNames ?? new DnsClientNames(Time);
+    }
+
+    public SmarthostConnector? Smarthost { get; }
+
+    public SubmissionRates Rates { get; }
+
+    public RelayOffers RelayOffers { get; }
+
+    public LmtpConnectionPool IdleConnections { get; }
+
+    public PartialDeliveries PartialDeliveries { get; }
+
+    public IClientNames ClientNames { get; }
+
+    public IMilterDialer MilterDialer { get; } = new SocketMilterDialer();
+}
