@@ -175,6 +175,6 @@ public sealed record StoreHttpClientSettings(Func<string, TlsClientSettings> Tls
     /// <summary>Returns the longest time that a request waits while its user is on hold, for example during a move to another store.</summary>
     public Func<TimeSpan> Hold { get; init; } = () => TimeSpan.Zero;
 
-    /// <summary>Called with the user's name when a request begins. A move of this user waits until the returned object is disposed.</summary>
-    public Func<string, StoreNode, IDisposable?> Busy { get; init; } = (_, _) => null;
+    /// <summary>The claims for which a move of a user waits. Null if no move needs to wait for requests.</summary>
+    public UserClaims? Claims { get; init; }
 }

@@ -43,7 +43,7 @@ public sealed class ProxyNode : IDisposable
             RoutingOf(settings, time),
             ConnectorOf(settings, time),
             new ReturningUsers(Health, settings.Stores.Health),
-            new UserActivity(),
+            new UserClaims(router),
             new UserSessions(limits, sharedSessions),
             _deadlines,
             new SessionMetrics(() => router.ViewAge, time),
@@ -62,13 +62,10 @@ public sealed class ProxyNode : IDisposable
     /// <summary>
     /// Tells whether a user has sessions or logins on this node. A user is moved to another store only after the user's sessions and logins have ended.
     /// </summary>
-    public IUserPresence Presence => new UserPresence(_services.Login.Registry, _services.Shared.Activity);
+    public IUserPresence Presence => new UserPresence(_services.Login.Registry, Claims);
 
-    /// <summary>
-    /// Call this when an HTTP request of a user begins, and dispose the result when the request ends. The user is not moved to another store while the request
-    /// runs.
-    /// </summary>
-    public IDisposable Busy(string user, StoreNode store) => _services.Shared.Activity.Count(user, store);
+    /// <summary>HTTP requests must claim their users here too, so that a move waits for them.</summary>
+    public UserClaims Claims => _services.Shared.Claims;
 
     /// <summary>Tests a single server. It is used for stores that have several servers and assign each user to one of them.</summary>
     public IServerProbe ServerProbe => Health.Servers;
@@ -103,7 +100,7 @@ public sealed class ProxyNode : IDisposable
     /// </summary>
     // Logins are read first, so that none is missed while it becomes a session.
     public IEnumerable<UncountedUse> UncountedUsersOf(string store) =>
-        _services.Shared.Activity.UncountedAt(store).Concat(_services.Login.Registry.UncountedUsersOf(store));
+        Claims.UncountedAt(store).Concat(_services.Login.Registry.UncountedUsersOf(store));
 
     public RouteReport RouteOf(DirectoryUser user, MailProtocol protocol) => RouteInspection.Inspect(_router, _services.Shared.Settings.Stores, user, protocol);
 

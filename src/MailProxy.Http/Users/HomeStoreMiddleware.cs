@@ -10,9 +10,6 @@ internal sealed class HomeStoreMiddleware(
     HttpOptions options, CrossOrigin origins, UserAuthentication authentication, IRouter router, StoreHttpClientSettings stores, StoreForwarding forwarding,
     RunningRequests running, RequestMetrics metrics, TimeProvider time, ILogger logger)
 {
-    // If the user's store changes more often than this during one request, something is wrong with the routing data.
-    private const int MoveLimit = 3;
-
     // The Retry-After time for a user who is being moved to another store. Requests are refused for only some seconds, while the move copies the last changes.
     private static readonly TimeSpan RetryAfterHold = TimeSpan.FromSeconds(2);
 
@@ -20,6 +17,7 @@ internal sealed class HomeStoreMiddleware(
     private static readonly TimeSpan RetryAfterStore = TimeSpan.FromSeconds(10);
 
     private readonly ServedRequests _served = new(options);
+    private readonly UserClaims _claims = stores.Claims ?? new(router);
 
     public Task InvokeAsync(HttpContext context) => metrics.IsOn ? MeasureAsync(context) : AnswerAsync(context);
 
@@ -57,7 +55,7 @@ internal sealed class HomeStoreMiddleware(
             return;
         }
 
-        for (var attempt = 0; attempt < MoveLimit; attempt++)
+        for (var attempt = 0; attempt < UserClaims.MoveLimit; attempt++)
         {
             var decision = await router.WaitWhileHeldAsync(user.Name, user.Home, stores.Hold(), time, context.RequestAborted);
             if (decision.Outcome != RouteOutcome.Routed || !decision.Store!.Ports.ContainsKey(Routing.Catalog.StoreService.Http))
@@ -68,13 +66,10 @@ internal sealed class HomeStoreMiddleware(
                 return;
             }
 
-            // Mark the user as busy first, and then read the route again. This order avoids a race with a move of the user to another store. A move that begins
-            // later waits for this request. A move that began earlier has already changed the route.
-            using var busy = stores.Busy(user.Name, decision.Store);
-            var use = decision.BeginUse();
+            var isCurrent = _claims.Take(user.Name, user.Home, decision, out var claim);
             try
             {
-                if (!RouteDrift.HasMoved(router.Route(user.Name, user.Home), decision))
+                if (isCurrent)
                 {
                     await ServeAsync(context, target, user, decision);
                     return;
@@ -82,7 +77,7 @@ internal sealed class HomeStoreMiddleware(
             }
             finally
             {
-                use.End();
+                _claims.End(claim);
             }
         }
 

@@ -7,9 +7,6 @@ internal sealed class UserLogin(
     SessionContext session, LoginServices services, ServedConnection served, SessionDeadline deadline, LoginAttempt attempt, IStoreDialogue dialogue)
     : IDisposable
 {
-    // If a user moves three times during one login, the routing data must be wrong.
-    private const int MoveLimit = 3;
-
     private static readonly TimeSpan FirstGreeting = TimeSpan.FromSeconds(3);
 
     // A server that closes the connection or sends an invalid answer may have just died. The proxy notices a dead server within five seconds, so the login is
@@ -27,10 +24,9 @@ internal sealed class UserLogin(
     private StoreConnection? _store;
     private StoreWelcome? _welcome;
     private LiveSession? _live;
-    private int _moves;
-    private int _referrals;
-    private bool _isActive;
-    private PlaceUse _serverUse;
+    private byte _moves;
+    private byte _referrals;
+    private UserClaim _claim;
     private bool _storeMayStillWork;
     private long? _serverFailedAt;
 
@@ -121,12 +117,7 @@ internal sealed class UserLogin(
             (session.Route, _routed) = (_routed, null);
         }
 
-        // Mark the user as active first, and then check the route. This order avoids a race with a move of the user to another store. A move that begins later
-        // waits for this login. If a move began earlier, the check finds the new store.
-        services.Activity.Begin(User.Name, session.Route!.Store);
-        _isActive = true;
-        _serverUse = session.Route!.BeginUse();
-        if (HasMoved())
+        if (!services.Claims.Take(User.Name, session.DirectoryHome, session.Route!, out _claim))
         {
             return RouteAgain();
         }
@@ -277,15 +268,15 @@ internal sealed class UserLogin(
     // Returns false if the user has moved.
     private bool TryRegister()
     {
-        var live = new LiveSession(session, services, served, deadline, _serverUse);
+        var live = new LiveSession(session, services, served, deadline, _claim.Use);
         if (!services.Registry.TryEnter(live))
         {
             return false;
         }
 
-        // _serverUse records that this session uses one of the store's servers. LiveSession now owns this record and will release it, so the login clears its
+        // The claim records that this session uses one of the store's servers. LiveSession now owns this record and will release it, so the login clears its
         // own copy.
-        (_live, _serverUse) = (live, default);
+        (_live, _claim) = (live, _claim with { Use = default });
         return true;
     }
 
@@ -349,9 +340,9 @@ internal sealed class UserLogin(
     {
         EndStoreLogin();
         _referrals = 0;
-        return ++_moves < MoveLimit
+        return ++_moves < UserClaims.MoveLimit
             ? LoginResult.UserMoved
-            : new FailureReport(ProxyFailure.UserHeld, $"{User.Name} moved {MoveLimit} times while logging in", null);
+            : new FailureReport(ProxyFailure.UserHeld, $"{User.Name} moved {UserClaims.MoveLimit} times while logging in", null);
     }
 
     // Frees what only the login needs. Keeps the connection to the store and the registered session.
@@ -360,20 +351,15 @@ internal sealed class UserLogin(
         _turn.Dispose();
         _credential?.Dispose();
         (_turn, _credential, _addresses) = (default, null, null);
-        if (_storeMayStillWork)
+        var (claim, mayStillWork) = (_claim, _storeMayStillWork);
+        (_claim, _storeMayStillWork) = (default, false);
+        if (mayStillWork)
         {
-            _serverUse.EndLater(services.Time);
+            services.Claims.EndLater(claim, services.Time);
         }
         else
         {
-            _serverUse.End();
-        }
-
-        (_serverUse, _storeMayStillWork) = (default, false);
-        if (_isActive)
-        {
-            _isActive = false;
-            services.Activity.End(User.Name);
+            services.Claims.End(claim);
         }
     }
 }

@@ -3,28 +3,23 @@ namespace MailProxy.Proxy.Relay;
 /// <summary>The users to whom a message is being delivered right now. A move of such a user waits until the delivery has ended.</summary>
 internal sealed class UsersInDelivery(RelayServices services)
 {
-    private readonly List<(string User, PlaceUse Use)> _users = [];
+    private readonly List<UserClaim> _claims = [];
 
     /// <summary>Adds the recipients' users. Returns the first user who has moved or was put on hold since RCPT, or null if there is none.</summary>
     public (DirectoryUser User, RouteDecision Route)? Begin(List<Recipient> recipients)
     {
-        // All users are added before any route is checked. A move that begins in between is then either seen here, or waits.
-        var users = recipients.SelectMany(static recipient => recipient.Users);
-        foreach (var (user, route) in users)
+        (DirectoryUser, RouteDecision)? moved = null;
+        foreach (var (user, route) in recipients.SelectMany(static recipient => recipient.Users))
         {
-            services.Activity.Begin(user.Name, route.Store);
-            _users.Add((user.Name, route.BeginUse()));
-        }
-
-        foreach (var (user, route) in users)
-        {
-            if (services.Routing.HasMoved(user.Name, services.Routing.HomeOf(user, MailProtocol.Lmtp), route))
+            if (!services.Claims.Take(user.Name, services.Routing.HomeOf(user, MailProtocol.Lmtp), route, out var claim))
             {
-                return (user, route);
+                moved ??= (user, route);
             }
+
+            _claims.Add(claim);
         }
 
-        return null;
+        return moved;
     }
 
     /// <summary>Returns a user whose server was given up during the message, and whom another server serves by now. Null if there is none.</summary>
@@ -49,23 +44,18 @@ internal sealed class UsersInDelivery(RelayServices services)
     /// </param>
     public void End(bool isAnswered)
     {
-        foreach (var (_, use) in _users)
+        foreach (var claim in _claims)
         {
             if (isAnswered)
             {
-                use.End();
+                services.Claims.End(claim);
             }
             else
             {
-                use.EndLater(services.Time);
+                services.Claims.EndLater(claim, services.Time);
             }
         }
 
-        foreach (var (user, _) in _users)
-        {
-            services.Activity.End(user);
-        }
-
-        _users.Clear();
+        _claims.Clear();
     }
 }

@@ -12,7 +12,7 @@ internal record SessionServices(
     UserRouting Routing,
     StoreConnector Connector,
     ReturningUsers Returning,
-    UserActivity Activity,
+    UserClaims Claims,
     UserSessions UserSessions,
     SessionDeadlines Deadlines,
     SessionMetrics Metrics,

@@ -113,7 +113,7 @@ internal sealed class ProxyHost : INode
             _routing.Router,
             new StoreHttpClientSettings(
                 _tls.Stores.Identity.SettingsFor, (store, user) => StoreTokenFile.Source(_reload!.Running.Stores, _tokens)(store, user))
-            { Hold = () => _reload!.Running.Limits.Hold, Busy = _proxy.Busy },
+            { Hold = () => _reload!.Running.Limits.Hold, Claims = _proxy.Claims },
             _checks,
             () => new AgentReport(IsDraining ? AgentState.Drain : IsReady ? AgentState.Ready : AgentState.Down),
             _tls.Server is null ? null : _tls.Server.Tls.OptionsFor,
