@@ -17,132 +17,77 @@ internal sealed class ProxyHost : INode
     // When the node stops, busy sessions have at least 5 seconds to end by themselves.
     private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(5);
 
+    private readonly NodeParts _parts;
     private readonly ProxyConfig _config;
     private readonly ILoggerFactory _loggers;
     private readonly ILogger<ProxyNode> _logger;
-    private readonly bool _ownsLoggers;
     private readonly TimeProvider _time;
     private readonly ProxyCertificates _tls;
-    private readonly StoreTokenSigner? _tokens;
     private readonly GivenSockets _given = GivenSockets.OfProcess();
     private readonly IMailTransport _transport;
     private readonly LinuxTransport? _httpTransport;
-    private readonly RedisCounts? _shared;
     private readonly SwitchingDirectory _directory;
     private readonly IRoutingSource _routing;
-    private readonly ConsulRelays? _relays;
-    private readonly StoreHealthMonitor _health;
     private readonly ProxyNode _proxy;
     private readonly HttpTier _http;
-    private readonly AdminAccess? _access;
     private readonly AdminServer? _admin;
     private readonly AdminExtension? _commands;
-    private readonly KnownProxies? _known;
     private readonly NodeListeners _listeners;
     private readonly NodeDrain _drain;
     private readonly ProxyReload _reload;
-    private readonly MemoryTrim _trim;
-    private readonly CertificateWatch _certificates;
-    private readonly NodeMetrics _metrics;
-    private readonly AccessLog? _accessLog;
     private readonly IReadinessCheck[] _checks;
-    private TelemetryExport? _export;
+    private Task _warmup = Task.CompletedTask;
     private ProxyRegistration? _registration;
     private bool _isBound;
     private bool _isStopped;
 
-    private ProxyHost(ProxyConfig config, ConfigSource<ProxyConfig>? source, ILoggerFactory loggers, bool ownsLoggers, TimeProvider time)
+    private ProxyHost(NodeParts parts, ProxyConfig config, ConfigSource<ProxyConfig>? source, ILoggerFactory loggers, TimeProvider time)
     {
-        (_config, _loggers, _ownsLoggers, _time) = (config, loggers, ownsLoggers, time);
+        (_parts, _config, _loggers, _time) = (parts, config, loggers, time);
         _logger = loggers.CreateLogger<ProxyNode>();
-        _tls = new ProxyCertificates(config, loggers, _logger, time);
-        _tokens = StoreTokenFile.Signer(config.Stores, _logger, time);
-        _transport = TransportFactory.Create(config.Transport, time, _logger, _given);
-        if (config.Tls.TicketKeys is not null && _transport is not LinuxTransport)
-        {
-            _logger.LogWarning("Tls:TicketKeys is not used: on the {Transport} transport each node has ticket keys of its own", _transport.Name);
-        }
+        _tls = parts.Add(new ProxyCertificates(config, loggers, _logger, time), (_, stop) => StartTlsAndWarmupAsync(stop));
+        var tokens = parts.Add(StoreTokenFile.Signer(config.Stores, _logger, time));
+        var shared = parts.Add(RedisCounts.Create(config.Shared, loggers, time), (counts, _) => counts!.StartAsync());
+        _directory = parts.Add(
+            new SwitchingDirectory(UserDirectoryFactory.Create(config.Directory, loggers, time, shared, config.Authentication.MasterSeparator), time),
+            (directory, stop) => directory.StartAsync(stop).AsTask());
+        var relays = parts.Add(
+            config.Relay.PoolService.Length == 0 ? null : new ConsulRelays(config.Relay.PoolService, config.Consul, loggers, time), pool => pool!.Start());
+        _routing = parts.Add<IRoutingSource>(
+            config.Routing.Mode == RoutingMode.Static ? new StaticRouting(config.Routing) : new RoutingService(config.Consul, loggers, time),
+            _ => StartRouting());
+        var known = parts.Add(config.Admin.IsOn && _routing is RoutingService ? new KnownProxies(config.Consul, time) : null, proxies => proxies!.Start());
+        var accessLog = parts.Add(AccessLog.Create(config.AccessLog, config.Node.Name, time));
 
-        if (_transport is LinuxTransport && !string.IsNullOrEmpty(config.Http.Listen))
-        {
-            // HTTP gets a separate transport with separate threads, because a web request can take much longer than a mail command and would delay mail
-            // sessions.
-            _httpTransport = new LinuxTransport(time, _logger, mayRing: config.Transport != TransportKind.Epoll) { Given = _given };
-        }
+        // The transports come before everything that opens connections. HTTP gets a separate transport with separate threads, because a web request can take
+        // much longer than a mail command and would delay mail sessions.
+        _transport = parts.Add(TransportFactory.Create(config.Transport, time, _logger, _given));
+        _httpTransport = parts.Add(_transport is LinuxTransport && !string.IsNullOrEmpty(config.Http.Listen)
+            ? new LinuxTransport(time, _logger, mayRing: config.Transport != TransportKind.Epoll) { Given = _given }
+            : null);
+        _proxy = AddProxy(tokens, shared, relays, accessLog);
+        parts.AtEnd(() => (_routing as RoutingService)?.LeaveServersAsync() ?? ValueTask.CompletedTask);
 
-        _shared = RedisCounts.Create(config.Shared, loggers, time);
-        _directory = new SwitchingDirectory(UserDirectoryFactory.Create(config.Directory, loggers, time, _shared, config.Authentication.MasterSeparator), time);
-        _routing = config.Routing.Mode == RoutingMode.Static ? new StaticRouting(config.Routing) : new RoutingService(config.Consul, loggers, time);
-        _relays = config.Relay.PoolService.Length == 0 ? null : new ConsulRelays(config.Relay.PoolService, config.Consul, loggers, time);
-        _health = new StoreHealthMonitor(config.Stores.Health, _logger, time, Random.Shared);
-        var sharedLimits = _shared is null ? null : new SharedLimits(_shared);
-        _proxy = new ProxyNode(
-            ProxyReload.SettingsOf(config, _tls, _tokens), _transport, _directory, _routing.Router, _logger, time, Random.Shared,
-            sharedLimits, _health, sharedLimits, _relays);
-        _accessLog = AccessLog.Create(config.AccessLog, config.Node.Name, time);
-        if (_accessLog is not null)
-        {
-            _proxy.RecordSessions(_accessLog.Add);
-        }
-
-        if (config.Telemetry.Collector.Length > 0)
-        {
-            _proxy.TraceLogins(config.Telemetry.TracedLogins);
-        }
-
+        var access = parts.Add(config.Admin.IsOn ? new AdminAccess(config.Admin, _logger, time) : null);
+        var certificates = parts.Add(new CertificateWatch(UsedCertificates.Of(_tls.Server, _tls.Stores.Identity, access), _logger, time));
         _listeners = new NodeListeners(_transport, _proxy, _logger, time);
         _drain = new NodeDrain(_proxy.Sessions, _listeners, time, _logger);
-        _trim = new MemoryTrim(time);
-        _checks =
-        [
-            new ReadinessCheck("listeners", () => _isBound ? null : "not bound yet"),
-            new ReadinessCheck("drain", () => IsDraining ? "this node is draining" : null),
-            new ReadinessCheck("open files", () => OpenFiles.Unreadiness),
-            new ReadinessCheck("configuration", () => null, () => _reload?.Notice, needsCare: true),
-            new ReadinessCheck("certificates", () => null, CertificateNotice, needsCare: true),
-            new ReadinessCheck("directory", () => _directory.Unreadiness, () => _directory.Notice, needsCare: true),
-            new ReadinessCheck("routing", () => _routing.Router.Unreadiness, () => _routing.Detail),
-            new ReadinessCheck("stores", () => Isolation, () => _health.Notice),
-            new ReadinessCheck("relays", () => null, () => _proxy.RelayNotice),
-            .. _shared is null ? Array.Empty<ReadinessCheck>() : [new ReadinessCheck("shared counts", () => null, () => _shared.Notice)],
-            new ReadinessCheck("log", () => null, () => (loggers as LeveledLoggerFactory)?.Notice ?? _accessLog?.Notice),
-        ];
-        _http = new HttpTier(
-            config.Http,
-            _directory,
-            _routing.Router,
-            new StoreHttpClientSettings(
-                _tls.Stores.Identity.SettingsFor, (store, user) => StoreTokenFile.Source(_reload!.Running.Stores, _tokens)(store, user))
-            { Hold = () => _reload!.Running.Limits.Hold, Claims = _proxy.Claims },
-            _checks,
-            () => new AgentReport(IsDraining ? AgentState.Drain : IsReady ? AgentState.Ready : AgentState.Down),
-            _tls.Server is null ? null : _tls.Server.Tls.OptionsFor,
-            loggers,
-            time,
-            _health,
-            OfferedServices.Of(config.Listeners),
-            _shared?.SignOuts,
-            _httpTransport);
-        _access = config.Admin.IsOn ? new AdminAccess(config.Admin, _logger, time) : null;
-        _certificates = new CertificateWatch(UsedCertificates.Of(_tls.Server, _tls.Stores.Identity, _access), _logger, time);
-        _metrics = new NodeMetrics(() => IsReady && !IsDraining, _routing.Router, _directory, _certificates);
         _reload = new ProxyReload(
-            config, source, new ReloadParts(_tls, _tokens, _access, _routing, _directory, _shared, _proxy, _listeners, () => IsDraining, loggers), time,
-            _logger);
-        if (_access is not null)
+            config, source, new ReloadParts(_tls, tokens, access, _routing, _directory, shared, _proxy, _listeners, () => IsDraining, loggers), time, _logger);
+        _checks = Checks(certificates, shared, accessLog);
+
+        // The health checks and the admin API start first, so that they can tell why the node is not ready yet.
+        _http = parts.Add(CreateHttp(tokens, shared), (http, stop) => http.StartAsync(stop), isEarly: true);
+        if (access is not null)
         {
-            _known = config.Routing.Mode == RoutingMode.Consul ? new KnownProxies(config.Consul, time) : null;
-            _commands = OperatorApi.ExtensionFor(config.Admin, source?.File, () => _reload.Running, new(_directory, _routing), _access, loggers, time);
-            _admin = new AdminServer(
-                new IPEndPoint(IPAddress.Parse(config.Admin.Address), config.Admin.Port),
-                () => _access.Token,
-                _access.Tls,
-                new ProxyAdmin(
-                    config.Node.Name, _proxy, _directory, _drain, _checks, () => _isStopped, PlanFor, () => _reload.RunAsync(isAsked: true), _routing.Router,
-                    _http, _known, _tls, _transport),
-                loggers,
-                _commands);
+            _commands = OperatorApi.ExtensionFor(config.Admin, source?.File, () => _reload.Running, new(_directory, _routing), access, loggers, time);
+            _admin = parts.Add(CreateAdmin(access, known), (admin, stop) => admin.StartAsync(stop), isEarly: true);
         }
+
+        parts.Add(new NodeMetrics(() => IsReady && !IsDraining, _routing.Router, _directory, certificates));
+        parts.Add(new MemoryTrim(time));
+        parts.Add(_listeners, (_, stop) => ListenAsync(stop));
+        parts.Add(_reload, reload => reload.Follow());
     }
 
     public Task Failed { get; } = new TaskCompletionSource().Task;
@@ -182,27 +127,24 @@ internal sealed class ProxyHost : INode
     /// </summary>
     public static async Task TryAsync(ProxyConfig config)
     {
-        await using var host = new ProxyHost(config, null, NullLoggerFactory.Instance, ownsLoggers: false, TimeProvider.System);
+        await using var parts = new NodeParts();
+        _ = new ProxyHost(parts, config, null, NullLoggerFactory.Instance, TimeProvider.System);
     }
 
     private static async Task<INode> StartAsync(
         ProxyConfig config, ConfigSource<ProxyConfig>? source, ILoggerFactory loggers, bool ownsLoggers, TimeProvider time, CancellationToken cancellationToken)
     {
-        ProxyHost? host = null;
+        var parts = new NodeParts();
+        parts.Add(ownsLoggers ? loggers : null);
         try
         {
-            host = new ProxyHost(config, source, loggers, ownsLoggers, time);
-            await host.StartAsync(cancellationToken);
+            var host = new ProxyHost(parts, config, source, loggers, time);
+            await host.StartAsync(ownsProcess: ownsLoggers, cancellationToken);
             return host;
         }
         catch
         {
-            await (host?.DisposeAsync() ?? ValueTask.CompletedTask);
-            if (host is null && ownsLoggers)
-            {
-                loggers.Dispose();
-            }
-
+            await parts.DisposeAsync();
             throw;
         }
     }
@@ -243,40 +185,76 @@ internal sealed class ProxyHost : INode
         await (_admin?.StopAsync(patience.Token) ?? Task.CompletedTask);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await StopAsync();
-        await _reload.DisposeAsync();
-        await _listeners.DisposeAsync();
-        _trim.Dispose();
-        _export?.Dispose();
-        _metrics.Dispose();
-        _certificates.Dispose();
-        await _http.DisposeAsync();
-        await (_admin?.DisposeAsync() ?? ValueTask.CompletedTask);
-        _access?.Dispose();
-        await ((_routing as RoutingService)?.LeaveServersAsync() ?? ValueTask.CompletedTask);
-        _proxy.Dispose();
-        _health.Dispose();
+    public ValueTask DisposeAsync() => _parts.DisposeAsync();
 
-        // The transport is disposed after everything that opens connections.
-        (_transport as IDisposable)?.Dispose();
-        _httpTransport?.Dispose();
-        _accessLog?.Dispose();
-        await _tls.DisposeAsync();
-        _tokens?.Dispose();
-        await (_known?.DisposeAsync() ?? ValueTask.CompletedTask);
-        await _routing.DisposeAsync();
-        await (_relays?.DisposeAsync() ?? ValueTask.CompletedTask);
-        await _directory.DisposeAsync();
-        await (_shared?.DisposeAsync() ?? ValueTask.CompletedTask);
-        if (_ownsLoggers)
+    private ProxyNode AddProxy(StoreTokenSigner? tokens, RedisCounts? shared, ConsulRelays? relays, AccessLog? accessLog)
+    {
+        if (_config.Tls.TicketKeys is not null && _transport is not LinuxTransport)
         {
-            _loggers.Dispose();
+            _logger.LogWarning("Tls:TicketKeys is not used: on the {Transport} transport each node has ticket keys of its own", _transport.Name);
         }
+
+        var health = _parts.Add(new StoreHealthMonitor(_config.Stores.Health, _logger, _time, Random.Shared));
+        var limits = shared is null ? null : new SharedLimits(shared);
+        var proxy = _parts.Add(new ProxyNode(
+            ProxyReload.SettingsOf(_config, _tls, tokens), _transport, _directory, _routing.Router, _logger, _time, Random.Shared, limits, health, limits,
+            relays));
+        if (accessLog is not null)
+        {
+            proxy.RecordSessions(accessLog.Add);
+        }
+
+        if (_config.Telemetry.Collector.Length > 0)
+        {
+            proxy.TraceLogins(_config.Telemetry.TracedLogins);
+        }
+
+        return proxy;
     }
 
-    private async Task StartAsync(CancellationToken cancellationToken)
+    // In the order of the lines of /readyz?verbose.
+    private IReadinessCheck[] Checks(CertificateWatch certificates, RedisCounts? shared, AccessLog? accessLog) =>
+    [
+        new ReadinessCheck("listeners", () => _isBound ? null : "not bound yet"),
+        new ReadinessCheck("drain", () => IsDraining ? "this node is draining" : null),
+        new ReadinessCheck("open files", () => OpenFiles.Unreadiness),
+        new ReadinessCheck("configuration", () => null, () => _reload.Notice, needsCare: true),
+        new ReadinessCheck("certificates", () => null, () => CertificateNotice(certificates), needsCare: true),
+        new ReadinessCheck("directory", () => _directory.Unreadiness, () => _directory.Notice, needsCare: true),
+        new ReadinessCheck("routing", () => _routing.Router.Unreadiness, () => _routing.Detail),
+        new ReadinessCheck("stores", () => Isolation, () => _proxy.Health.Notice),
+        new ReadinessCheck("relays", () => null, () => _proxy.RelayNotice),
+        .. shared is null ? Array.Empty<ReadinessCheck>() : [new ReadinessCheck("shared counts", () => null, () => shared.Notice)],
+        new ReadinessCheck("log", () => null, () => (_loggers as LeveledLoggerFactory)?.Notice ?? accessLog?.Notice),
+    ];
+
+    private HttpTier CreateHttp(StoreTokenSigner? tokens, RedisCounts? shared) => new(
+        _config.Http,
+        _directory,
+        _routing.Router,
+        new StoreHttpClientSettings(_tls.Stores.Identity.SettingsFor, (store, user) => StoreTokenFile.Source(_reload.Running.Stores, tokens)(store, user))
+        { Hold = () => _reload.Running.Limits.Hold, Claims = _proxy.Claims },
+        _checks,
+        () => new AgentReport(IsDraining ? AgentState.Drain : IsReady ? AgentState.Ready : AgentState.Down),
+        _tls.Server is null ? null : _tls.Server.Tls.OptionsFor,
+        _loggers,
+        _time,
+        _proxy.Health,
+        OfferedServices.Of(_config.Listeners),
+        shared?.SignOuts,
+        _httpTransport);
+
+    private AdminServer CreateAdmin(AdminAccess access, KnownProxies? known) => new(
+        new IPEndPoint(IPAddress.Parse(_config.Admin.Address), _config.Admin.Port),
+        () => access.Token,
+        access.Tls,
+        new ProxyAdmin(
+            _config.Node.Name, _proxy, _directory, _drain, _checks, () => _isStopped, PlanFor, () => _reload.RunAsync(isAsked: true), _routing.Router, _http,
+            known, _tls, _transport),
+        _loggers,
+        _commands);
+
+    private async Task StartAsync(bool ownsProcess, CancellationToken cancellationToken)
     {
         ProxyReload.TellWarnings(_config, _logger);
 
@@ -288,57 +266,61 @@ internal sealed class ProxyHost : INode
             await ConsulDatacenter.RequireOwnAsync(_config.Consul, _time, cancellationToken);
         }
 
-        if (_ownsLoggers)
+        if (ownsProcess)
         {
             // The limit of open files is for the whole process, so nodes that share a process don't check it.
             OpenFiles.CheckProxy(_config, _logger);
         }
 
-        _export = TelemetryExport.Start(_config.Telemetry, _config.Node.Name, _logger, _time);
+        _parts.Add(TelemetryExport.Start(_config.Telemetry, _config.Node.Name, _logger, _time));
 
-        // The health checks start first, so that they can tell why the node is not ready yet.
-        await _http.StartAsync(cancellationToken);
-        await (_admin?.StartAsync(cancellationToken) ?? Task.CompletedTask);
-        await _tls.StartAsync(cancellationToken);
-
-        // With systemd's socket activation, the warm-up is skipped, because clients are already waiting.
-        var rehearsal = _given.EndPoints.Any() ? TimeSpan.Zero : _config.Rehearsal;
-        var warmup = ProxyWarmup.RunAsync(_config, rehearsal, hasTls: _tls.Server is not null, _logger, _time, cancellationToken);
-        await (_shared?.StartAsync() ?? Task.CompletedTask);
-        await _directory.StartAsync(cancellationToken);
-        TakePart();
-        _routing.Start();
-        _relays?.Start();
-        await RoutingStart.WaitAsync(_routing, _logger, _time, cancellationToken);
-        await warmup;
-        await _listeners.OpenAsync(_config.Listeners, cancellationToken);
-        _isBound = true;
-        _registration = RoutingStart.Register(_config, _http.AdminEndPoint, Bound, _loggers, _time);
-        _reload.Follow();
+        // The node stops before the export ends, so that the last sessions are exported.
+        _parts.AtEnd(() => new(StopAsync()));
+        await _parts.StartAsync(cancellationToken);
         _logger.LogInformation(
             "Proxy {Name} serves {Listeners} on the {Transport} transport", _config.Node.Name,
             string.Join(", ", Bound.Select(entry => $"{entry.Listener.Name} {entry.Bound}").Concat(HttpAddresses())), _transport.Name);
     }
 
+    // The warm-up runs while the later parts start.
+    private async Task StartTlsAndWarmupAsync(CancellationToken cancellationToken)
+    {
+        await _tls.StartAsync(cancellationToken);
+
+        // With systemd's socket activation, the warm-up is skipped, because clients are already waiting.
+        var rehearsal = _given.EndPoints.Any() ? TimeSpan.Zero : _config.Rehearsal;
+        _warmup = ProxyWarmup.RunAsync(_config, rehearsal, hasTls: _tls.Server is not null, _logger, _time, cancellationToken);
+    }
+
+    private async Task ListenAsync(CancellationToken cancellationToken)
+    {
+        await RoutingStart.WaitAsync(_routing, _logger, _time, cancellationToken);
+        await _warmup;
+        await _listeners.OpenAsync(_config.Listeners, cancellationToken);
+        _isBound = true;
+        _registration = RoutingStart.Register(_config, _http.AdminEndPoint, Bound, _loggers, _time);
+    }
+
     // This method publishes the admin API's address in Consul, so call it only after the API has started.
-    private void TakePart()
+    private void StartRouting()
     {
         if (_routing is RoutingService consul)
         {
             var url = _admin is null ? null : ProxyAddresses.AdminUrl(_config.Admin, _admin.EndPoint, _config.Node);
             consul.TakePart(new MoveParticipation(_config.Node.Name, ProgramVersion.Text, url), _proxy.Presence);
-            consul.CompareReach(_config.Node.Name, _health, () => IsReady && !IsDraining, _time);
+            consul.CompareReach(_config.Node.Name, _proxy.Health, () => IsReady && !IsDraining, _time);
             consul.KeepLastGood(_config.Routing.LastGood);
             consul.KeepOnOneServer(
                 _config.Node.Name, _config.Routing.Servers, _config.Routing.LastGood, _proxy.ServerProbe, _proxy.UncountedUsersOf);
-            _known?.Start();
         }
+
+        _routing.Start();
     }
 
-    private string? CertificateNotice()
+    private string? CertificateNotice(CertificateWatch certificates)
     {
         string[] all =
-            [.. _reload.Refusals.Select(refusal => $"{refusal} The previous file stays in use"), .. _tls.Notices.Append(_certificates.Notice).OfType<string>()];
+            [.. _reload.Refusals.Select(refusal => $"{refusal} The previous file stays in use"), .. _tls.Notices.Append(certificates.Notice).OfType<string>()];
         return all.Length == 0 ? null : string.Join("; ", all);
     }
 

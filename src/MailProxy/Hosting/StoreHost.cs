@@ -18,6 +18,7 @@ internal sealed class StoreHost : INode
 {
     private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(5);
 
+    private readonly NodeParts _parts = new();
     private readonly List<ConnectionServer> _servers = [];
     private readonly List<StoreHttpServer> _https = [];
     private readonly Dictionary<StoreService, int> _ports = [];
@@ -34,7 +35,6 @@ internal sealed class StoreHost : INode
     private StoreTokenVerifier? _tokens;
     private StoreEngine? _engine;
     private ServingNode? _pair;
-    private DeskServer? _desk;
     private StoreMoves? _moves;
     private StoreRegistration? _registration;
     private bool _isStopped;
@@ -43,6 +43,7 @@ internal sealed class StoreHost : INode
     {
         (_config, _source, _loggers, _ownsLoggers, _time) = (config, source, loggers, ownsLoggers, time);
         _logger = loggers.CreateLogger<StoreHost>();
+        _parts.Add(ownsLoggers ? loggers : null);
     }
 
     public Task Failed => Task.WhenAny(_registration!.NameTaken, _engine!.MustRestart);
@@ -119,29 +120,10 @@ internal sealed class StoreHost : INode
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
-        foreach (var server in _servers)
-        {
-            await server.DisposeAsync();
-        }
-
-        (_sharedTransport as IDisposable)?.Dispose();
-
-        await (_desk?.DisposeAsync() ?? ValueTask.CompletedTask);
-
-        // _moves copies users' mail to the storage, so it is disposed before the storage.
-        await (_moves?.DisposeAsync() ?? ValueTask.CompletedTask);
-        _certificates?.Dispose();
-        _tls?.Dispose();
-        _tokens?.Dispose();
-
-        // The storage is disposed last, because everything above may still write to it.
-        await ((_pair is null ? _engine : null)?.DisposeAsync() ?? ValueTask.CompletedTask);
-        if (_ownsLoggers)
-        {
-            _loggers.Dispose();
-        }
+        await _parts.DisposeAsync();
     }
 
+    // Each part starts when it is created, because the next ones need it open.
     private async Task StartAsync(CancellationToken cancellationToken)
     {
         StoreReload.TellWarnings(_config, _logger);
@@ -151,15 +133,15 @@ internal sealed class StoreHost : INode
             OpenFiles.CheckStore(_logger);
         }
 
-        _engine = _pair?.Engine ?? await StoreEngine.OpenAsync(_config.Store, new MimeKitMessageAnalyzer(), _logger, _time, cancellationToken);
-        _tokens = StoreTokenFile.Verifier(_config.Access, _config.Node.Name, _logger, _time);
+        _engine = _pair?.Engine ?? _parts.Add(await StoreEngine.OpenAsync(_config.Store, new MimeKitMessageAnalyzer(), _logger, _time, cancellationToken));
+        _tokens = _parts.Add(StoreTokenFile.Verifier(_config.Access, _config.Node.Name, _logger, _time));
         var access = new StoreAccess(_config.Access, _tokens);
-        _moves = new StoreMoves(
+        _moves = _parts.Add(new StoreMoves(
             _engine, _config.Moves, _config.Node.Name, () => CredentialFiles.MoveClient(_reload?.Running ?? _config), _loggers.CreateLogger<StoreMoves>(),
-            _time);
+            _time));
         _moves.Start();
-        _tls = _config.UsesTls ? new ServerTlsFiles(_config.Tls, _logger, _time) : null;
-        _certificates = new CertificateWatch(UsedCertificates.Of(_tls, _config), _logger, _time);
+        _tls = _parts.Add(_config.UsesTls ? new ServerTlsFiles(_config.Tls, _logger, _time) : null);
+        _certificates = _parts.Add(new CertificateWatch(UsedCertificates.Of(_tls, _config), _logger, _time));
         _reload = new StoreReload(_config, _source, _tls, _tokens, _loggers, _time, _logger);
         foreach (var listener in _config.Listeners)
         {
@@ -176,7 +158,7 @@ internal sealed class StoreHost : INode
             await BindAsync(listener, access, cancellationToken);
         }
 
-        _desk = DeskServer.TryStart(_engine);
+        _parts.Add(DeskServer.TryStart(_engine));
         _registration = Register();
         _reload.Follow();
         _logger.LogInformation("Store {Name} serves {Ports}", _config.Node.Name, string.Join(", ", _ports.Select(port => $"{port.Key} {port.Value}")));
@@ -189,7 +171,7 @@ internal sealed class StoreHost : INode
         // The Linux transport has only a few threads, which must never wait for the disk. LMTP and POP3 sessions switch to the thread pool before disk I/O, so
         // they may use that transport. Sessions of other protocols do not switch.
         var transport = listener.Protocol is StoreProtocol.Lmtp or StoreProtocol.Pop3
-            ? _sharedTransport ??= TransportFactory.Create(_config.Transport, _time, _logger)
+            ? _sharedTransport ??= _parts.Add(TransportFactory.Create(_config.Transport, _time, _logger))
             : new PortableTransport(_time);
         var server = new ConnectionServer(
             transport,
@@ -198,7 +180,7 @@ internal sealed class StoreHost : INode
             new ConnectionServerOptions { ImplicitTls = listener.Tls == ListenerTlsMode.Implicit ? _tls?.Tls : null },
             _logger,
             _time);
-        _servers.Add(server);
+        _servers.Add(_parts.Add(server));
         await server.BindAsync(cancellationToken);
         _ports[ServiceOf(listener)] = ((IPEndPoint)server.BoundEndPoint).Port;
     }
