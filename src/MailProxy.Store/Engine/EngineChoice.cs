@@ -5,6 +5,14 @@ internal static class EngineChoice
 {
     public static string NameOf(EngineKind engine) => engine.ToString().ToLowerInvariant();
 
+    public static EngineStorage StorageOf(EngineKind engine, DataFolder folder) => engine switch
+    {
+        EngineKind.Heap => new Heap.HeapStorage(folder),
+        EngineKind.Database => new Postgres.PostgresStorage(folder),
+        EngineKind.Maildir => new Maildir.MaildirStorage(folder),
+        _ => new Hashed.HashedStorage(folder),
+    };
+
     /// <summary>Returns the engine of a folder, or null if the folder is new.</summary>
     /// <exception cref="StoreUnusableException">The folder has an engine that this program does not know.</exception>
     public static EngineKind? Read(StoreFolders folders)
@@ -46,7 +54,7 @@ internal static class EngineChoice
             Directory.CreateDirectory(folders.Heap);
         }
 
-        // With PostgreSQL, StoreBase writes the file "engine" after it has made the tables.
+        // With PostgreSQL, PostgresStorage writes the file "engine" after it has made the tables.
         // If a later start finds the file but no tables, the settings name the wrong schema.
         if (present is null && engine != EngineKind.Database)
         {

@@ -152,7 +152,7 @@ internal sealed class OpenMailbox : IMailbox
 
         try
         {
-            var structure = await _parts.Base.Analyzer.AnalyzeAsync(content, cancellationToken);
+            var structure = await _parts.Analyzer.AnalyzeAsync(content, cancellationToken);
             var record = StructureRow.Write(structure);
             _parts.Committer.Submit(new BackgroundChange(group => group.RenewStructure(link, record)));
             return structure;

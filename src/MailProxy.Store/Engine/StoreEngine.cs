@@ -20,6 +20,7 @@ public sealed class StoreEngine : IStoreEngine
 
     private readonly StoreParts _parts;
     private readonly List<IDisposable> _workers = [];
+    private readonly IDisposable? _engineWorker;
     private readonly Func<string, bool> _mayHaveScript;
     private int _disposed;
 
@@ -28,37 +29,33 @@ public sealed class StoreEngine : IStoreEngine
         _parts = parts;
         _mayHaveScript = parts.Filters.MayHaveScript;
         Moves = new(parts);
-        if (!parts.Base.IsCopy)
+        if (!parts.IsCopy)
         {
             Setback.Skip(parts);
         }
 
-        if (parts.Base.SetAside.Trouble is not null)
+        if (parts.SetAside.Trouble is not null)
         {
-            parts.Base.Logger.LogWarning("Mail is set aside in {Folder}. mailproxy store repair puts it back", parts.Base.SetAside.Folder);
+            parts.Logger.LogWarning("Mail is set aside in {Folder}. mailproxy store repair puts it back", parts.SetAside.Folder);
         }
 
-        if (Kind == EngineKind.Maildir && !parts.Base.IsCopy)
+        _engineWorker = parts.Engine.StartWorker(parts);
+        if (_engineWorker is not null)
         {
-            _workers.Add(Maildirs = new(parts));
+            _workers.Add(_engineWorker);
         }
 
-        if (parts.Base.Heap is { } heap)
-        {
-            _workers.Add(Reclaimer = new(parts, heap));
-        }
-
-        if (!parts.Base.IsCopy && (parts.Options.Archive.Target != ArchiveTarget.None || parts.Archive.HasEntries))
+        if (!parts.IsCopy && (parts.Options.Archive.Target != ArchiveTarget.None || parts.Archive.HasEntries))
         {
             _workers.Add(Archivist = new(parts));
         }
 
-        parts.Sweeper.Start(parts.Committer, removesMailboxes: !parts.Base.IsCopy);
+        parts.Sweeper.Start(parts.Committer, removesMailboxes: !parts.IsCopy);
     }
 
-    public EngineKind Kind => _parts.Base.Engine;
+    public EngineKind Kind => _parts.Engine.Kind;
 
-    public StoreCounters Counters => _parts.Base.Counters;
+    public StoreCounters Counters => _parts.Counters;
 
     public UserSessions Sessions => _parts.Sessions;
 
@@ -69,11 +66,11 @@ public sealed class StoreEngine : IStoreEngine
 
     internal StoreParts Parts => _parts;
 
-    internal HeapReclaimer? Reclaimer { get; }
+    internal HeapReclaimer? Reclaimer => _engineWorker as HeapReclaimer;
 
     internal Archivist? Archivist { get; }
 
-    internal MaildirWriter? Maildirs { get; }
+    internal MaildirWriter? Maildirs => _engineWorker as MaildirWriter;
 
     /// <summary>Opens the store in <see cref="StoreOptions.Data"/>, or creates it, and cleans up after a crash.</summary>
     /// <exception cref="StoreUnusableException">The folder cannot be used, and the exception's message says why.</exception>
@@ -92,9 +89,9 @@ public sealed class StoreEngine : IStoreEngine
         _parts.Committer.CheckRoom();
         try
         {
-            _parts.Base.Room.KeepReserve();
+            _parts.Room.KeepReserve();
             return _parts.Committer.Trouble
-                ?? (_parts.Base.Room.IsNearlyFull ? "The disk is nearly full: new mail is refused." : _parts.Base.SetAside.Trouble ?? Archivist?.Trouble);
+                ?? (_parts.Room.IsNearlyFull ? "The disk is nearly full: new mail is refused." : _parts.SetAside.Trouble ?? Archivist?.Trouble);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -104,7 +101,7 @@ public sealed class StoreEngine : IStoreEngine
 
     public ValueTask<IMessageDraft> BeginMessageAsync(CancellationToken cancellationToken)
     {
-        _parts.Base.Room.Check();
+        _parts.Room.Check();
         return ValueTask.FromResult<IMessageDraft>(_parts.Contents.NewDraft());
     }
 
@@ -120,7 +117,7 @@ public sealed class StoreEngine : IStoreEngine
             ? new(RunScriptsAndDeliverAsync(draft, envelope, users, id, cancellationToken)) : DeliverAsync(draft, users, id, cancellationToken);
 
     private async Task ReportLossAsync() =>
-        _parts.Base.Logger.LogCritical("The store cannot use its database any more, and must start again: {Problem}", await _parts.Database.Lost);
+        _parts.Logger.LogCritical("The store cannot use its database any more, and must start again: {Problem}", await _parts.Database.Lost);
 
     // Sieve scripts run on the thread pool, because they block on disk reads.
     private async Task<IReadOnlyList<string>> RunScriptsAndDeliverAsync(
@@ -155,7 +152,7 @@ public sealed class StoreEngine : IStoreEngine
                 {
                     states.ForEach(group.MustAccept);
                     var placed = filtered?.Place(states);
-                    var had = AddMessages.Deliver(group, file, states, id, _parts.Base.Time.GetUtcNow(), _parts.Archive, placed);
+                    var had = AddMessages.Deliver(group, file, states, id, _parts.Time.GetUtcNow(), _parts.Archive, placed);
                     toWarn = states.FindAll(
                         state => !had.Contains(state.Name) && _parts.Quotas.NeedsWarning(group, state, file.Size, placed?[state.Name].Count ?? 1));
                     return had;
@@ -280,7 +277,7 @@ public sealed class StoreEngine : IStoreEngine
         IDisposable? opened = null;
         try
         {
-            var store = new StoreBase(options, analyzer, isCopy, logger, time);
+            var store = new DataFolder(options, analyzer, isCopy, logger, time);
             opened = store;
             var parts = new StoreParts(store);
             opened = parts;

@@ -1,4 +1,5 @@
 using MailProxy.Store.Engine.Archive;
+using MailProxy.Store.Engine.Copies;
 using MailProxy.Store.Engine.Filters;
 
 namespace MailProxy.Store.Engine;
@@ -6,13 +7,13 @@ namespace MailProxy.Store.Engine;
 /// <summary>The components that all engines share. They are built on one engine's content storage and database.</summary>
 internal sealed class StoreParts : IDisposable
 {
-    private readonly StoreBase _store;
+    private readonly DataFolder _store;
 
-    public StoreParts(StoreBase store)
+    public StoreParts(DataFolder store)
     {
         _store = store;
         Gate = new(store.Database, store.Time);
-        Deliveries = new(store.Database, store.Options.RepeatWindow, store.Time, mayList: store.Engine != EngineKind.Hashed);
+        Deliveries = new(store.Database, store.Options.RepeatWindow, store.Time, mayList: store.Engine.MayListDeliveries);
         Sessions = new(store.Time);
         Loaded = new(store.Database, store.Options.MaxIdleEntries);
         Users = new(store.Database, Loaded, store.Options.MaxIdleUsers);
@@ -20,17 +21,37 @@ internal sealed class StoreParts : IDisposable
         Archive = new(store);
         Filters = new(store.Database);
         FilterChanges = new(this);
-        Contents = store.OpenContents();
+        Contents = store.Engine.OpenContents();
         Readers = new(Contents, store);
         Sweeper = new(store.Database, Contents, Readers, store.Logger);
         DiskSync = new(store.Options.SyncThreads);
         Committer = new(
             () => new CommitGroup(store, Contents.BeginChanges(), Gate, Deliveries, Filters), store.Counters, Sweeper,
             new FullDiskRecovery(store.Database, store.Sequences, store.Room, store.Logger, store.Time), store.Logger,
-            (store.Database as Postgres.PostgresDatabase)?.Standby);
+            store.Engine.Standby);
     }
 
-    public StoreBase Base => _store;
+    public EngineStorage Engine => _store.Engine;
+
+    public IMessageAnalyzer Analyzer => _store.Analyzer;
+
+    public StoreCounters Counters => _store.Counters;
+
+    public StoreFolders Folders => _store.Folders;
+
+    public StoreHistory History => _store.History;
+
+    public bool IsCopy => _store.IsCopy;
+
+    public ILogger Logger => _store.Logger;
+
+    public DiskRoom Room => _store.Room;
+
+    public StoreSequences Sequences => _store.Sequences;
+
+    public SetAside SetAside => _store.SetAside;
+
+    public TimeProvider Time => _store.Time;
 
     public StoreOptions Options => _store.Options;
 

@@ -11,7 +11,7 @@ internal sealed record NodeData(ulong? StoreId, History? History, bool HasMail, 
     public ulong LastTerm => History?.Terms[^1].Number ?? 0;
 
     public static NodeData Of(StoreParts parts) => new(
-        parts.Database.GetNumber(StoreKeys.StoreId), parts.Base.History.Current, parts.Database.ReadAll(StoreTable.Mailboxes, [], (_, _) => true, 1).Count > 0,
+        parts.Database.GetNumber(StoreKeys.StoreId), parts.History.Current, parts.Database.ReadAll(StoreTable.Mailboxes, [], (_, _) => true, 1).Count > 0,
         parts.Database.Get(StoreTable.Default, StoreKeys.Incomplete) is null, Setback.Read(parts.Database), SkippedNumbers.Read(parts.Database).Uids);
 
     /// <summary>Returns what these data have that the others lack, or null if their histories cannot tell.</summary>

@@ -134,7 +134,7 @@ internal sealed class OtherNode : IAsyncDisposable
         }
         catch (Exception error) when (PairWire.IsEnd(error) || error is StoreFaultException or DatabaseException)
         {
-            _parts.Base.Logger.LogDebug("Another node got no answer: {Problem}", error.Message);
+            _parts.Logger.LogDebug("Another node got no answer: {Problem}", error.Message);
         }
     }
 }

@@ -21,7 +21,7 @@ internal sealed class PartedMail(StoreParts parts, Branch? branch, (HashSet<ulon
     /// <summary>Writes it all into the folder <c>set-aside</c>, and says so. Returns when it is durable.</summary>
     public async Task SetAsideAsync(string serving, CancellationToken stop)
     {
-        var (aside, logger, counts) = (parts.Base.SetAside, parts.Base.Logger, new TransferCounts());
+        var (aside, logger, counts) = (parts.SetAside, parts.Logger, new TransferCounts());
         var items = Mailboxes().Concat(Archive());
         if (items.Any())
         {
@@ -68,7 +68,7 @@ internal sealed class PartedMail(StoreParts parts, Branch? branch, (HashSet<ulon
         file.Write(Encoding.UTF8.GetBytes($"Return-Path: <>\r\nDelivered-To: {message.User}\r\n{SetAside.DamageField}{message.Mailbox}, UID {message.Uid}\r\n\r\n"));
         try
         {
-            var path = parts.Base.Folders.LinkPath(link);
+            var path = parts.Folders.LinkPath(link);
             using var content = File.Exists(path) ? File.OpenRead(path) : (Stream?)parts.Readers.Open(link);
             content?.CopyTo(file);
         }
@@ -132,7 +132,7 @@ internal sealed class PartedMail(StoreParts parts, Branch? branch, (HashSet<ulon
         var counters = _database.ReadCounters(record.Id);
         yield return new MailboxItem(user, name, record.SpecialUse, record.UidValidity, counters.UidNext)
         {
-            Time = parts.Base.Time.GetUtcNow(),
+            Time = parts.Time.GetUtcNow(),
             HighestModSeq = counters.HighestModSeq,
         };
         foreach (var message in own)

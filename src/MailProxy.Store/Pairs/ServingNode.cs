@@ -31,7 +31,7 @@ public sealed class ServingNode : IAsyncDisposable
     /// </param>
     internal ServingNode(StoreEngine engine, ulong term, PairPartner? partner, Socket? listener)
     {
-        (Engine, Term, _partner, _listener, _feed) = (engine, term, partner, listener, new(engine.Parts.Base.Time));
+        (Engine, Term, _partner, _listener, _feed) = (engine, term, partner, listener, new(engine.Parts.Time));
         if (partner is not null)
         {
             Trouble = NoStandby;
@@ -54,7 +54,7 @@ public sealed class ServingNode : IAsyncDisposable
 
     private static string NoStandby => "No standby has all mail.";
 
-    private ILogger Logger => Engine.Parts.Base.Logger;
+    private ILogger Logger => Engine.Parts.Logger;
 
     /// <summary>Closes the store, and then the connection. A standby that has all mail takes over at once.</summary>
     public async ValueTask DisposeAsync()
@@ -261,7 +261,7 @@ public sealed class ServingNode : IAsyncDisposable
                     return true;
                 }
 
-                if (await _partner.TryWriteAsync(_partner.AsServing(record, Term, Engine.Parts.Base.History.Current!) with { Standby = _standby }, _stop.Token))
+                if (await _partner.TryWriteAsync(_partner.AsServing(record, Term, Engine.Parts.History.Current!) with { Standby = _standby }, _stop.Token))
                 {
                     if (!isOwn || record!.Change + 1 < _partner.SeenChange)
                     {

@@ -3,7 +3,7 @@ namespace MailProxy.Store.Pairs;
 /// <summary>The serving node's side of what comes before a catch-up. It answers <see cref="StandbyJoin"/>.</summary>
 internal sealed class StandbyAdmission(StoreParts parts, PairWire wire, string standby)
 {
-    private SetAside Aside => parts.Base.SetAside;
+    private SetAside Aside => parts.SetAside;
 
     public static byte[] DigestOf(byte[] value) => SHA256.HashData(value)[..16];
 
@@ -25,7 +25,7 @@ internal sealed class StandbyAdmission(StoreParts parts, PairWire wire, string s
                     wire.Send(PairFrame.Offer, writer => writer.Write((ulong)answer));
                     break;
                 case PairFrame.File:
-                    parts.Base.Logger.LogError(
+                    parts.Logger.LogError(
                         "The standby {Standby} had changes that this node lacks. They are set aside in {File}. Run mailproxy store repair to put them back",
                         standby, Aside.Write(Path.Combine(Aside.Folder, ReadName()), Receive));
                     break;

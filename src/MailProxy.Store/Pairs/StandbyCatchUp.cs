@@ -140,7 +140,7 @@ internal sealed class StandbyCatchUp(StoreParts parts, StandbyFeed feed, PairWir
     {
         foreach (var message in _damaged.Count == 0 ? [] : new StoreVerify(parts, records: false).Messages(_damaged).OfType<Engine.Transfer.DamagedItem>())
         {
-            parts.Base.Logger.LogError(
+            parts.Logger.LogError(
                 "The standby has not got a damaged message. To put it back from a backup, run mailproxy store repair BACKUP. {Message}", message);
         }
     }

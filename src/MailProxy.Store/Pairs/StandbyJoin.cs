@@ -52,7 +52,7 @@ internal sealed class StandbyJoin(StoreParts parts, PairWire wire, PairHello ser
         await OwnThread.RunAsync(() =>
         {
             copy.Begin(serving.Data.StoreId.Value, PartedMail.OwnLinksOf(branch));
-            parts.Base.SetAside.Waiting().FindAll(path => SetAside.IsNoteworthy(path) && File.Exists(path)).ForEach(Offer);
+            parts.SetAside.Waiting().FindAll(path => SetAside.IsNoteworthy(path) && File.Exists(path)).ForEach(Offer);
             wire.Send(PairFrame.Ready, writer => writer.Write(1UL));
         });
         return copy;
@@ -90,7 +90,7 @@ internal sealed class StandbyJoin(StoreParts parts, PairWire wire, PairHello ser
         var answer = wire.ReadFrame() == PairFrame.Offer ? (OfferAnswer)wire.ReadNumber() : throw new IOException("It has not answered.");
         if (answer == OfferAnswer.PutBack)
         {
-            parts.Base.SetAside.Keep(path);
+            parts.SetAside.Keep(path);
         }
         else if (answer == OfferAnswer.Wanted)
         {

@@ -48,7 +48,7 @@ internal sealed class TermStart(StoreParts parts, PairPartner partner)
     private History Prepare(History? before, ulong number, TermKind kind)
     {
         var database = parts.Database;
-        var history = (before ?? new([], 0, parts.Base.Time.GetUtcNow().ToUnixTimeSeconds())).With(number, StoreHistory.FirstLinkOf(database), kind);
+        var history = (before ?? new([], 0, parts.Time.GetUtcNow().ToUnixTimeSeconds())).With(number, StoreHistory.FirstLinkOf(database), kind);
         List<(byte[] Key, byte[] Value)> rows =
         [
             history.TermsRow(),

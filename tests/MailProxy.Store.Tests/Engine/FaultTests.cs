@@ -141,7 +141,7 @@ public sealed class FaultTests() : EngineTests(EngineKind.Hashed)
             new StoreOptions { Data = Directory.CreateTempSubdirectory("mailproxy-store-").FullName, Engine = EngineKind.Hashed }, new SizeAnalyzer(),
             isCopy: false, NullLogger.Instance, TimeProvider.System);
 
-        public StoreFolders Folders => _engine.Parts.Base.Folders;
+        public StoreFolders Folders => _engine.Parts.Folders;
 
         public StoreDatabase Database => _engine.Parts.Database;
 

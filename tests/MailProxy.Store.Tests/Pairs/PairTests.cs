@@ -143,10 +143,10 @@ public sealed class PairTests
     public async Task A_node_that_serves_again_skips_the_link_numbers_that_it_may_have_sent()
     {
         await using var first = new PairNode(PairRole.First, EngineKind.Heap, _book).Start();
-        var before = (await first.StoreAsync()).Engine.Parts.Base.Sequences.Links.Bounds.Next;
+        var before = (await first.StoreAsync()).Engine.Parts.Sequences.Links.Bounds.Next;
         await first.StopAsync();
 
-        Assert.InRange((await first.Start().StoreAsync()).Engine.Parts.Base.Sequences.Links.Bounds.Next - before, 1_000_000ul, 10_000_000ul);
+        Assert.InRange((await first.Start().StoreAsync()).Engine.Parts.Sequences.Links.Bounds.Next - before, 1_000_000ul, 10_000_000ul);
     }
 
     [Fact]

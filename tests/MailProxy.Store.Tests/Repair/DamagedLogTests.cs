@@ -226,7 +226,7 @@ public sealed class DamagedLogTests
         await using var inbox = await store.MailboxAsync(Alice);
         var contents = await Task.WhenAll(Uids(inbox).Select(uid => ContentAsync(inbox, uid)));
         Assert.Equal([Mail("m1"), Mail("m2"), Mail("m3"), Mail("m4")], contents.Order(StringComparer.Ordinal));
-        Assert.Empty(store.Engine.Parts.Base.SetAside.Waiting());
+        Assert.Empty(store.Engine.Parts.SetAside.Waiting());
     }
 
     [Theory]

@@ -168,7 +168,7 @@ public abstract class DamagedMessageTests(EngineKind engine) : EngineTests(engin
     public async Task A_message_that_was_set_aside_twice_is_put_back_once()
     {
         await using var store = await OpenAsync();
-        var (aside, content) = (store.Engine.Parts.Base.SetAside, System.Text.Encoding.ASCII.GetBytes(Mail("twice")));
+        var (aside, content) = (store.Engine.Parts.SetAside, System.Text.Encoding.ASCII.GetBytes(Mail("twice")));
         Array.ForEach(["1.eml", "1.eml"], name => aside.Write(aside.NewPath(name), file => file.Write(content)));
         await PutBackAsync(store);
         Assert.Equal(("twice", 0), (await TokensAsync(store), aside.Waiting().Count));

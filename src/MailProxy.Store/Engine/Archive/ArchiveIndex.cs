@@ -4,7 +4,7 @@ namespace MailProxy.Store.Engine.Archive;
 /// The index of archived messages. A message is archived in the same commit that delivers it. The commit adds the archive's rows, and an extra link (a
 /// reference to the message's content). So even after a crash, a message is in the archive if and only if it was delivered.
 /// </summary>
-internal sealed class ArchiveIndex(StoreBase store)
+internal sealed class ArchiveIndex(DataFolder store)
 {
     private const int PageRows = 1_000;
 

@@ -45,11 +45,11 @@ internal sealed class ArchiveQueue(StoreParts parts, byte kind, byte refusedKind
     {
         if (!HasRefused)
         {
-            (_pause, _retryAt, _retryPosition) = (FirstPause, parts.Base.Time.GetUtcNow() + FirstPause, null);
+            (_pause, _retryAt, _retryPosition) = (FirstPause, parts.Time.GetUtcNow() + FirstPause, null);
         }
 
         var problem = await RunWaitingAsync(work, until, stop);
-        if (parts.Base.Time.GetUtcNow() >= _retryAt)
+        if (parts.Time.GetUtcNow() >= _retryAt)
         {
             await RetryAsync(work, until, stop);
         }
@@ -107,7 +107,7 @@ internal sealed class ArchiveQueue(StoreParts parts, byte kind, byte refusedKind
             if (entries.Count == 0)
             {
                 (_pause, _named) = (_pause * 2 < longestPause ? _pause * 2 : longestPause, 0);
-                _retryAt = parts.Base.Time.GetUtcNow() + _pause;
+                _retryAt = parts.Time.GetUtcNow() + _pause;
                 return;
             }
 
@@ -158,7 +158,7 @@ internal sealed class ArchiveQueue(StoreParts parts, byte kind, byte refusedKind
         group.SetRow(StoreTable.Archive, entry.TimeKey(to), []);
     }
 
-    private void Name(Result result) => parts.Base.Logger.LogWarning(
+    private void Name(Result result) => parts.Logger.LogWarning(
         "The archived message {Id} of {User} is not {Verb}, and is tried again later: {Problem}",
         result.Entry.Id, result.Entry.User, verb, result.Error!.Message);
 

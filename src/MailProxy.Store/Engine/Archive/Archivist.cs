@@ -24,7 +24,7 @@ internal sealed class Archivist : IDisposable
         _bucket = parts.Options.Archive.Url.Length > 0 ? new(parts.Options.Archive) : null;
         _uploads = new(parts, ArchiveEntry.Waiting, ArchiveEntry.UploadRefused, "uploaded", longestPause: TimeSpan.FromHours(1));
         _deletions = new(parts, ArchiveEntry.ByAge, ArchiveEntry.DeletionRefused, "deleted", longestPause: TimeSpan.FromDays(1));
-        _timer = parts.Base.Time.CreateTimer(state => _ = _oneRound.CurrentCount > 0 ? RunAsync() : null, null, Interval, Interval);
+        _timer = parts.Time.CreateTimer(state => _ = _oneRound.CurrentCount > 0 ? RunAsync() : null, null, Interval, Interval);
     }
 
     /// <summary>A problem description for operators if the last run failed or work has been refused, otherwise null.</summary>
@@ -84,7 +84,7 @@ internal sealed class Archivist : IDisposable
         }
 
         var keep = _parts.Options.Archive.Keep;
-        var limit = keep == TimeSpan.Zero ? -1 : (_parts.Base.Time.GetUtcNow() - keep).ToUnixTimeMilliseconds();
+        var limit = keep == TimeSpan.Zero ? -1 : (_parts.Time.GetUtcNow() - keep).ToUnixTimeMilliseconds();
         var uploading = await _uploads.RunAsync(UploadAsync, long.MaxValue, _stop.Token);
         var deleting = await _deletions.RunAsync(DeleteAsync, limit, _stop.Token);
         if ((uploading ?? deleting) is { } problem)
@@ -102,7 +102,7 @@ internal sealed class Archivist : IDisposable
         if (Trouble != Behind && !_stop.IsCancellationRequested)
         {
             Trouble = Behind;
-            _parts.Base.Logger.LogWarning("The archive is behind, and its messages wait on this store: {Problem}", problem);
+            _parts.Logger.LogWarning("The archive is behind, and its messages wait on this store: {Problem}", problem);
         }
     }
 

@@ -1,7 +1,7 @@
 namespace MailProxy.Store.Engine.Blobs;
 
 /// <summary>Keeps each message as a list of pieces. Each piece refers to a blob, which several messages can share (docs/store-layout.md).</summary>
-internal sealed class BlobContents(StoreBase store, IBlobStore blobs) : IMessageContents
+internal sealed class BlobContents(DataFolder store, IBlobStore blobs, bool compressesDrafts) : IMessageContents
 {
     private ulong _nextBlob = store.Database.GetNumber(StoreKeys.NextBlob) ?? 0;
 
@@ -11,12 +11,10 @@ internal sealed class BlobContents(StoreBase store, IBlobStore blobs) : IMessage
 
     private SingleInstance Setting => store.Options.SingleInstance;
 
-    // With PostgreSQL, each session compresses its own incoming message (the draft), so that sessions work in parallel. If the PostgreSQL server did the
-    // compressing, it would handle one message at a time, and all sessions would wait.
     public MessageDraft NewDraft() => new BlobDraft(
-        store.Folders, store.Analyzer, store.Options.MaxMessageOctets, compresses: store.Engine == EngineKind.Database && Setting == SingleInstance.Delivery)
+        store.Folders, store.Analyzer, store.Options.MaxMessageOctets, compresses: compressesDrafts && Setting == SingleInstance.Delivery)
     {
-        Checksums = store.HasChecksumRows ? new() : null,
+        Checksums = store.Engine.HasChecksumRows ? new() : null,
     };
 
     public bool NeedsPreparing(MessageDraft draft, int links) =>
@@ -51,5 +49,8 @@ internal sealed class BlobContents(StoreBase store, IBlobStore blobs) : IMessage
     {
     }
 
-    public void Dispose() => (blobs as Postgres.PostgresBlobs)?.Dispose();
+    // The engine owns the blobs.
+    public void Dispose()
+    {
+    }
 }

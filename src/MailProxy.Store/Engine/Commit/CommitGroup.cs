@@ -7,7 +7,7 @@ namespace MailProxy.Store.Engine.Commit;
 /// Changes that are written to the disk together. Each change first creates its links (references to message content), and only then updates users and
 /// mailboxes. If a link cannot be created, only that change fails, and the rest of the group is written. Only the committer's thread uses a group.
 /// </summary>
-internal sealed class CommitGroup(StoreBase store, IContentChanges contents, MoveGate gate, RecentDeliveries deliveries, FilterRows filters)
+internal sealed class CommitGroup(DataFolder store, IContentChanges contents, MoveGate gate, RecentDeliveries deliveries, FilterRows filters)
 {
     private readonly HashSet<MailboxState> _mailboxes = [];
     private readonly HashSet<UserState> _users = [];
@@ -150,7 +150,7 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
             contents.Copy(link.Number, link.Source);
         }
 
-        if (store.HasChecksumRows)
+        if (store.Engine.HasChecksumRows)
         {
             _checksums[link.Number] = link.Draft?.Checksums!.ToRow()
                 ?? (_checksums.TryGetValue(link.Source, out var pending) ? pending : Database.Get(StoreTable.Checksums, StoreKeys.Number(link.Source)));
@@ -199,7 +199,7 @@ internal sealed class CommitGroup(StoreBase store, IContentChanges contents, Mov
         contents.Forget(link);
         SetLocalRow(StoreTable.Garbage, StoreKeys.Garbage(new(GarbageKind.Link, link)), null);
         SetLocalRow(StoreTable.Digests, StoreKeys.Number(link), null);
-        if (store.HasChecksumRows)
+        if (store.Engine.HasChecksumRows)
         {
             _checksums[link] = null;
         }

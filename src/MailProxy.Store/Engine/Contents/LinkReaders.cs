@@ -3,7 +3,7 @@ namespace MailProxy.Store.Engine.Contents;
 /// <summary>
 /// Opens message content, and tracks which links are being read. The <see cref="Sweeper"/> does not remove a link until its last reader has finished.
 /// </summary>
-internal sealed class LinkReaders(IMessageContents contents, StoreBase store)
+internal sealed class LinkReaders(IMessageContents contents, DataFolder store)
 {
     private readonly Dictionary<ulong, (int Count, Action? Then)> _read = [];
 
@@ -54,7 +54,7 @@ internal sealed class LinkReaders(IMessageContents contents, StoreBase store)
 
     private MessageContent? OpenChecked(ulong link, long? size)
     {
-        var checksums = store.HasChecksumRows ? store.Database.Get(StoreTable.Checksums, StoreKeys.Number(link)) : null;
+        var checksums = store.Engine.HasChecksumRows ? store.Database.Get(StoreTable.Checksums, StoreKeys.Number(link)) : null;
         MessageContent? content;
         try
         {

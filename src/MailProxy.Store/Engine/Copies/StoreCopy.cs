@@ -47,7 +47,7 @@ internal sealed class StoreCopy(StoreParts parts)
         if (parts.Database.GetNumber(StoreKeys.StoreId) != sourceId && parts.Database.ReadAll(StoreTable.Mailboxes, [], (_, _) => true, 1).Count > 0)
         {
             throw new StoreUnusableException(
-                $"{(parts.Base.Engine == EngineKind.Database ? $"The schema {parts.Options.Database.Schema}" : parts.Base.Folders.Data)} has the mail of "
+                $"{parts.Engine.Location} has the mail of "
                 + "another store. Nothing was changed. A copy needs an empty place.");
         }
     }

@@ -20,7 +20,7 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
 
     private SieveOptions Options => parts.Options.Sieve;
 
-    private ILogger Logger => parts.Base.Logger;
+    private ILogger Logger => parts.Logger;
 
     /// <summary>The maximum number of extra copies that the scripts store. For each user, every copy of the message after the first is extra.</summary>
     public int ExtraCopies => _outcomes.Values.Sum(outcome => Math.Max(0, outcome.Filings.Count - 1));
@@ -56,7 +56,7 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
                 return redirecting.FindAll(user => id is null || !group.Deliveries.IsAwaited(user, id.Digest));
             },
             CancellationToken.None);
-        using var deadline = new CancellationTokenSource(Options.RelayTimeout, parts.Base.Time);
+        using var deadline = new CancellationTokenSource(Options.RelayTimeout, parts.Time);
         foreach (var user in due)
         {
             await RedirectAsync(user, _outcomes[user], deadline.Token);
@@ -67,7 +67,7 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
     /// <param name="repeats">The users who had the message already.</param>
     public async Task EndAsync(IReadOnlyList<string> repeats)
     {
-        using var deadline = new CancellationTokenSource(Options.RelayTimeout, parts.Base.Time);
+        using var deadline = new CancellationTokenSource(Options.RelayTimeout, parts.Time);
         foreach ((var user, var outcome) in _outcomes.Where(pair => pair.Value.Vacation is not null && !repeats.Contains(pair.Key)))
         {
             try
@@ -89,7 +89,7 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
             // other actions still run.
             return SieveScript.TryRead(scripts.Texts[scripts.Active], maySend: true, out var error) is { } script
                 ? SieveRun.Run(
-                    script, new(_message, envelope.AddressOf(user), parts.Base.Time.GetLocalNow(), name => HasMailbox(user, name), Options.RecipientDelimiter))
+                    script, new(_message, envelope.AddressOf(user), parts.Time.GetLocalNow(), name => HasMailbox(user, name), Options.RecipientDelimiter))
                 : SieveOutcome.Failed(error);
         }
         catch (Exception error)
@@ -149,7 +149,7 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
             return;
         }
 
-        var (now, id) = (parts.Base.Time.GetLocalNow(), AnsweredSenders.IdOf(Sender, vacation.Handle));
+        var (now, id) = (parts.Time.GetLocalNow(), AnsweredSenders.IdOf(Sender, vacation.Handle));
         var reply = VacationReply.Write(vacation, _message, address, now);
 
         // The reply is recorded first, so that neither a crash nor a parallel delivery causes a second reply.

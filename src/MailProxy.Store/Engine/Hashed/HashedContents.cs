@@ -3,12 +3,12 @@ namespace MailProxy.Store.Engine.Hashed;
 /// <summary>Keeps each message in a file. Each link is a hard link to that file (docs/store-layout.md).</summary>
 internal sealed class HashedContents : IMessageContents
 {
-    private readonly StoreBase _store;
+    private readonly DataFolder _store;
     private readonly FileSystemSync? _fileSystem;
     private readonly DeferredSync _deferredSync;
 
     /// <summary>Cleans up after a crash.</summary>
-    public HashedContents(StoreBase store)
+    public HashedContents(DataFolder store)
     {
         _store = store;
         _fileSystem = FileSystemSync.TryOpen(store.Folders.Messages);

@@ -8,7 +8,7 @@ internal static class StartRecovery
     /// last records looks the same. A link is unrecorded if its number is the next one or higher, or if the database has no message structure for it. This
     /// method reads only the folders that can have such links, so it takes no longer in a large store.
     /// </summary>
-    public static void SetUnrecordedLinksAside(StoreBase store)
+    public static void SetUnrecordedLinksAside(DataFolder store)
     {
         var (database, next, count) = (store.Database, store.Sequences.Links.Bounds.Next, 0);
         foreach ((var path, var link) in LinksFrom(store.Folders, Math.Min(next, database.GetNumber(StoreKeys.OpenLink) ?? next)).ToList())

@@ -27,7 +27,7 @@ internal sealed class HeapReclaimer : IDisposable
     public HeapReclaimer(StoreParts parts, HeapBlobs heap)
     {
         (_parts, _heap, _files) = (parts, heap, heap.Files);
-        _worker = new("store reclaimer", "Winning back the space of deleted mail", Run, Interval, parts.Base.Logger, parts.Base.Time);
+        _worker = new("store reclaimer", "Winning back the space of deleted mail", Run, Interval, parts.Logger, parts.Time);
     }
 
     /// <summary>Compacts the segments that have enough deleted mail. The task completes when the work is done.</summary>
@@ -51,7 +51,7 @@ internal sealed class HeapReclaimer : IDisposable
         }
 
         var options = _parts.Options.Heap;
-        var isEager = options.IsQuiet(_parts.Base.Time.GetLocalNow().TimeOfDay) || _parts.Base.Room.IsNearlyFull;
+        var isEager = options.IsQuiet(_parts.Time.GetLocalNow().TimeOfDay) || _parts.Room.IsNearlyFull;
         var due = _heap.Deleted.Where(pair => isEager || pair.Key != _heap.LastSegment)
             .Select(pair => (Segment: pair.Key, Percent: pair.Value * 100.0 / Math.Max(1, LengthOf(pair.Key, HeapFiles.Segment))))
             .Where(one => one.Percent > (isEager ? options.DeletedPercent : BusyPercent))
@@ -65,13 +65,13 @@ internal sealed class HeapReclaimer : IDisposable
             }
             catch (InvalidDataException damage)
             {
-                _parts.Base.Logger.LogError("{Problem}", damage.Message);
+                _parts.Logger.LogError("{Problem}", damage.Message);
             }
         }
 
         if (due.Count > 0)
         {
-            _parts.Base.Logger.LogInformation("Won back the space of deleted mail in {Count} segments", due.Count);
+            _parts.Logger.LogInformation("Won back the space of deleted mail in {Count} segments", due.Count);
         }
 
         // A new checkpoint replaces the ".rows" files and the last checkpoint. It is written only when the ".rows" files are larger than the last checkpoint,

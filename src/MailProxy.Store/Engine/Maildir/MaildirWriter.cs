@@ -25,7 +25,7 @@ internal sealed class MaildirWriter : ICommitWatcher, IDisposable
             return true;
         });
         parts.Committer.Watch(this);
-        _worker = new("store maildirs", "Writing Maildirs", Run, Interval, parts.Base.Logger, parts.Base.Time);
+        _worker = new("store maildirs", "Writing Maildirs", Run, Interval, parts.Logger, parts.Time);
     }
 
     /// <summary>Completes when all changes made before this call have been written to the Maildirs.</summary>
@@ -116,7 +116,7 @@ internal sealed class MaildirWriter : ICommitWatcher, IDisposable
             failed.ForEach(one => _due[one.User] = true);
         }
 
-        _parts.Base.Folders.Files.SyncFileSystem(_parts.Base.Folders.Messages);
+        _parts.Folders.Files.SyncFileSystem(_parts.Folders.Messages);
         _parts.Committer.Commit(group =>
         {
             lock (_due)
@@ -137,9 +137,9 @@ internal sealed class MaildirWriter : ICommitWatcher, IDisposable
     {
         if (!_parts.Users.Read(user, state => new UserMaildir(_parts, state, isSuspect).TryUpdate()))
         {
-            _parts.Base.Logger.LogWarning(
+            _parts.Logger.LogWarning(
                 "Another program made the Maildir of {User} in {Folder}, so the store leaves it alone. Move it away, then run mailproxy store import",
-                user, _parts.Base.Folders.Maildirs);
+                user, _parts.Folders.Maildirs);
         }
     }
 }

@@ -8,8 +8,8 @@ internal sealed class UserMaildir(StoreParts parts, UserState user, bool isSuspe
 {
     private static readonly string[] Subfolders = ["cur", "new", "tmp"];
 
-    private readonly DiskFiles _files = parts.Base.Folders.Files;
-    private readonly string _root = Path.Combine(parts.Base.Folders.Maildirs, MaildirNames.OfUser(user.Name));
+    private readonly DiskFiles _files = parts.Folders.Files;
+    private readonly string _root = Path.Combine(parts.Folders.Maildirs, MaildirNames.OfUser(user.Name));
 
     /// <summary>Returns false, and changes nothing, if another program has made the Maildir.</summary>
     public bool TryUpdate()
@@ -123,7 +123,7 @@ internal sealed class UserMaildir(StoreParts parts, UserState user, bool isSuspe
 
         try
         {
-            var source = parts.Base.Folders.LinkPath(stored.Link);
+            var source = parts.Folders.LinkPath(stored.Link);
             try
             {
                 _files.Link(source, path);
@@ -136,7 +136,7 @@ internal sealed class UserMaildir(StoreParts parts, UserState user, bool isSuspe
             // Dovecot and Courier take the internal date from the file's modification time.
             File.SetLastWriteTimeUtc(path, message.InternalDate.UtcDateTime);
         }
-        catch (IOException) when (mailbox.Find(message.Uid, parts.Database) is null || !File.Exists(parts.Base.Folders.LinkPath(stored.Link)))
+        catch (IOException) when (mailbox.Find(message.Uid, parts.Database) is null || !File.Exists(parts.Folders.LinkPath(stored.Link)))
         {
             // The message has just been expunged, or has lost its file. The store names such a message when it is read, and the others must go on.
             return;

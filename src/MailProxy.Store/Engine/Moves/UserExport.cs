@@ -20,7 +20,7 @@ internal sealed class UserExport(StoreParts parts, string user)
             user,
             store,
             hold,
-            (uint)parts.Base.Sequences.LastUidValidity,
+            (uint)parts.Sequences.LastUidValidity,
             [.. state.Mailboxes.Select(pair => Describe(pair.Key, pair.Value))],
             [.. state.Subscriptions],
             parts.Filters.ReadScripts(user),

@@ -35,7 +35,7 @@ internal sealed class Quotas(StoreParts parts)
     /// <summary>Puts a warning into the user's INBOX. A failure is not retried.</summary>
     public async Task WarnAsync(string user)
     {
-        var now = parts.Base.Time.GetUtcNow();
+        var now = parts.Time.GetUtcNow();
         var domain = user[(user.LastIndexOf('@') + 1)..];
         await using var draft = parts.Contents.NewDraft();
         try
@@ -55,11 +55,11 @@ internal sealed class Quotas(StoreParts parts)
                     return AddMessages.Deliver(group, draft, [state], null, now);
                 },
                 CancellationToken.None);
-            parts.Base.Logger.LogInformation("{User} was warned of a nearly full mailbox", user);
+            parts.Logger.LogInformation("{User} was warned of a nearly full mailbox", user);
         }
         catch (StoreFaultException fault)
         {
-            parts.Base.Logger.LogWarning("{User} could not be warned of a nearly full mailbox: {Problem}", user, fault.Message);
+            parts.Logger.LogWarning("{User} could not be warned of a nearly full mailbox: {Problem}", user, fault.Message);
         }
     }
 

@@ -52,7 +52,7 @@ public sealed class FolderRepair(StoreOptions options, IMessageAnalyzer analyzer
     public void NoteRollBack()
     {
         var since = SinceOf(ReachMark.Read(_folders));
-        using var store = new StoreBase(options, analyzer, isCopy: true, logger, time);
+        using var store = new DataFolder(options, analyzer, isCopy: true, logger, time);
         new Setback(since, IsKnownOld: true).Write(store.Database);
         tell("The store is marked as rolled back. Its mailboxes skip the UIDs that mail programs may know.");
     }
@@ -84,7 +84,7 @@ public sealed class FolderRepair(StoreOptions options, IMessageAnalyzer analyzer
     {
         try
         {
-            using var store = new StoreBase(options, analyzer, isCopy: true, logger, time);
+            using var store = new DataFolder(options, analyzer, isCopy: true, logger, time);
             return StoreVerify.FindIndexDamage(store.Database)
                 ?? (acceptsIncomplete && store.Database.Get(StoreTable.Default, StoreKeys.Incomplete) is not null
                 ? $"{_folders.Data} is an incomplete copy." : null);

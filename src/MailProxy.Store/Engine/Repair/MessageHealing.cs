@@ -1,4 +1,3 @@
-using MailProxy.Store.Engine.Maildir;
 using MailProxy.Store.Engine.Transfer;
 
 namespace MailProxy.Store.Engine.Repair;
@@ -65,10 +64,8 @@ internal sealed class MessageHealing : IDisposable
         {
             await _parts.SubmitAsync(draft, links: 2, null, group => Replace(group, mailbox, message, draft), stop);
             _isDamaged[message.Link] = false;
-            if (_parts.Base.Engine == EngineKind.Maildir)
+            if (_parts.Engine.DropCopy(User, name, message.Entry, mailbox.UidValidity))
             {
-                // The Maildir has a hard link to the damaged file. The second change makes the store write that link again.
-                UserMaildir.Unlink(_parts.Base.Folders, User, name, message.Entry, mailbox.UidValidity);
                 await _parts.Committer.SubmitAsync(group => Touch(group, mailbox), stop);
             }
         }
@@ -81,7 +78,7 @@ internal sealed class MessageHealing : IDisposable
         bool IsCopy(MailboxState mailbox, StoredMessage message)
         {
             var key = StoreKeys.Number(message.Link);
-            if (_parts.Base.HasChecksumRows && _parts.Database.Get(StoreTable.Checksums, key) is { } checksums
+            if (_parts.Engine.HasChecksumRows && _parts.Database.Get(StoreTable.Checksums, key) is { } checksums
                 && ContentChecksums.SizeOf(checksums) == draft.Size)
             {
                 return checksums.AsSpan().SequenceEqual(draft.Checksums!.ToRow());

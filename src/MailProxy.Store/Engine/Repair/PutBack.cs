@@ -14,7 +14,7 @@ internal sealed class PutBack(StoreEngine engine)
     private readonly HashSet<string> _inMaildirs = new(StringComparer.Ordinal);
     private readonly HashSet<string> _spoiled = new(StringComparer.Ordinal);
 
-    private SetAside Aside => engine.Parts.Base.SetAside;
+    private SetAside Aside => engine.Parts.SetAside;
 
     /// <summary>Puts back all that is set aside. What cannot be put back stays there.</summary>
     /// <param name="heir">The user who gets the messages that name no recipient, or null.</param>

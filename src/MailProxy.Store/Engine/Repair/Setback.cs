@@ -43,7 +43,7 @@ internal sealed record Setback(long Since, ulong ExtraUids = 0, bool IsKnownOld 
             return;
         }
 
-        var (now, before, position) = (parts.Base.Time.GetUtcNow(), SkippedNumbers.Read(parts.Database), History.Read(parts.Database)?.Position);
+        var (now, before, position) = (parts.Time.GetUtcNow(), SkippedNumbers.Read(parts.Database), History.Read(parts.Database)?.Position);
         var isAgain = position is not null && position == before.Position && !setback.IsKnownOld;
         var uids = setback.ExtraUids + UidsIn(now - DateTimeOffset.FromUnixTimeSeconds(isAgain ? Math.Max(before.Time, setback.Since) : setback.Since))
             - (isAgain ? Margin - SmallMargin : 0);
@@ -58,13 +58,13 @@ internal sealed record Setback(long Since, ulong ExtraUids = 0, bool IsKnownOld 
         parts.Committer.Commit(group =>
         {
             // The amount is random, so that going back to the same state twice does not give new mailboxes the same UIDVALIDITY twice.
-            var last = Math.Max(parts.Base.Sequences.LastUidValidity, setback.IsKnownOld ? (ulong)now.ToUnixTimeSeconds() : 0) + SmallMargin;
+            var last = Math.Max(parts.Sequences.LastUidValidity, setback.IsKnownOld ? (ulong)now.ToUnixTimeSeconds() : 0) + SmallMargin;
             group.RaiseUidValidity((uint)Math.Min(uint.MaxValue, last + (setback.IsKnownOld ? (ulong)RandomNumberGenerator.GetInt32((int)Margin) : 0)));
             new SkippedNumbers(before.Uids + uids, now.ToUnixTimeSeconds(), position).Write(group);
             group.SetLocalRow(StoreTable.Default, StoreKeys.HasMaildirs, null);
             group.SetLocalRow(StoreTable.Default, StoreKeys.Setback, null);
         });
-        parts.Base.Logger.LogInformation("Mail programs may know a later state of this store, so each mailbox skips {Count} UIDs", uids);
+        parts.Logger.LogInformation("Mail programs may know a later state of this store, so each mailbox skips {Count} UIDs", uids);
     }
 
     /// <summary>Returns the row for this setback together with the one that the database has already.</summary>

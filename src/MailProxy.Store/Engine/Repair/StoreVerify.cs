@@ -31,13 +31,13 @@ internal sealed class StoreVerify(StoreParts parts, bool records)
     }
 
     public static IEnumerable<string> FindHeapDamage(StoreParts parts) =>
-        parts.Base.Heap is { } heap && parts.Database.Get(StoreTable.Default, StoreKeys.HeapEnd) is { } end
+        parts.Engine is HeapStorage { Blobs: { } heap } && parts.Database.Get(StoreTable.Default, StoreKeys.HeapEnd) is { } end
             ? HeapSalvage.FindDamage(heap.Files, HeapPlace.Read(end)) : [];
 
     /// <summary>Returns an item for each finding, and items with the progress.</summary>
     public IEnumerable<MailItem> Run()
     {
-        if (parts.Base.Engine != EngineKind.Database && FindIndexDamage(parts.Database) is { } damage)
+        if (parts.Engine.FindIndexDamage() is { } damage)
         {
             return [new ProblemItem($"{damage} No message was checked. Stop the store, and run mailproxy store repair.")];
         }
@@ -66,7 +66,7 @@ internal sealed class StoreVerify(StoreParts parts, bool records)
         yield return Report();
     }
 
-    private IEnumerable<MailItem> Waiting() => parts.Base.SetAside.Waiting().Select(path => new SetAsideItem(
+    private IEnumerable<MailItem> Waiting() => parts.SetAside.Waiting().Select(path => new SetAsideItem(
         path, Path.GetExtension(path) is SetAside.Message or SetAside.Damaged ? SetAside.RecipientOf(path) : null));
 
     private IEnumerable<Found> InMailboxes() =>
@@ -98,7 +98,7 @@ internal sealed class StoreVerify(StoreParts parts, bool records)
         try
         {
             using var content = parts.Readers.Open(message.Link, size);
-            if (content is null or CheckedContent || !parts.Base.HasChecksumRows)
+            if (content is null or CheckedContent || !parts.Engine.HasChecksumRows)
             {
                 MessageContent.Check(content ?? throw new DamagedContentException("Its content is missing."));
                 return null;
@@ -131,7 +131,7 @@ internal sealed class StoreVerify(StoreParts parts, bool records)
         }
         catch (StoreFaultException error) when (error.Kind == StoreFaultKind.DiskFull)
         {
-            parts.Base.Logger.LogWarning("The checksums of {Count} older messages are not recorded, because the disk is full", _unrecorded.Count);
+            parts.Logger.LogWarning("The checksums of {Count} older messages are not recorded, because the disk is full", _unrecorded.Count);
         }
 
         _unrecorded.Clear();

@@ -12,7 +12,7 @@ internal sealed class RepeatedAppend(string user, MailboxState mailbox, byte[] d
     /// <exception cref="StoreFaultException">A message cannot be read.</exception>
     public static RepeatedAppend? Of(StoreParts parts, string user, MailboxState mailbox, List<MessageDraft> drafts, List<MessageEntry> entries)
     {
-        if (parts.Base.Engine != EngineKind.Database || !parts.Deliveries.IsOn)
+        if (!parts.Engine.RecordsAppends || !parts.Deliveries.IsOn)
         {
             return null;
         }

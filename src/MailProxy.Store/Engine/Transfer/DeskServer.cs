@@ -16,7 +16,7 @@ public sealed class DeskServer : IAsyncDisposable
 
     private DeskServer(StoreEngine engine, Socket listener)
     {
-        (_desk, _logger, _listener) = (new(engine, ownsEngine: false), engine.Parts.Base.Logger, listener);
+        (_desk, _logger, _listener) = (new(engine, ownsEngine: false), engine.Parts.Logger, listener);
         _accepting = AcceptAsync();
     }
 
@@ -31,7 +31,7 @@ public sealed class DeskServer : IAsyncDisposable
             return null;
         }
 
-        var path = engine.Parts.Base.Folders.Control;
+        var path = engine.Parts.Folders.Control;
         var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
@@ -45,7 +45,7 @@ public sealed class DeskServer : IAsyncDisposable
         catch (Exception error) when (error is SocketException or IOException or ArgumentException)
         {
             listener.Dispose();
-            engine.Parts.Base.Logger.LogInformation(
+            engine.Parts.Logger.LogInformation(
                 "{Path} cannot be made, so backups need a stopped store: {Problem}", path, error.Message.ReplaceLineEndings(" "));
             return null;
         }

@@ -87,7 +87,7 @@ internal sealed class MailExport(StoreParts parts)
             readUntil[mailbox.Id] = snapshot.UidNext;
             yield return new MailboxItem(user, name, node.SpecialUse, snapshot.UidValidity, Math.Max(snapshot.UidNext, mailbox.Counters.UidFloor))
             {
-                Time = parts.Base.Time.GetUtcNow(),
+                Time = parts.Time.GetUtcNow(),
                 HighestModSeq = snapshot.HighestModSeq,
             };
             foreach (var message in snapshot.Messages.Where(message => message.Uid >= first))

@@ -105,7 +105,7 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
         (_wantedUidValidity, _messagesBefore) = (source.UidValidity, counts.Messages);
 
         // A UIDNEXT or UIDVALIDITY near its maximum would leave no values for new messages and mailboxes. Such a mailbox gets a new UIDVALIDITY and new UIDs.
-        var now = _parts.Base.Time.GetUtcNow();
+        var now = _parts.Time.GetUtcNow();
         var floor = source.UidNext + Setback.UidsIn(now - (source.Time ?? Setback.LongAgo));
         if (floor > MaxNumber || source.UidValidity > Math.Max(MaxNumber, now.ToUnixTimeSeconds()))
         {
