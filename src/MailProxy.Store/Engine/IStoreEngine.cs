@@ -12,6 +12,9 @@ public interface IStoreEngine : IAsyncDisposable
     /// <summary>True if the engine can recognize a message that a sender delivers twice.</summary>
     bool KnowsRepeats { get; }
 
+    /// <summary>True if Sieve scripts may send mail: redirects and vacation replies.</summary>
+    bool ScriptsMaySend { get; }
+
     /// <summary>
     /// Delivers a completed draft to the INBOX of each given user. The delivery succeeds for all users or for none. If <see cref="AwaitRepeatAsync"/> has
     /// announced this message as a repeat, users who already have it are skipped. Returns the skipped users.

@@ -1,3 +1,5 @@
+using MailProxy.Store.Engine.Filters;
+
 namespace MailProxy.Store.Engine;
 
 /// <summary>A user's mailboxes. Names are UTF-8 (not modified UTF-7) with <c>/</c> between levels. INBOX may be written in upper or lower case.</summary>
@@ -33,6 +35,13 @@ public interface IUserMail
 
     /// <summary>Like <see cref="OpenAsync"/>, but does not read the list of messages. The caller must not use <see cref="IMailbox.Snapshot"/>.</summary>
     IMailbox? OpenForAppend(string name);
+
+    /// <summary>The user's Sieve scripts. This method may wait for the disk.</summary>
+    UserScripts ReadScripts();
+
+    /// <summary>Replaces the user's Sieve scripts. Changes for the same user run one at a time.</summary>
+    /// <param name="change">Returns the new scripts, or null to change nothing.</param>
+    Task ChangeScriptsAsync(Func<UserScripts, UserScripts?> change);
 }
 
 /// <summary>A mailbox with the data that LIST shows.</summary>

@@ -57,6 +57,8 @@ public sealed class StoreEngine : IStoreEngine
 
     public StoreCounters Counters => _parts.Counters;
 
+    public bool ScriptsMaySend => _parts.Options.Sieve.MaySend;
+
     public UserSessions Sessions => _parts.Sessions;
 
     /// <summary>Completes when the store has stopped accepting changes because of a failure that a restart can fix.</summary>

@@ -1,3 +1,5 @@
+using MailProxy.Store.Engine.Filters;
+
 namespace MailProxy.Store.Engine;
 
 /// <summary>A user's mailboxes. The user's data stay in memory only during an operation, and while a mailbox is open.</summary>
@@ -10,6 +12,10 @@ internal sealed class UserMail(StoreParts parts, string user) : IUserMail
     }
 
     public string User => user;
+
+    public UserScripts ReadScripts() => parts.Filters.ReadScripts(user) ?? UserScripts.None;
+
+    public Task ChangeScriptsAsync(Func<UserScripts, UserScripts?> change) => parts.FilterChanges.ChangeScriptsAsync(user, change);
 
     public IReadOnlyDictionary<string, MailboxMarks> ReadMarks() => parts.Users.Read(user, state => state.Mailboxes.ToDictionary(
         pair => pair.Key,

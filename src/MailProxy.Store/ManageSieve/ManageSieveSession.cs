@@ -6,7 +6,7 @@ namespace MailProxy.Store.ManageSieve;
 
 /// <summary>One ManageSieve connection: the command loop, and the commands that need no login.</summary>
 internal sealed class ManageSieveSession(
-    ConnectionContext connection, StoreEngine engine, StoreAccess access, ServerTls? startTls, ILogger logger, TimeProvider time) : IDisposable
+    ConnectionContext connection, IStoreEngine engine, StoreAccess access, ServerTls? startTls, ILogger logger, TimeProvider time) : IDisposable
 {
     private const string Protocol = "sieve";
     private const string Moving = "(TRYLATER) \"Your mail is being moved, please connect again.\"";
@@ -32,6 +32,7 @@ internal sealed class ManageSieveSession(
     private CancellationToken _stop;
     private SieveLine? _line;
     private UserSession? _visit;
+    private ScriptCommands? _scripts;
     private bool _isOver;
     private int _junk;
     private int _failedLogins;
@@ -127,7 +128,7 @@ internal sealed class ManageSieveSession(
 
     private async ValueTask ServeUserAsync(SieveLine line)
     {
-        if (_visit is not null && await new ScriptCommands(engine.Parts, _visit.User).RunAsync(line) is { } response)
+        if (_scripts is not null && await _scripts.RunAsync(line) is { } response)
         {
             Say(response);
         }
@@ -139,7 +140,7 @@ internal sealed class ManageSieveSession(
 
     private void ListCapabilities()
     {
-        var maySend = engine.Parts.Options.Sieve.MaySend;
+        var maySend = engine.ScriptsMaySend;
         Say("\"IMPLEMENTATION\" \"MailProxy\"");
         Say($"\"SIEVE\" \"{string.Join(' ', SieveSyntax.Extensions.Where(name => maySend || name != "vacation"))}\"");
         Say($"\"MAXREDIRECTS\" \"{(maySend ? SieveRun.MaxRedirects : 0)}\"");
@@ -225,7 +226,7 @@ internal sealed class ManageSieveSession(
         var visit = engine.Sessions.Enter(result.User, () => _ = _ending.CancelAsync(), connection.Abort);
         try
         {
-            await engine.OpenUserAsync(result.User, CancellationToken.None);
+            _scripts = new(engine, await engine.OpenUserAsync(result.User, CancellationToken.None));
         }
         catch
         {

@@ -6,7 +6,7 @@ using MailProxy.Store.Sieve;
 namespace MailProxy.Store.ManageSieve;
 
 /// <summary>The commands of a user who has logged in (RFC 5804 2.5 to 2.12). Each returns its whole response, without the last CRLF.</summary>
-internal sealed class ScriptCommands(StoreParts parts, string user)
+internal sealed class ScriptCommands(IStoreEngine engine, IUserMail mail)
 {
     private const string Ok = "OK";
     private const string Missing = "NO (NONEXISTENT) \"There is no script with this name.\"";
@@ -15,13 +15,13 @@ internal sealed class ScriptCommands(StoreParts parts, string user)
     private static readonly string TooLarge = $"NO (QUOTA/MAXSIZE) \"A script can have {SieveScript.MaxOctets} octets at most.\"";
     private static readonly string TooMany = $"NO (QUOTA/MAXSCRIPTS) \"A user can have {UserScripts.MaxCount} scripts at most.\"";
 
-    private UserScripts Scripts => parts.Filters.ReadScripts(user) ?? UserScripts.None;
+    private UserScripts Scripts => mail.ReadScripts();
 
     /// <summary>Runs a command and returns its response. Returns null if the command is unknown, or has the wrong arguments.</summary>
     /// <exception cref="StoreFaultException">The user is being moved, or the store has failed.</exception>
     public async Task<string?> RunAsync(SieveLine line)
     {
-        parts.Gate.Check(user);
+        engine.MustServe(mail.User);
         if (!line.Tokens.All(token => Utf8.IsValid(token.Octets)))
         {
             return "NO \"Names and scripts must be UTF-8.\"";
@@ -58,13 +58,13 @@ internal sealed class ScriptCommands(StoreParts parts, string user)
 
     private string? FindError(string text) =>
         Encoding.UTF8.GetByteCount(text) > SieveScript.MaxOctets ? TooLarge
-        : (SieveScript.TryRead(text, parts.Options.Sieve.MaySend, out var error) is { } script ? SieveForecast.FindTooManyRedirects(script.Commands) : error)
+        : (SieveScript.TryRead(text, engine.ScriptsMaySend, out var error) is { } script ? SieveForecast.FindTooManyRedirects(script.Commands) : error)
             is { } problem ? $"NO {SieveStringWriter.ForClient(problem)}" : null;
 
     private async Task<string> ChangeAsync(Func<UserScripts, string?> findRefusal, Func<UserScripts, UserScripts> change)
     {
         string? refusal = null;
-        await parts.FilterChanges.ChangeScriptsAsync(user, all => (refusal = findRefusal(all)) is null ? change(all) : null);
+        await mail.ChangeScriptsAsync(all => (refusal = findRefusal(all)) is null ? change(all) : null);
         return refusal ?? Ok;
     }
 }

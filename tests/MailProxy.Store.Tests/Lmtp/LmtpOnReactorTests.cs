@@ -151,6 +151,8 @@ public sealed class LmtpOnReactorTests : IAsyncLifetime
     {
         public bool KnowsRepeats => engine.KnowsRepeats;
 
+        public bool ScriptsMaySend => engine.ScriptsMaySend;
+
         public UserSessions Sessions => engine.Sessions;
 
         public async ValueTask<IMessageDraft> BeginMessageAsync(CancellationToken cancellationToken) =>
