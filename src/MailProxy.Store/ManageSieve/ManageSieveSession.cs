@@ -1,4 +1,3 @@
-using MailProxy.Protocols.Sasl;
 using MailProxy.Protocols.Sieve;
 using MailProxy.Store.Sieve;
 
@@ -14,7 +13,6 @@ internal sealed class ManageSieveSession(
     // The limits in this block are the same as in the POP3 server.
     private const int JunkLimit = 20;
     private const int FailedLoginLimit = 3;
-    private const int SaslMessageLimit = 9_216;
 
     private static readonly TimeSpan LoginLimit = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan WriteLimit = TimeSpan.FromMinutes(30);
@@ -160,45 +158,19 @@ internal sealed class ManageSieveSession(
         }
     }
 
-    private async ValueTask AuthenticateAsync(string mechanism, byte[]? response)
+    private async ValueTask AuthenticateAsync(string mechanism, byte[]? initial)
     {
-        if (!access.Mechanisms(_peer.Tls).Contains(mechanism))
+        var (end, result) = await new SaslExchange(access, _peer.Tls, Protocol, AskAsync) { HasQuotedResponses = true }.RunAsync(mechanism, initial);
+        switch (end)
         {
-            RefuseLogin("mechanism not offered");
-            return;
-        }
-
-        response ??= await AskAsync("");
-        if (response is null)
-        {
-            return;
-        }
-
-        var status = SaslBase64.TryDecode(new ReadOnlySequence<byte>(response), initialResponse: false, SaslMessageLimit, out var message);
-        Array.Clear(response);
-        if (status != ReadStatus.Done)
-        {
-            RefuseLogin("cancelled, or not base64");
-            return;
-        }
-
-        var result = await access.AuthenticateAsync(mechanism, message, _peer.Tls, Protocol);
-        Array.Clear(message);
-        if (TokenRefusal.Applies(mechanism, result) && await AskAsync(TokenRefusal.Challenge) is null)
-        {
-            return;
-        }
-
-        switch (result.Outcome)
-        {
-            case AccessOutcome.Granted:
+            case SaslEnd.Judged when result.Outcome == AccessOutcome.Granted:
                 await LogInAsync(result);
                 break;
-            case AccessOutcome.Unavailable:
+            case SaslEnd.Judged when result.Outcome == AccessOutcome.Unavailable:
                 Say("NO (TRYLATER) \"Temporary failure, please try again later.\"");
                 break;
-            default:
-                RefuseLogin(result.Detail);
+            case not SaslEnd.Unanswered:
+                RefuseLogin(end == SaslEnd.Judged ? result.Detail : end == SaslEnd.NotOffered ? "mechanism not offered" : "cancelled, or not base64");
                 break;
         }
     }

@@ -1,68 +1,39 @@
-using MailProxy.Protocols.Sasl;
-
 namespace MailProxy.Store.Pop3;
 
 /// <summary>One AUTH command (RFC 5034): <c>"AUTH" [SP mechanism [SP initial-response]]</c>.</summary>
 internal sealed class Pop3Login(Pop3Session session)
 {
-    // The maximum lengths in octets of a base64 line with its CRLF (RFC 4954 4), and of the decoded message.
-    private const int LineLimit = 12_288 + 2;
-    private const int MessageLimit = 9_216;
-
     public async ValueTask RunAsync(ReadOnlySequence<byte> argument)
     {
-        var mechanisms = session.Access.Mechanisms(session.Peer.Tls);
         if (argument.IsEmpty)
         {
-            await session.Say($"+OK\r\n{string.Concat(mechanisms.Select(name => name + "\r\n"))}.");
+            await session.Say($"+OK\r\n{string.Concat(session.Access.Mechanisms(session.Peer.Tls).Select(name => name + "\r\n"))}.");
             return;
         }
 
         var space = argument.PositionOf((byte)' ');
         var mechanism = Encoding.UTF8.GetString(space is { } end ? argument.Slice(0, end) : argument).ToUpperInvariant();
-        if (!mechanisms.Contains(mechanism))
+        var initial = space is { } position ? argument.Slice(argument.GetPosition(1, position)).ToArray() : null;
+        var (ending, result) = await new SaslExchange(session.Access, session.Peer.Tls, "pop3", AskAsync).RunAsync(mechanism, initial);
+        await (ending switch
         {
-            await session.RefuseLoginAsync("-ERR [AUTH] This mechanism is not available here.", "mechanism not offered");
-            return;
-        }
-
-        var response = space is { } position ? argument.Slice(argument.GetPosition(1, position)) : await AskAsync();
-        if (response is not { } encoded)
-        {
-            return;
-        }
-
-        if (encoded.Length == 1 && encoded.FirstSpan[0] == '*')
-        {
-            await session.RefuseLoginAsync("-ERR Authentication cancelled.", "cancelled");
-            return;
-        }
-
-        if (SaslBase64.TryDecode(encoded, initialResponse: space is not null, MessageLimit, out var message) != ReadStatus.Done)
-        {
-            await session.RefuseLoginAsync("-ERR Invalid SASL response.", "response is not base64");
-            return;
-        }
-
-        var result = await session.Access.AuthenticateAsync(mechanism, message, session.Peer.Tls, "pop3");
-        Array.Clear(message);
-        if (TokenRefusal.Applies(mechanism, result) && await AskAsync(TokenRefusal.Challenge) is null)
-        {
-            return;
-        }
-
-        await AnswerAsync(result);
+            SaslEnd.Judged => AnswerAsync(result),
+            SaslEnd.NotOffered => session.RefuseLoginAsync("-ERR [AUTH] This mechanism is not available here.", "mechanism not offered"),
+            SaslEnd.Cancelled => session.RefuseLoginAsync("-ERR Authentication cancelled.", "cancelled"),
+            SaslEnd.NotBase64 => session.RefuseLoginAsync("-ERR Invalid SASL response.", "response is not base64"),
+            _ => ValueTask.CompletedTask,
+        });
     }
 
     // Asks the client for a response. Returns null if the session has ended, or if an error has been sent.
-    private async ValueTask<ReadOnlySequence<byte>?> AskAsync(string challenge = "")
+    private async ValueTask<byte[]?> AskAsync(string challenge)
     {
         await session.Say("+ " + challenge);
-        var read = await session.ReadLineAsync(LineLimit);
+        var read = await session.ReadLineAsync(SaslExchange.LineLimit + "\r\n".Length);
         switch (read.Status)
         {
             case LineReadStatus.Done:
-                return new ReadOnlySequence<byte>(read.Line);
+                return read.Line;
             case LineReadStatus.Malformed:
                 await session.RefuseLoginAsync("-ERR Invalid SASL response.", "response is not a valid line");
                 return null;

@@ -179,16 +179,8 @@ internal sealed class LineConnection(ConnectionContext connection, TimeSpan writ
             return "client";
         }
 
-        using var deadline = new CancellationTokenSource(limit, time);
-        var outcome = await Tls!.BecomeServerAsync(tls.Current, deadline.Token);
-        if (outcome == TlsOutcome.Done)
-        {
-            return null;
-        }
-
-        // TLS did not start. The connection is closed without a reply, because an attacker could have injected clear text after STARTTLS.
-        connection.Abort();
-        return $"TLS {outcome}";
+        var outcome = await StartTls.RunAsync(connection, tls, limit, time, CancellationToken.None);
+        return outcome == TlsOutcome.Done ? null : $"TLS {outcome}";
     }
 
     /// <summary>Counts octets that were written to <see cref="Output"/> directly.</summary>

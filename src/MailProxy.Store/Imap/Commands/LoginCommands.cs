@@ -1,37 +1,21 @@
-using MailProxy.Protocols.Sasl;
-
 namespace MailProxy.Store.Imap.Commands;
 
 /// <summary>STARTTLS, AUTHENTICATE (with SASL-IR, RFC 4959) and LOGIN (RFC 9051 6.2).</summary>
 internal static class LoginCommands
 {
-    // ResponseLineLimit is the maximum length of the client's base64 line. ResponseLimit is the maximum length after decoding. Both are in octets. A PLAIN
-    // message may have two names of 255 octets and a password of 8,192 octets (SaslPlain).
-    private const int ResponseLineLimit = 12_288;
-    private const int ResponseLimit = 9_216;
-
     // Separates the user from the master account in a LOGIN name, as in Dovecot.
     private const byte MasterSeparator = (byte)'*';
 
     public static async ValueTask<ImapReply> StartTlsAsync(ImapSession session, ImapCommand command)
     {
-        if (session.Options.StartTls is not { } startTls || session.Tls is not { IsEncrypted: false } tls)
+        if (session.Options.StartTls is not { } startTls || session.Tls is not { IsEncrypted: false })
         {
             return ImapReply.Bad("STARTTLS is not available.");
         }
 
         await session.Client.WriteAndFlushAsync($"{session.Tag} OK Begin TLS now.\r\n");
-
-        // The upgrade fails if the client has sent clear text after STARTTLS, because an attacker could have injected this text (CVE-2021-33515).
-        using var deadline = new CancellationTokenSource(session.Options.BeforeLoginLimit, session.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, session.Client.Disconnected);
-        var outcome = await tls.BecomeServerAsync(startTls.Current, either.Token);
-        if (outcome != TlsOutcome.Done)
-        {
-            session.Client.Connection.Abort();
-            session.IsEnding = true;
-        }
-
+        var outcome = await StartTls.RunAsync(session.Client.Connection, startTls, session.Options.BeforeLoginLimit, session.Time, session.Client.Disconnected);
+        session.IsEnding |= outcome != TlsOutcome.Done;
         return ImapReply.AlreadySent;
     }
 
@@ -42,38 +26,21 @@ internal static class LoginCommands
             return ImapReply.Bad("AUTHENTICATE takes a mechanism.");
         }
 
-        if (!session.Access.Mechanisms(session.Tls).Contains(mechanism))
+        var (end, result) = await new SaslExchange(session.Access, session.Tls, "imap", AskAsync).RunAsync(mechanism, initial);
+        return end switch
         {
-            return await RefuseAsync(session, "[CANNOT] This mechanism is not offered here.");
-        }
+            SaslEnd.Judged => await FinishAsync(session, result),
+            SaslEnd.NotOffered => await RefuseAsync(session, "[CANNOT] This mechanism is not offered here."),
+            SaslEnd.NotBase64 => ImapReply.Bad("Invalid base64."),
+            _ => ImapReply.Bad("AUTHENTICATE cancelled."),
+        };
 
-        var response = initial;
-        if (response is null)
+        // The command always needs its tagged reply, so a line that cannot be read counts as "*".
+        async ValueTask<byte[]?> AskAsync(string challenge)
         {
-            await session.Client.WriteAndFlushAsync("+ \r\n");
-            response = await session.Client.ReadLineAsync(ResponseLineLimit, session.Options.BeforeLoginLimit);
+            await session.Client.WriteAndFlushAsync($"+ {challenge}\r\n");
+            return await session.Client.ReadLineAsync(SaslExchange.LineLimit, session.Options.BeforeLoginLimit) ?? [(byte)'*'];
         }
-
-        if (response is null or [(byte)'*'])
-        {
-            return ImapReply.Bad("AUTHENTICATE cancelled.");
-        }
-
-        if (SaslBase64.TryDecode(new ReadOnlySequence<byte>(response), initial is not null, ResponseLimit, out var message) != ReadStatus.Done)
-        {
-            return ImapReply.Bad("Invalid base64.");
-        }
-
-        var result = await session.Access.AuthenticateAsync(mechanism, message, session.Tls, "imap");
-        Array.Clear(message);
-        if (TokenRefusal.Applies(mechanism, result))
-        {
-            // The reason for refusing the token is sent as a challenge. The client must answer with a dummy line, which is ignored (RFC 7628 3.2.3).
-            await session.Client.WriteAndFlushAsync($"+ {TokenRefusal.Challenge}\r\n");
-            await session.Client.ReadLineAsync(ResponseLineLimit, session.Options.BeforeLoginLimit);
-        }
-
-        return await FinishAsync(session, result);
     }
 
     /// <summary>Only the master account can use LOGIN, in the form <c>LOGIN user*master password</c>. The store does not know the passwords of users.</summary>
