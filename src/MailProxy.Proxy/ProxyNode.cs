@@ -44,7 +44,7 @@ public sealed class ProxyNode : IDisposable
             ConnectorOf(settings, time),
             new ReturningUsers(Health, settings.Stores.Health),
             new UserClaims(router),
-            new UserSessions(limits, sharedSessions),
+            new SessionCounts(limits, sharedSessions),
             _deadlines,
             new SessionMetrics(() => router.ViewAge, time),
             logger,
@@ -88,7 +88,7 @@ public sealed class ProxyNode : IDisposable
     public int LinkedSessions => _services.Login.Registry.Count;
 
     /// <summary>The number of per-user session counters that are not zero. It is 0 if there are no sessions, or if no per-user limit is set.</summary>
-    public int CountedUsers => _services.Shared.UserSessions.Entries;
+    public int CountedUsers => _services.Shared.SessionCounts.Entries;
 
     public ConnectionLimits Limits { get; }
 
@@ -113,7 +113,7 @@ public sealed class ProxyNode : IDisposable
     public void Use(ProxySettings settings)
     {
         Limits.Use(settings.Limits.Connections, settings.Limits.ConnectionsPerAddress);
-        _services.Shared.UserSessions.Use(settings.Limits);
+        _services.Shared.SessionCounts.Use(settings.Limits);
         Health.ProbeWith(new StoreProbe(_transport, settings.StoreTls, settings.HostName));
         var before = _services.Relay;
         _services = _services.With(
@@ -125,10 +125,12 @@ public sealed class ProxyNode : IDisposable
     }
 
     /// <summary>Sets a method that gets the record of each ended session, for the access log. It must not block. Call this before the first session.</summary>
-    public void RecordSessions(Action<SessionRecord> record) => _services = _services.With(_services.Shared with { Record = record }, _services.Relay.Smarthost);
+    public void RecordSessions(Action<SessionRecord> record) =>
+        _services = _services.With(_services.Shared with { Record = record }, _services.Relay.Smarthost);
 
     /// <summary>Sets the fraction of logins that are traced, from 0 (none) to 1 (all). Call this before the first session.</summary>
-    public void TraceLogins(double share) => _services = _services.With(_services.Shared with { TracedLogins = share }, _services.Relay.Smarthost);
+    public void TraceLogins(double share) =>
+        _services = _services.With(_services.Shared with { TracedLogins = share }, _services.Relay.Smarthost);
 
     /// <summary>Sets the addresses on which this node listens, so that it never mistakes one of them for a store and connects to itself.</summary>
     public void SetOwnListeners(IReadOnlyList<System.Net.EndPoint> bound) => _own.Set(bound);

@@ -5,11 +5,11 @@ internal sealed class TextChanges(ReadOnlyMemory<byte> octets)
 {
     private readonly string _newLine = octets.Span.IndexOf("\r\n"u8) >= 0 ? "\r\n" : octets.Span.Contains((byte)'\r') ? "\r" : "\n";
     private readonly List<(Range Place, string Text)> _replaced = [];
-    private readonly Dictionary<JsonPlace, List<string>> _appended = [];
+    private readonly Dictionary<JsonPosition, List<string>> _appended = [];
 
     public void Replace(Range place, string json) => _replaced.Add((place, json));
 
-    public void Append(JsonPlace place, string json)
+    public void Append(JsonPosition place, string json)
     {
         if (!_appended.TryGetValue(place, out var values))
         {
@@ -42,7 +42,7 @@ internal sealed class TextChanges(ReadOnlyMemory<byte> octets)
         return result.ToArray();
     }
 
-    private IEnumerable<(int At, int End, string Text)> Behind(JsonPlace place, List<string> values)
+    private IEnumerable<(int At, int End, string Text)> Behind(JsonPosition place, List<string> values)
     {
         if (!place.IsEmpty && !HasComma(place))
         {
@@ -64,7 +64,7 @@ internal sealed class TextChanges(ReadOnlyMemory<byte> octets)
         yield return (tail, tail, place.IsEmpty && before == " " ? text[1..] : text);
     }
 
-    private bool HasComma(JsonPlace place)
+    private bool HasComma(JsonPosition place)
     {
         var rest = octets.Span[place.LastEnd..place.Close];
         while (rest.Length > 0)
@@ -95,7 +95,7 @@ internal sealed class TextChanges(ReadOnlyMemory<byte> octets)
 /// object is empty, the last value begins and ends right after the opening bracket.
 /// </summary>
 /// <param name="LastStart">The position at which the last value begins. In an object, a value begins with its name.</param>
-internal readonly record struct JsonPlace(int Open, int LastStart, int LastEnd, int Close)
+internal readonly record struct JsonPosition(int Open, int LastStart, int LastEnd, int Close)
 {
     public bool IsEmpty => LastEnd == Open;
 }

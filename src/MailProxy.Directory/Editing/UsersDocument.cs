@@ -23,9 +23,9 @@ public sealed class UsersDocument
     private readonly byte[] _mark;
     private readonly string _configuredDomain;
     private readonly string _delimiters;
-    private readonly UsersPlaces _places;
+    private readonly UsersPositions _places;
     private readonly TextChanges _changes;
-    private readonly Dictionary<string, UserPlace> _users = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, UserPosition> _users = new(StringComparer.Ordinal);
     private readonly HashSet<string> _domains = new(StringComparer.Ordinal);
 
     // If the file has no JSON property "domains" or "users" yet, the values to add under that property are collected here.
@@ -37,7 +37,7 @@ public sealed class UsersDocument
         var start = octets.Span.StartsWith("\uFEFF"u8) ? 3 : 0;
         (_mark, _configuredDomain, _delimiters) = (octets[..start].ToArray(), defaultDomain, delimiters);
         _changes = new TextChanges(octets[start..]);
-        _places = UsersPlaces.Find(octets.Span[start..]);
+        _places = UsersPositions.Find(octets.Span[start..]);
         _domains.UnionWith(_places.DomainNames.Select(AddressName.ParseDomain).OfType<string>());
         DefaultDomain = defaultDomain.Length > 0 ? AddressName.ParseDomain(defaultDomain) : _domains.Count == 1 ? _domains.Single() : null;
         foreach (var (name, place) in _places.All)
@@ -167,7 +167,7 @@ public sealed class UsersDocument
         _ => value.GetRawText(),
     };
 
-    private void Append(JsonPlace? place, string name, string json)
+    private void Append(JsonPosition? place, string name, string json)
     {
         if (place is { } there)
         {
@@ -183,9 +183,9 @@ public sealed class UsersDocument
         values.Add(json);
     }
 
-    private void Set(JsonPlace members, Range? place, string name, string value) => SetJson(members, place, name, Text(value));
+    private void Set(JsonPosition members, Range? place, string name, string value) => SetJson(members, place, name, Text(value));
 
-    private void SetJson(JsonPlace members, Range? place, string name, string json)
+    private void SetJson(JsonPosition members, Range? place, string name, string json)
     {
         if (place is { } there)
         {
@@ -212,7 +212,7 @@ public sealed record NewUser(string Name, string Password)
     public IReadOnlyDictionary<string, string> Attributes { get; init; } = new Dictionary<string, string>();
 }
 
-internal sealed record UserPlace(JsonPlace Members, Range? Password, Range? Expired, Range? Home, string? HomeText)
+internal sealed record UserPosition(JsonPosition Members, Range? Password, Range? Expired, Range? Home, string? HomeText)
 {
     public Range? Disabled { get; init; }
 
@@ -222,7 +222,7 @@ internal sealed record UserPlace(JsonPlace Members, Range? Password, Range? Expi
 
     public bool IsLocked { get; init; }
 
-    public AttributesPlace? Attributes { get; init; }
+    public AttributesPosition? Attributes { get; init; }
 }
 
-internal sealed record AttributesPlace(JsonPlace Members, List<(string Name, Range Place, string Text)> Values);
+internal sealed record AttributesPosition(JsonPosition Members, List<(string Name, Range Place, string Text)> Values);

@@ -12,13 +12,13 @@ namespace MailProxy.Protocols.Conversations;
 /// </summary>
 public struct ImapConversation : IConversation, IConversationSteps
 {
-    private ConversationState<LinePlace, LinePlace> _state;
+    private ConversationState<LineState, LineState> _state;
 
-    public readonly ConversationStand Stand => _state.Stand(_state.Store == LinePlace.LineStart && IsAnswered && _state.IsClientAtRest());
+    public readonly ConversationStand Stand => _state.Stand(_state.Store == LineState.LineStart && IsAnswered && _state.IsClientAtRest());
 
-    public readonly long UnseenFromClient => _state.Unseen(_state.Client == LinePlace.Literal, _state.ClientNumber);
+    public readonly long UnseenFromClient => _state.Unseen(_state.Client == LineState.Literal, _state.ClientNumber);
 
-    public readonly long UnseenFromStore => _state.Unseen(_state.Store == LinePlace.Literal, _state.StoreNumber);
+    public readonly long UnseenFromStore => _state.Unseen(_state.Store == LineState.Literal, _state.StoreNumber);
 
     private readonly bool IsAnswered => _state.Unanswered == 0 || (_state.Unanswered == 1 && _state.Has(ConversationFlags.IsIdle));
 
@@ -40,31 +40,31 @@ public struct ImapConversation : IConversation, IConversationSteps
     {
         switch (_state.Client)
         {
-            case LinePlace.LineStart:
+            case LineState.LineStart:
                 _state.ClientNumber = 0;
-                _state.Client = _state.Has(ConversationFlags.IsIdle) ? LinePlace.IdleLine : LinePlace.Tag;
+                _state.Client = _state.Has(ConversationFlags.IsIdle) ? LineState.IdleLine : LineState.Tag;
                 return 0;
-            case LinePlace.Tag:
+            case LineState.Tag:
                 return ReadTag(octets);
-            case LinePlace.Verb:
+            case LineState.Verb:
                 var letters = PackedVerb.Read(octets, ref _state.ClientNumber);
                 if (letters < octets.Length)
                 {
                     ApplyVerb();
-                    _state.Client = LinePlace.FirstLine;
+                    _state.Client = LineState.FirstLine;
                 }
 
                 return letters;
-            case LinePlace.IdleLine:
+            case LineState.IdleLine:
                 if (ConversationSteps.HasLineEnd(octets, out var length))
                 {
                     _state.Flags &= ~ConversationFlags.IsIdle;
-                    _state.Client = LinePlace.LineStart;
+                    _state.Client = LineState.LineStart;
                 }
 
                 return length;
-            case LinePlace.AwaitedLiteral:
-                _state.Client = _state.ClientNumber == 0 ? LinePlace.LaterLine : LinePlace.Literal;
+            case LineState.AwaitedLiteral:
+                _state.Client = _state.ClientNumber == 0 ? LineState.LaterLine : LineState.Literal;
                 return 0;
             default:
                 return ReadClientLine(octets);
@@ -85,11 +85,11 @@ public struct ImapConversation : IConversation, IConversationSteps
 
         if (octets[end] == ' ')
         {
-            (_state.Client, _state.ClientNumber) = (LinePlace.Verb, 0);
+            (_state.Client, _state.ClientNumber) = (LineState.Verb, 0);
             return end + 1;
         }
 
-        _state.Client = LinePlace.LineStart;
+        _state.Client = LineState.LineStart;
 
         // A line with only a tag counts as a command, because servers answer it. Servers do not answer an empty line.
         if (_state.ClientNumber == 2)
@@ -111,9 +111,9 @@ public struct ImapConversation : IConversation, IConversationSteps
     private int ReadClientLine(ReadOnlySpan<byte> octets)
     {
         var length = _state.ReadCommandLine(octets);
-        if (_state.Client != LinePlace.FirstLine)
+        if (_state.Client != LineState.FirstLine)
         {
-            _state.SetIf(_state.Has(ConversationFlags.IsIdleLine) && _state.Client == LinePlace.LineStart, ConversationFlags.IsIdle);
+            _state.SetIf(_state.Has(ConversationFlags.IsIdleLine) && _state.Client == LineState.LineStart, ConversationFlags.IsIdle);
             _state.Flags &= ~ConversationFlags.IsIdleLine;
         }
 
@@ -124,31 +124,31 @@ public struct ImapConversation : IConversation, IConversationSteps
     {
         switch (_state.Store)
         {
-            case LinePlace.LineStart:
+            case LineState.LineStart:
                 _state.StoreNumber = 0;
                 _state.Store = octets[0] switch
                 {
-                    (byte)'*' => LinePlace.Tag,
+                    (byte)'*' => LineState.Tag,
                     // Neither "+" nor an empty line is an answer to a command.
-                    (byte)'+' or (byte)'\r' or (byte)'\n' => LinePlace.Text,
-                    _ => LinePlace.TaggedText,
+                    (byte)'+' or (byte)'\r' or (byte)'\n' => LineState.Text,
+                    _ => LineState.TaggedText,
                 };
-                return _state.Store == LinePlace.Tag ? 1 : ReadText(octets);
-            case LinePlace.Tag:
-                _state.Store = octets[0] == ' ' ? LinePlace.Verb : LinePlace.FirstLine;
+                return _state.Store == LineState.Tag ? 1 : ReadText(octets);
+            case LineState.Tag:
+                _state.Store = octets[0] == ' ' ? LineState.Verb : LineState.FirstLine;
                 return octets[0] == ' ' ? 1 : _state.ReadDataLine(octets);
-            case LinePlace.Verb:
+            case LineState.Verb:
                 var letters = PackedVerb.Read(octets, ref _state.StoreNumber);
                 if (letters < octets.Length)
                 {
                     var verb = _state.StoreNumber;
                     _state.SetIf(verb == PackedVerb.Bye, ConversationFlags.IsLeaving);
                     _state.Store = verb == PackedVerb.Ok || verb == PackedVerb.No || verb == PackedVerb.Bad || verb == PackedVerb.Bye
-                        ? LinePlace.Text : LinePlace.FirstLine;
+                        ? LineState.Text : LineState.FirstLine;
                 }
 
                 return letters;
-            case LinePlace.FirstLine or LinePlace.LaterLine:
+            case LineState.FirstLine or LineState.LaterLine:
                 return _state.ReadDataLine(octets);
             default:
                 return ReadText(octets);
@@ -159,12 +159,12 @@ public struct ImapConversation : IConversation, IConversationSteps
     {
         if (ConversationSteps.HasLineEnd(octets, out var length))
         {
-            if (_state.Store == LinePlace.TaggedText)
+            if (_state.Store == LineState.TaggedText)
             {
                 ReadAnswer();
             }
 
-            _state.Store = LinePlace.LineStart;
+            _state.Store = LineState.LineStart;
         }
 
         return length;
@@ -179,10 +179,10 @@ public struct ImapConversation : IConversation, IConversationSteps
         }
 
         _state.Flags &= ~ConversationFlags.IsIdle;
-        if (_state.Client == LinePlace.AwaitedLiteral)
+        if (_state.Client == LineState.AwaitedLiteral)
         {
             // The store refused the command, so the client does not send the literal (RFC 9051 4.3).
-            _state.Client = LinePlace.LineStart;
+            _state.Client = LineState.LineStart;
         }
     }
 }

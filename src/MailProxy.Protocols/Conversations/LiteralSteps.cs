@@ -10,28 +10,28 @@ internal static class LiteralSteps
     /// True if the proxy can stop sending the client's octets to the store. This is possible between two commands, and also within a command's first line,
     /// because the store ignores a command whose first line is incomplete.
     /// </summary>
-    public static bool IsClientAtRest(this in ConversationState<LinePlace, LinePlace> state) => state.Client < LinePlace.LaterLine;
+    public static bool IsClientAtRest(this in ConversationState<LineState, LineState> state) => state.Client < LineState.LaterLine;
 
-    public static void PassFromClient(this ref ConversationState<LinePlace, LinePlace> state, long octets)
+    public static void PassFromClient(this ref ConversationState<LineState, LineState> state, long octets)
     {
-        if (state.Client == LinePlace.Literal && (state.ClientNumber -= (ulong)octets) == 0)
+        if (state.Client == LineState.Literal && (state.ClientNumber -= (ulong)octets) == 0)
         {
-            state.Client = LinePlace.LaterLine;
+            state.Client = LineState.LaterLine;
         }
     }
 
-    public static void PassFromStore(this ref ConversationState<LinePlace, LinePlace> state, long octets)
+    public static void PassFromStore(this ref ConversationState<LineState, LineState> state, long octets)
     {
-        if (state.Store == LinePlace.Literal && (state.StoreNumber -= (ulong)octets) == 0)
+        if (state.Store == LineState.Literal && (state.StoreNumber -= (ulong)octets) == 0)
         {
-            state.Store = LinePlace.LaterLine;
+            state.Store = LineState.LaterLine;
         }
     }
 
     /// <summary>
     /// Reads a line from the client. If this is the first line of a command, counts the command. Returns the number of octets that were read.
     /// </summary>
-    public static int ReadCommandLine(this ref ConversationState<LinePlace, LinePlace> state, ReadOnlySpan<byte> octets)
+    public static int ReadCommandLine(this ref ConversationState<LineState, LineState> state, ReadOnlySpan<byte> octets)
     {
         var length = LiteralHeaderScanner.Read(octets, ref state.ClientMark, ref state.ClientNumber);
         if (length == 0)
@@ -39,18 +39,18 @@ internal static class LiteralSteps
             return octets.Length;
         }
 
-        if (state.Client == LinePlace.FirstLine)
+        if (state.Client == LineState.FirstLine)
         {
             state.CountCommand();
         }
 
-        state.Client = state.ClientMark == LiteralHeaderScanner.Synchronizing ? LinePlace.AwaitedLiteral : AfterLine(state.ClientMark, state.ClientNumber);
+        state.Client = state.ClientMark == LiteralHeaderScanner.Synchronizing ? LineState.AwaitedLiteral : AfterLine(state.ClientMark, state.ClientNumber);
         state.ClientMark = LiteralHeaderScanner.None;
         return length;
     }
 
     /// <summary>Reads a line of the store's data. Returns the number of octets that were read.</summary>
-    public static int ReadDataLine(this ref ConversationState<LinePlace, LinePlace> state, ReadOnlySpan<byte> octets)
+    public static int ReadDataLine(this ref ConversationState<LineState, LineState> state, ReadOnlySpan<byte> octets)
     {
         var length = LiteralHeaderScanner.Read(octets, ref state.StoreMark, ref state.StoreNumber);
         if (length == 0)
@@ -63,14 +63,14 @@ internal static class LiteralSteps
         return length;
     }
 
-    private static LinePlace AfterLine(byte mark, ulong size) =>
-        mark < LiteralHeaderScanner.Synchronizing ? LinePlace.LineStart
-        : size == 0 ? LinePlace.LaterLine
-        : LinePlace.Literal;
+    private static LineState AfterLine(byte mark, ulong size) =>
+        mark < LiteralHeaderScanner.Synchronizing ? LineState.LineStart
+        : size == 0 ? LineState.LaterLine
+        : LineState.Literal;
 }
 
 /// <summary>What the client or the store sends next, in IMAP and ManageSieve.</summary>
-internal enum LinePlace : byte
+internal enum LineState : byte
 {
     LineStart,
     Tag,

@@ -20,16 +20,16 @@ public struct Pop3Conversation : IConversation, IConversationSteps
         [PackedVerb.Stat, PackedVerb.Dele, PackedVerb.Noop, PackedVerb.Rset, PackedVerb.Quit, PackedVerb.Last, PackedVerb.Utf8];
 
     // The bits of StoreNumber are a queue of the expected answers. The lowest bit stands for the next answer. It is 1 if this answer can have several lines.
-    private ConversationState<ClientPlace, StorePlace> _state;
+    private ConversationState<ClientState, StoreState> _state;
 
-    private enum ClientPlace : byte
+    private enum ClientState : byte
     {
         Verb,
         AfterVerb,
         Argument,
     }
 
-    private enum StorePlace : byte
+    private enum StoreState : byte
     {
         LineStart,
         OneLine,
@@ -43,7 +43,7 @@ public struct Pop3Conversation : IConversation, IConversationSteps
 
     public readonly long UnseenFromStore => _state.Unseen(isCounted: false, 0);
 
-    private readonly bool IsAnswered => _state.Unanswered == 0 && _state.Store == StorePlace.LineStart;
+    private readonly bool IsAnswered => _state.Unanswered == 0 && _state.Store == StoreState.LineStart;
 
     readonly bool IConversationSteps.IsClientHeld => _state.Has(ConversationFlags.IsEnding);
 
@@ -82,7 +82,7 @@ public struct Pop3Conversation : IConversation, IConversationSteps
             if (octets[i] == '\n')
             {
                 ReadCommand();
-                (_state.Client, _state.ClientNumber) = (ClientPlace.Verb, 0);
+                (_state.Client, _state.ClientNumber) = (ClientState.Verb, 0);
                 return i + 1;
             }
 
@@ -95,15 +95,15 @@ public struct Pop3Conversation : IConversation, IConversationSteps
     private void ReadClient(byte octet)
     {
         var isBlank = octet is (byte)' ' or (byte)'\r';
-        if (_state.Client == ClientPlace.AfterVerb && !isBlank)
+        if (_state.Client == ClientState.AfterVerb && !isBlank)
         {
-            _state.Client = ClientPlace.Argument;
+            _state.Client = ClientState.Argument;
         }
-        else if (_state.Client == ClientPlace.Verb && isBlank)
+        else if (_state.Client == ClientState.Verb && isBlank)
         {
-            _state.Client = ClientPlace.AfterVerb;
+            _state.Client = ClientState.AfterVerb;
         }
-        else if (_state.Client == ClientPlace.Verb)
+        else if (_state.Client == ClientState.Verb)
         {
             // Letters are added to the verb. The digit 8 is skipped, because it occurs in UTF8, the only verb with a digit. Any other octet is added as Z, so
             // that the verb matches no known command.
@@ -114,7 +114,7 @@ public struct Pop3Conversation : IConversation, IConversationSteps
     private void ReadCommand()
     {
         var verb = _state.ClientNumber;
-        var hasArgument = _state.Client == ClientPlace.Argument;
+        var hasArgument = _state.Client == ClientState.Argument;
 
         // Without an argument, LIST, UIDL and LANG list everything. With an argument, the answer to LIST, UIDL and LANG has one line.
         var isListing = verb == PackedVerb.List || verb == PackedVerb.Uidl || verb == PackedVerb.Lang;
@@ -135,10 +135,10 @@ public struct Pop3Conversation : IConversation, IConversationSteps
     {
         switch (_state.Store)
         {
-            case StorePlace.LineStart:
-                _state.Store = octets[0] == '+' && (_state.StoreNumber & 1) != 0 ? StorePlace.FirstOfMany : StorePlace.OneLine;
+            case StoreState.LineStart:
+                _state.Store = octets[0] == '+' && (_state.StoreNumber & 1) != 0 ? StoreState.FirstOfMany : StoreState.OneLine;
                 return ReadLine(octets);
-            case StorePlace.Lines when _state.Unanswered == 1 && !_state.Has(ConversationFlags.IsEnding):
+            case StoreState.Lines when _state.Unanswered == 1 && !_state.Has(ConversationFlags.IsEnding):
                 // Only one command is unanswered, so no other answer can follow this one. It is therefore enough to check the last octets for the answer's end.
                 if (MessageEnd.ReadTail(octets, ref _state.StoreMark))
                 {
@@ -146,7 +146,7 @@ public struct Pop3Conversation : IConversation, IConversationSteps
                 }
 
                 return octets.Length;
-            case StorePlace.Lines:
+            case StoreState.Lines:
                 var read = MessageEnd.Read(octets, ref _state.StoreMark);
                 if (read > 0)
                 {
@@ -166,9 +166,9 @@ public struct Pop3Conversation : IConversation, IConversationSteps
             return length;
         }
 
-        if (_state.Store == StorePlace.FirstOfMany)
+        if (_state.Store == StoreState.FirstOfMany)
         {
-            (_state.Store, _state.StoreMark) = (StorePlace.Lines, MessageEnd.LineStart);
+            (_state.Store, _state.StoreMark) = (StoreState.Lines, MessageEnd.LineStart);
         }
         else
         {
@@ -180,7 +180,7 @@ public struct Pop3Conversation : IConversation, IConversationSteps
 
     private void ReadAnswer()
     {
-        _state.Store = StorePlace.LineStart;
+        _state.Store = StoreState.LineStart;
         _state.StoreNumber >>= 1;
         _state.CountAnswer();
     }

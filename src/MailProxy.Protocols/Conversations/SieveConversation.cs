@@ -12,13 +12,13 @@ namespace MailProxy.Protocols.Conversations;
 /// </summary>
 public struct SieveConversation : IConversation, IConversationSteps
 {
-    private ConversationState<LinePlace, LinePlace> _state;
+    private ConversationState<LineState, LineState> _state;
 
-    public readonly ConversationStand Stand => _state.Stand(_state.Store == LinePlace.LineStart && _state.Unanswered == 0 && _state.IsClientAtRest());
+    public readonly ConversationStand Stand => _state.Stand(_state.Store == LineState.LineStart && _state.Unanswered == 0 && _state.IsClientAtRest());
 
-    public readonly long UnseenFromClient => _state.Unseen(_state.Client == LinePlace.Literal, _state.ClientNumber);
+    public readonly long UnseenFromClient => _state.Unseen(_state.Client == LineState.Literal, _state.ClientNumber);
 
-    public readonly long UnseenFromStore => _state.Unseen(_state.Store == LinePlace.Literal, _state.StoreNumber);
+    public readonly long UnseenFromStore => _state.Unseen(_state.Store == LineState.Literal, _state.StoreNumber);
 
     readonly bool IConversationSteps.IsClientHeld => _state.Has(ConversationFlags.IsEnding) && _state.IsClientAtRest();
 
@@ -38,11 +38,11 @@ public struct SieveConversation : IConversation, IConversationSteps
     {
         switch (_state.Client)
         {
-            case LinePlace.LineStart:
+            case LineState.LineStart:
                 _state.ClientNumber = 0;
-                _state.Client = LinePlace.Verb;
+                _state.Client = LineState.Verb;
                 return 0;
-            case LinePlace.Verb:
+            case LineState.Verb:
                 var letters = PackedVerb.Read(octets, ref _state.ClientNumber);
                 if (letters < octets.Length)
                 {
@@ -50,14 +50,14 @@ public struct SieveConversation : IConversation, IConversationSteps
                     _state.SetIf(verb == PackedVerb.Logout, ConversationFlags.IsLeaving);
                     _state.SetIf(
                         verb == PackedVerb.StartTls || verb == PackedVerb.Authenticate || verb == PackedVerb.Unauthenticate, ConversationFlags.IsOpaque);
-                    _state.Client = LinePlace.FirstLine;
+                    _state.Client = LineState.FirstLine;
                 }
 
                 return letters;
             default:
                 // An empty line counts as a command, because most servers answer it with NO.
                 var length = _state.ReadCommandLine(octets);
-                _state.SetIf(_state.Client == LinePlace.AwaitedLiteral, ConversationFlags.IsOpaque);
+                _state.SetIf(_state.Client == LineState.AwaitedLiteral, ConversationFlags.IsOpaque);
                 return length;
         }
     }
@@ -66,11 +66,11 @@ public struct SieveConversation : IConversation, IConversationSteps
     {
         switch (_state.Store)
         {
-            case LinePlace.LineStart:
+            case LineState.LineStart:
                 _state.StoreNumber = 0;
-                _state.Store = char.IsAsciiLetter((char)octets[0]) ? LinePlace.Verb : LinePlace.FirstLine;
+                _state.Store = char.IsAsciiLetter((char)octets[0]) ? LineState.Verb : LineState.FirstLine;
                 return 0;
-            case LinePlace.Verb:
+            case LineState.Verb:
                 var letters = PackedVerb.Read(octets, ref _state.StoreNumber);
                 if (letters < octets.Length)
                 {
@@ -78,7 +78,7 @@ public struct SieveConversation : IConversation, IConversationSteps
                     // the middle of a line.
                     _state.CountAnswer();
                     _state.SetIf(_state.StoreNumber == PackedVerb.Bye, ConversationFlags.IsLeaving);
-                    _state.Store = LinePlace.FirstLine;
+                    _state.Store = LineState.FirstLine;
                 }
 
                 return letters;

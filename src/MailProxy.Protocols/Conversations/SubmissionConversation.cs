@@ -18,9 +18,9 @@ public struct SubmissionConversation : IConversation, IConversationSteps
 
     // In SMTP, the field StoreNumber is the code of the store's reply. ClientMark has two uses. In a BDAT command, it counts the digits of the chunk's size.
     // Within a message, it holds the state of MessageEnd, which looks for the final dot.
-    private ConversationState<ClientPlace, StorePlace> _state;
+    private ConversationState<ClientState, StoreState> _state;
 
-    private enum ClientPlace : byte
+    private enum ClientState : byte
     {
         LineStart,
         Verb,
@@ -36,7 +36,7 @@ public struct SubmissionConversation : IConversation, IConversationSteps
         Chunk,
     }
 
-    private enum StorePlace : byte
+    private enum StoreState : byte
     {
         LineStart,
         SecondDigit,
@@ -48,13 +48,13 @@ public struct SubmissionConversation : IConversation, IConversationSteps
 
     // Between two lines of one reply, StoreNumber still holds the reply's code. StoreNumber is 0 when no reply has begun.
     public readonly ConversationStand Stand =>
-        _state.Stand(_state.Store == StorePlace.LineStart && _state.Unanswered == 0 && _state.StoreNumber == 0 && IsClientAtRest);
+        _state.Stand(_state.Store == StoreState.LineStart && _state.Unanswered == 0 && _state.StoreNumber == 0 && IsClientAtRest);
 
-    public readonly long UnseenFromClient => _state.Unseen(_state.Client == ClientPlace.Chunk, _state.ClientNumber);
+    public readonly long UnseenFromClient => _state.Unseen(_state.Client == ClientState.Chunk, _state.ClientNumber);
 
     public readonly long UnseenFromStore => _state.Unseen(isCounted: false, 0);
 
-    private readonly bool IsClientAtRest => _state.Client < ClientPlace.AwaitedMessage;
+    private readonly bool IsClientAtRest => _state.Client < ClientState.AwaitedMessage;
 
     readonly bool IConversationSteps.IsClientHeld => _state.Has(ConversationFlags.IsEnding) && IsClientAtRest;
 
@@ -68,9 +68,9 @@ public struct SubmissionConversation : IConversation, IConversationSteps
 
     public void PassFromClient(long octets)
     {
-        if (_state.Client == ClientPlace.Chunk && (_state.ClientNumber -= (ulong)octets) == 0)
+        if (_state.Client == ClientState.Chunk && (_state.ClientNumber -= (ulong)octets) == 0)
         {
-            _state.Client = ClientPlace.LineStart;
+            _state.Client = ClientState.LineStart;
         }
     }
 
@@ -83,11 +83,11 @@ public struct SubmissionConversation : IConversation, IConversationSteps
     {
         switch (_state.Client)
         {
-            case ClientPlace.LineStart:
+            case ClientState.LineStart:
                 _state.ClientNumber = 0;
-                _state.Client = ClientPlace.Verb;
+                _state.Client = ClientState.Verb;
                 return 0;
-            case ClientPlace.Verb:
+            case ClientState.Verb:
                 var letters = PackedVerb.Read(octets, ref _state.ClientNumber);
                 if (letters < octets.Length)
                 {
@@ -95,19 +95,19 @@ public struct SubmissionConversation : IConversation, IConversationSteps
                 }
 
                 return letters;
-            case ClientPlace.AfterBdat or ClientPlace.ChunkSize:
+            case ClientState.AfterBdat or ClientState.ChunkSize:
                 return ReadChunkSize(octets[0]);
-            case ClientPlace.AwaitedMessage:
+            case ClientState.AwaitedMessage:
                 _state.Flags |= ConversationFlags.IsOpaque;
                 return 0;
-            case ClientPlace.Message:
+            case ClientState.Message:
                 var read = MessageEnd.Read(octets, ref _state.ClientMark);
                 if (read == 0)
                 {
                     return octets.Length;
                 }
 
-                _state.Client = ClientPlace.LineStart;
+                _state.Client = ClientState.LineStart;
                 _state.CountCommand();
                 return read;
             default:
@@ -118,7 +118,7 @@ public struct SubmissionConversation : IConversation, IConversationSteps
     private void ApplyVerb()
     {
         var verb = _state.ClientNumber;
-        _state.Client = verb == PackedVerb.Data ? ClientPlace.DataLine : verb == PackedVerb.Bdat ? ClientPlace.AfterBdat : ClientPlace.Line;
+        _state.Client = verb == PackedVerb.Data ? ClientState.DataLine : verb == PackedVerb.Bdat ? ClientState.AfterBdat : ClientState.Line;
         _state.SetIf(verb == PackedVerb.Quit, ConversationFlags.IsLeaving);
         _state.SetIf(verb == PackedVerb.StartTls || verb == PackedVerb.Auth, ConversationFlags.IsOpaque);
         (_state.ClientNumber, _state.ClientMark) = (0, 0);
@@ -128,20 +128,20 @@ public struct SubmissionConversation : IConversation, IConversationSteps
     {
         if (octet is >= (byte)'0' and <= (byte)'9')
         {
-            _state.Client = ClientPlace.ChunkSize;
+            _state.Client = ClientState.ChunkSize;
             _state.ClientNumber = (_state.ClientNumber * 10) + (octet - (ulong)'0');
             _state.SetIf(++_state.ClientMark > MaxChunkDigits, ConversationFlags.IsOpaque);
             return 1;
         }
 
-        if (octet == ' ' && _state.Client == ClientPlace.AfterBdat)
+        if (octet == ' ' && _state.Client == ClientState.AfterBdat)
         {
             return 1;
         }
 
         // If the BDAT line is invalid, only the store knows whether a chunk follows.
-        _state.SetIf(_state.Client == ClientPlace.AfterBdat || octet is not ((byte)' ' or (byte)'\r' or (byte)'\n'), ConversationFlags.IsOpaque);
-        _state.Client = ClientPlace.ChunkLine;
+        _state.SetIf(_state.Client == ClientState.AfterBdat || octet is not ((byte)' ' or (byte)'\r' or (byte)'\n'), ConversationFlags.IsOpaque);
+        _state.Client = ClientState.ChunkLine;
         return 0;
     }
 
@@ -151,9 +151,9 @@ public struct SubmissionConversation : IConversation, IConversationSteps
         {
             _state.Client = _state.Client switch
             {
-                ClientPlace.DataLine => ClientPlace.AwaitedMessage,
-                ClientPlace.ChunkLine when _state.ClientNumber > 0 => ClientPlace.Chunk,
-                _ => ClientPlace.LineStart,
+                ClientState.DataLine => ClientState.AwaitedMessage,
+                ClientState.ChunkLine when _state.ClientNumber > 0 => ClientState.Chunk,
+                _ => ClientState.LineStart,
             };
             _state.CountCommand();
         }
@@ -166,15 +166,15 @@ public struct SubmissionConversation : IConversation, IConversationSteps
         var octet = octets[0];
         switch (_state.Store)
         {
-            case StorePlace.LineStart or StorePlace.SecondDigit or StorePlace.ThirdDigit when octet is >= (byte)'0' and <= (byte)'9':
-                _state.StoreNumber = ((_state.Store == StorePlace.LineStart ? 0 : _state.StoreNumber) * 10) + (octet - (ulong)'0');
+            case StoreState.LineStart or StoreState.SecondDigit or StoreState.ThirdDigit when octet is >= (byte)'0' and <= (byte)'9':
+                _state.StoreNumber = ((_state.Store == StoreState.LineStart ? 0 : _state.StoreNumber) * 10) + (octet - (ulong)'0');
                 _state.Store++;
                 return 1;
-            case StorePlace.LineStart or StorePlace.SecondDigit or StorePlace.ThirdDigit:
+            case StoreState.LineStart or StoreState.SecondDigit or StoreState.ThirdDigit:
                 _state.Flags |= ConversationFlags.IsOpaque;
                 return 0;
-            case StorePlace.Separator:
-                _state.Store = octet == '-' ? StorePlace.MoreFollows : StorePlace.LastLine;
+            case StoreState.Separator:
+                _state.Store = octet == '-' ? StoreState.MoreFollows : StoreState.LastLine;
                 return ReadReplyLine(octets);
             default:
                 return ReadReplyLine(octets);
@@ -185,13 +185,13 @@ public struct SubmissionConversation : IConversation, IConversationSteps
     {
         if (ConversationSteps.HasLineEnd(octets, out var length))
         {
-            if (_state.Store == StorePlace.LastLine)
+            if (_state.Store == StoreState.LastLine)
             {
                 ReadAnswer();
                 _state.StoreNumber = 0;
             }
 
-            _state.Store = StorePlace.LineStart;
+            _state.Store = StoreState.LineStart;
         }
 
         return length;
@@ -201,9 +201,9 @@ public struct SubmissionConversation : IConversation, IConversationSteps
     {
         _state.SetIf(_state.StoreNumber == Closing, ConversationFlags.IsLeaving);
         _state.CountAnswer();
-        if (_state.Client == ClientPlace.AwaitedMessage && _state.Unanswered == 0)
+        if (_state.Client == ClientState.AwaitedMessage && _state.Unanswered == 0)
         {
-            _state.Client = _state.StoreNumber == StartMessage ? ClientPlace.Message : ClientPlace.LineStart;
+            _state.Client = _state.StoreNumber == StartMessage ? ClientState.Message : ClientState.LineStart;
             _state.ClientMark = MessageEnd.LineStart;
         }
     }

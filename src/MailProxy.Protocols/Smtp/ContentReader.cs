@@ -16,7 +16,7 @@ public abstract class ContentReader
 
     private protected ContentReader(bool isDotted) => _isDotted = isDotted;
 
-    private protected enum Place
+    private protected enum State
     {
         LineStart,
         InLine,
@@ -29,7 +29,7 @@ public abstract class ContentReader
     /// <summary>The length of the content in octets, even if the content is discarded.</summary>
     public long Length { get; private set; }
 
-    private protected Place Position { get; set; } = Place.LineStart;
+    private protected State Position { get; set; } = State.LineStart;
 
     // True if the previous line ended in CRLF, or if this is the first line of the message.
     private protected bool IsLineAfterCrLf { get; set; } = true;
@@ -43,13 +43,13 @@ public abstract class ContentReader
         foreach (var segment in buffer)
         {
             var rest = segment.Span;
-            while (!rest.IsEmpty && Position != Place.Ended)
+            while (!rest.IsEmpty && Position != State.Ended)
             {
                 rest = rest[ReadNext(rest, output)..];
             }
 
             offset += segment.Length - rest.Length;
-            if (Position == Place.Ended)
+            if (Position == State.Ended)
             {
                 consumed = buffer.GetPosition(offset);
                 return ReadStatus.Done;
@@ -66,7 +66,7 @@ public abstract class ContentReader
     private protected void EndLine(bool isCrLf, IBufferWriter<byte>? output)
     {
         Write("\r\n"u8, output);
-        (Position, IsLineAfterCrLf) = (Place.LineStart, isCrLf);
+        (Position, IsLineAfterCrLf) = (State.LineStart, isCrLf);
     }
 
     private protected void Write(ReadOnlySpan<byte> octets, IBufferWriter<byte>? output)
@@ -82,22 +82,22 @@ public abstract class ContentReader
     {
         switch (Position, octets[0])
         {
-            case (Place.LineStart, (byte)'.') when _isDotted:
-                Position = Place.AfterDot;
+            case (State.LineStart, (byte)'.') when _isDotted:
+                Position = State.AfterDot;
                 return 1;
-            case (Place.AfterDot, Cr):
-                Position = Place.AfterDotCr;
+            case (State.AfterDot, Cr):
+                Position = State.AfterDotCr;
                 return 1;
-            case (Place.AfterDotCr, Lf) when IsLineAfterCrLf:
-                Position = Place.Ended;
+            case (State.AfterDotCr, Lf) when IsLineAfterCrLf:
+                Position = State.Ended;
                 return 1;
-            case (Place.AfterCr, Lf):
+            case (State.AfterCr, Lf):
                 EndLine(isCrLf: true, output);
                 return 1;
-            case (Place.AfterCr or Place.AfterDotCr, _) or (_, Lf):
+            case (State.AfterCr or State.AfterDotCr, _) or (_, Lf):
                 return ReadBareLineEnd(octets[0], output);
             case (_, Cr):
-                Position = Place.AfterCr;
+                Position = State.AfterCr;
                 return 1;
             default:
                 return ReadLines(octets, output);
@@ -124,7 +124,7 @@ public abstract class ContentReader
         }
 
         Write(octets[..length], output);
-        Position = isLineStart ? Place.LineStart : Place.InLine;
+        Position = isLineStart ? State.LineStart : State.InLine;
         IsLineAfterCrLf |= isLineStart;
         return length;
     }

@@ -25,7 +25,7 @@ public sealed class DotReader() : ContentReader(isDotted: true)
     private protected override int ReadBareLineEnd(byte octet, IBufferWriter<byte>? output)
     {
         IsRefused = true;
-        Position = Place.InLine;
+        Position = State.InLine;
         return octet == Lf ? 1 : 0;
     }
 }

@@ -34,7 +34,7 @@ public sealed class LooseContentReader(bool isDotted) : ContentReader(isDotted)
     /// <summary>Ends a message sent by BDAT. A CR as the last octet of the message counts as a line end.</summary>
     public void End(IBufferWriter<byte>? output)
     {
-        if (Position == Place.AfterCr)
+        if (Position == State.AfterCr)
         {
             EndLine(isCrLf: false, output);
         }
@@ -45,13 +45,13 @@ public sealed class LooseContentReader(bool isDotted) : ContentReader(isDotted)
         switch (octet)
         {
             case Lf:
-                if (Position is Place.AfterDot or Place.AfterDotCr)
+                if (Position is State.AfterDot or State.AfterDotCr)
                 {
                     HasMissedEnd = true;
                     Write("."u8, output);
                 }
 
-                EndLine(isCrLf: Position == Place.AfterDotCr, output);
+                EndLine(isCrLf: Position == State.AfterDotCr, output);
                 return 1;
             case Cr:
                 // Some software converts LF to CRLF twice, and so sends CR CR LF. A single dot before CR CR LF does not end the message.
@@ -59,7 +59,7 @@ public sealed class LooseContentReader(bool isDotted) : ContentReader(isDotted)
                 return 1;
             default:
                 Write(" "u8, output);
-                Position = Place.InLine;
+                Position = State.InLine;
                 return 0;
         }
     }

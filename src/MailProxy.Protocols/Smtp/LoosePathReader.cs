@@ -106,7 +106,7 @@ internal static class LoosePathReader
     private static bool TryUnwrap(ReadOnlySpan<byte> mailbox, Span<byte> plain, out int length, out int at)
     {
         (length, at) = (0, -1);
-        var (isQuoted, comments, place) = (false, 0, Place.Begin);
+        var (isQuoted, comments, place) = (false, 0, State.Begin);
         for (var index = 0; index < mailbox.Length; index++)
         {
             var isEscaped = mailbox[index] == '\\';
@@ -123,39 +123,39 @@ internal static class LoosePathReader
             }
             else if (octet == '"' && !isEscaped)
             {
-                if (!isQuoted && place != Place.Begin)
+                if (!isQuoted && place != State.Begin)
                 {
                     return false;
                 }
 
-                (isQuoted, place) = (!isQuoted, isQuoted ? Place.BehindWord : Place.InWord);
+                (isQuoted, place) = (!isQuoted, isQuoted ? State.BehindWord : State.InWord);
             }
             else if (!isQuoted && !isEscaped && octet is (byte)' ' or (byte)'(')
             {
                 comments += octet == '(' ? 1 : 0;
-                place = place == Place.InWord ? Place.BehindWord : place;
+                place = place == State.InWord ? State.BehindWord : place;
             }
             else if (!isQuoted && !isEscaped && octet is (byte)'.' or (byte)'@')
             {
                 at = octet == '@' ? length : at;
                 plain[length++] = octet;
-                place = Place.Begin;
+                place = State.Begin;
             }
-            else if (!isQuoted && (place == Place.BehindWord || (!isEscaped && octet is (byte)',' or (byte)';' or (byte)'<' or (byte)'>' or (byte)')')))
+            else if (!isQuoted && (place == State.BehindWord || (!isEscaped && octet is (byte)',' or (byte)';' or (byte)'<' or (byte)'>' or (byte)')')))
             {
                 return false;
             }
             else
             {
                 plain[length++] = octet;
-                place = Place.InWord;
+                place = State.InWord;
             }
         }
 
         return !isQuoted && comments == 0;
     }
 
-    private enum Place
+    private enum State
     {
         Begin,
         InWord,

@@ -133,7 +133,7 @@ internal sealed class LoginSession(
         session.Fail(report.Failure, $"{report.Detail} (user <{name}>)");
         session.EndTrace();
         session.FailedLogins++;
-        services.UserSessions.Leave(session);
+        services.SessionCounts.Leave(session);
         session.User = session.Master = null;
         session.DirectoryHome = null;
         session.Route = null;

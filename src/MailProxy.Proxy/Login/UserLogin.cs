@@ -80,7 +80,7 @@ internal sealed class UserLogin(
         // Normally result.Actor is a master user (an administrator who logs in as the user). After a login with a token, it is only the name under which the
         // token's issuer knows the user.
         session.Master = result.Actor is { } actor && !attempt.IsToken ? actor.Name : null;
-        return services.UserSessions.IsOff ? LoginResult.Authenticated : await CountSessionAsync();
+        return services.SessionCounts.IsOff ? LoginResult.Authenticated : await CountSessionAsync();
     }
 
     /// <summary>
@@ -249,7 +249,7 @@ internal sealed class UserLogin(
     // The proxy counts the session before it connects to the store, so that a session that exceeds the limit never reaches the store.
     private async ValueTask<LoginStep> CountSessionAsync()
     {
-        var refused = await services.UserSessions.EnterAsync(session);
+        var refused = await services.SessionCounts.EnterAsync(session);
         await session.Connection.ReturnHomeAsync();
         if (refused is not { } full)
         {

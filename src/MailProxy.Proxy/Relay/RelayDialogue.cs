@@ -313,13 +313,13 @@ internal sealed class RelayDialogue(
         {
             if (NotReady() is { } refusal)
             {
-                return await ContentReader.SkipChunkAsync(wire, chunk.Size, services) ? refusal : null;
+                return await ClientContent.SkipChunkAsync(wire, chunk.Size, services) ? refusal : null;
             }
 
             if (_transaction!.BeginMessage() is { } moved)
             {
                 await ResetAsync();
-                return await ContentReader.SkipChunkAsync(wire, chunk.Size, services) ? moved.Line : null;
+                return await ClientContent.SkipChunkAsync(wire, chunk.Size, services) ? moved.Line : null;
             }
 
             _isChunked = true;

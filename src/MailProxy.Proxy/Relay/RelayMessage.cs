@@ -86,7 +86,7 @@ internal sealed class RelayMessage : IDisposable
         var dots = new DotReader();
         while (true)
         {
-            var (buffer, isCompleted) = await ContentReader.ReadAsync(wire, _clock, Limits);
+            var (buffer, isCompleted) = await ClientContent.ReadAsync(wire, _clock, Limits);
             if (buffer.IsEmpty && isCompleted)
             {
                 return false;
@@ -94,7 +94,7 @@ internal sealed class RelayMessage : IDisposable
 
             var isWanted = IsWanted;
             var (before, pieceBefore) = (_submitted?.Length ?? dots.Length, _piece.Length);
-            var part = ContentReader.Slice(buffer, ReadLength);
+            var part = ClientContent.Slice(buffer, ReadLength);
             var output = isWanted ? _piece : null;
             var status = _submitted is null ? dots.TryRead(part, output, out var consumed) : _submitted.TryReadDotted(part, output, out consumed);
             _repeats.Read(part.Slice(0, consumed));
@@ -131,8 +131,8 @@ internal sealed class RelayMessage : IDisposable
     {
         while (size > 0)
         {
-            var (buffer, isCompleted) = await ContentReader.ReadAsync(wire, _clock, Limits);
-            var part = ContentReader.Slice(buffer, Math.Min(size, ReadLength));
+            var (buffer, isCompleted) = await ClientContent.ReadAsync(wire, _clock, Limits);
+            var part = ClientContent.Slice(buffer, Math.Min(size, ReadLength));
             var length = (int)part.Length;
             size -= length;
             _repeats.Read(part);

@@ -86,7 +86,7 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
     /// <summary>True while the session counts against its user's session limits.</summary>
     public bool HasPlace { get; set; }
 
-    /// <summary>The key under which <see cref="UserSessions"/> counts the session. Valid only if <see cref="User"/> is set.</summary>
+    /// <summary>The key under which <see cref="SessionCounts"/> counts the session. Valid only if <see cref="User"/> is set.</summary>
     public SessionPlace Place => new(number, User!, ClientNetwork.Of(Client));
 
     /// <summary>The SASL mechanism by which the user logged in, or null before that.</summary>

@@ -13,7 +13,7 @@ internal record SessionServices(
     StoreConnector Connector,
     ReturningUsers Returning,
     UserClaims Claims,
-    UserSessions UserSessions,
+    SessionCounts SessionCounts,
     SessionDeadlines Deadlines,
     SessionMetrics Metrics,
     ILogger Logger,
@@ -58,7 +58,7 @@ internal record SessionServices(
 
     public void Finish(SessionContext session)
     {
-        UserSessions.Leave(session);
+        SessionCounts.Leave(session);
         session.EndTrace();
         session.Transcript?.Note($"the session has ended: {(session.EndedBy.Length > 0 ? session.EndedBy : "the client has left")}");
         session.Transcript = null;

@@ -10,16 +10,16 @@ namespace MailProxy.Proxy.Sessions;
 internal sealed class SessionTally(string protocol)
 {
     // The counters are split into eight stripes, chosen by thread id, because processors that write to the same cache line slow each other down.
-    private readonly Place[] _places = [.. Enumerable.Range(0, 8).Select(_ => new Place())];
+    private readonly Stripe[] _stripes = [.. Enumerable.Range(0, 8).Select(_ => new Stripe())];
 
     private readonly KeyValuePair<string, object?>[][] _phases =
         [.. SessionPhases.All.Select(phase => new[] { Protocol(protocol), new("mailproxy.session.phase", SessionPhases.NameOf(phase)) })];
 
-    public Measurement<long> Active => new(Sum(place => Interlocked.Read(ref place.Active)), Protocol(protocol));
+    public Measurement<long> Active => new(Sum(stripe => Interlocked.Read(ref stripe.Active)), Protocol(protocol));
 
-    public Measurement<long> Received => new(Sum(place => Interlocked.Read(ref place.Received)), Protocol(protocol), new("network.io.direction", "receive"));
+    public Measurement<long> Received => new(Sum(stripe => Interlocked.Read(ref stripe.Received)), Protocol(protocol), new("network.io.direction", "receive"));
 
-    public Measurement<long> Sent => new(Sum(place => Interlocked.Read(ref place.Sent)), Protocol(protocol), new("network.io.direction", "transmit"));
+    public Measurement<long> Sent => new(Sum(stripe => Interlocked.Read(ref stripe.Sent)), Protocol(protocol), new("network.io.direction", "transmit"));
 
     /// <summary>Returns the metric tags for the duration of a phase.</summary>
     public ReadOnlySpan<KeyValuePair<string, object?>> TagsOf(SessionPhase phase) => _phases[(int)phase];
@@ -28,21 +28,21 @@ internal sealed class SessionTally(string protocol)
 
     public void End(long received, long sent)
     {
-        var place = Here;
-        Interlocked.Decrement(ref place.Active);
-        Interlocked.Add(ref place.Received, received);
-        Interlocked.Add(ref place.Sent, sent);
+        var stripe = Here;
+        Interlocked.Decrement(ref stripe.Active);
+        Interlocked.Add(ref stripe.Received, received);
+        Interlocked.Add(ref stripe.Sent, sent);
     }
 
-    private Place Here => _places[Environment.CurrentManagedThreadId % _places.Length];
+    private Stripe Here => _stripes[Environment.CurrentManagedThreadId % _stripes.Length];
 
     private static KeyValuePair<string, object?> Protocol(string name) => new("network.protocol.name", name);
 
-    private long Sum(Func<Place, long> read) => _places.Sum(read);
+    private long Sum(Func<Stripe, long> read) => _stripes.Sum(read);
 
     // Padded to 128 bytes to avoid false sharing: a cache line has 64 bytes, and processors load two lines at a time.
     [StructLayout(LayoutKind.Sequential, Size = 128)]
-    private sealed class Place
+    private sealed class Stripe
     {
         public long Active;
         public long Received;

@@ -19,7 +19,7 @@ internal sealed class SubmittedHeader(IReadOnlyList<KeyValuePair<string, string>
 
     private readonly ArrayBufferWriter<byte> _held = new(128);
     private readonly bool[] _isThere = new bool[missing.Count];
-    private Place _place = Place.LineStart;
+    private State _state = State.LineStart;
     private bool _isFirstLine = true;
     private bool _isDropped;
 
@@ -29,7 +29,7 @@ internal sealed class SubmittedHeader(IReadOnlyList<KeyValuePair<string, string>
     // The grammar of a header. Blanks may stand in front of the colon (RFC 5322 4.5.8).
     //   header = *field CRLF
     //   field  = name *blank ":" value *( CRLF blank value ) CRLF
-    private enum Place
+    private enum State
     {
         LineStart,
         InName,
@@ -42,7 +42,7 @@ internal sealed class SubmittedHeader(IReadOnlyList<KeyValuePair<string, string>
     public bool HasAdded { get; private set; }
 
     /// <summary>True when the header has ended. The rest of the message can then bypass this object.</summary>
-    public bool IsOver => _place == Place.Over;
+    public bool IsOver => _state == State.Over;
 
     /// <summary>Reads the next bytes of the message, and writes them with the corrections. The lines must end in CRLF.</summary>
     public void Write(ReadOnlySpan<byte> octets, IBufferWriter<byte> output)
@@ -50,22 +50,22 @@ internal sealed class SubmittedHeader(IReadOnlyList<KeyValuePair<string, string>
         while (!octets.IsEmpty)
         {
             var length = 1;
-            switch (_place)
+            switch (_state)
             {
-                case Place.Over:
+                case State.Over:
                     output.Write(octets);
                     return;
-                case Place.InValue:
+                case State.InValue:
                     length = PassLine(octets, output);
                     break;
-                case Place.InBlanks:
+                case State.InBlanks:
                     TakeBlank(octets[0], output);
                     break;
-                case Place.LineStart when octets[0] is (byte)' ' or (byte)'\t' && !_isFirstLine:
-                    _place = _empty >= 0 ? Place.InBlanks : Place.InValue;
+                case State.LineStart when octets[0] is (byte)' ' or (byte)'\t' && !_isFirstLine:
+                    _state = _empty >= 0 ? State.InBlanks : State.InValue;
                     length = 0;
                     break;
-                case Place.LineStart:
+                case State.LineStart:
                     ForgetEmpty();
                     TakeName(octets[0], output);
                     break;
@@ -83,21 +83,21 @@ internal sealed class SubmittedHeader(IReadOnlyList<KeyValuePair<string, string>
     /// </summary>
     public void End(IBufferWriter<byte> output)
     {
-        switch (_place)
+        switch (_state)
         {
-            case Place.Over:
+            case State.Over:
                 return;
-            case Place.InName or Place.BehindName:
+            case State.InName or State.BehindName:
                 BeginText(output);
                 return;
-            case Place.InValue when !_isDropped:
+            case State.InValue when !_isDropped:
                 output.Write("\r\n"u8);
                 break;
         }
 
         ForgetEmpty();
         AddMissing(output);
-        _place = Place.Over;
+        _state = State.Over;
     }
 
     private int PassLine(ReadOnlySpan<byte> octets, IBufferWriter<byte> output)
@@ -109,18 +109,18 @@ internal sealed class SubmittedHeader(IReadOnlyList<KeyValuePair<string, string>
             output.Write(octets[..length]);
         }
 
-        _place = end < 0 ? Place.InValue : Place.LineStart;
+        _state = end < 0 ? State.InValue : State.LineStart;
         return length;
     }
 
     private void TakeName(byte octet, IBufferWriter<byte> output)
     {
-        if (octet is (byte)'\r' or (byte)'\n' && _place == Place.LineStart)
+        if (octet is (byte)'\r' or (byte)'\n' && _state == State.LineStart)
         {
             AddMissing(output);
             Hold(octet);
             Flush(output);
-            _place = Place.Over;
+            _state = State.Over;
             return;
         }
 
@@ -134,18 +134,18 @@ internal sealed class SubmittedHeader(IReadOnlyList<KeyValuePair<string, string>
         Hold(octet);
         if (isBlank && _held.WrittenCount > 1 && _held.WrittenCount < Longest)
         {
-            _place = Place.BehindName;
+            _state = State.BehindName;
         }
-        else if (!isBlank && octet is > (byte)' ' and < 0x7F and not (byte)':' && _place != Place.BehindName && _held.WrittenCount < Longest)
+        else if (!isBlank && octet is > (byte)' ' and < 0x7F and not (byte)':' && _state != State.BehindName && _held.WrittenCount < Longest)
         {
-            _place = Place.InName;
+            _state = State.InName;
         }
         else if (_isFirstLine && _held.WrittenSpan.TrimStart((byte)'>').StartsWith("From "u8))
         {
             // The line "From ..." separates messages in mbox files, and is not a header field.
             output.Write("X-Mailbox-Line: "u8);
             Flush(output);
-            (_place, _isFirstLine) = (Place.InValue, false);
+            (_state, _isFirstLine) = (State.InValue, false);
         }
         else
         {
@@ -158,7 +158,7 @@ internal sealed class SubmittedHeader(IReadOnlyList<KeyValuePair<string, string>
         var name = Encoding.ASCII.GetString(_held.WrittenSpan.TrimEnd(" \t"u8));
         _isFirstLine = false;
         _isDropped = Dropped.Contains(name, StringComparer.OrdinalIgnoreCase);
-        _place = Place.InValue;
+        _state = State.InValue;
         if (_isDropped)
         {
             _held.ResetWrittenCount();
@@ -170,7 +170,7 @@ internal sealed class SubmittedHeader(IReadOnlyList<KeyValuePair<string, string>
         {
             if (!_isThere[i] && missing[i].Key.Equals(name, StringComparison.OrdinalIgnoreCase))
             {
-                (_empty, _place) = (i, Place.InBlanks);
+                (_empty, _state) = (i, State.InBlanks);
                 return;
             }
         }
@@ -185,11 +185,11 @@ internal sealed class SubmittedHeader(IReadOnlyList<KeyValuePair<string, string>
         {
             (_isThere[_empty], _empty) = (true, -1);
             Flush(output);
-            _place = octet == '\n' ? Place.LineStart : Place.InValue;
+            _state = octet == '\n' ? State.LineStart : State.InValue;
         }
         else if (octet == '\n')
         {
-            _place = Place.LineStart;
+            _state = State.LineStart;
         }
     }
 
@@ -198,7 +198,7 @@ internal sealed class SubmittedHeader(IReadOnlyList<KeyValuePair<string, string>
         AddMissing(output);
         output.Write("\r\n"u8);
         Flush(output);
-        _place = Place.Over;
+        _state = State.Over;
     }
 
     private void AddMissing(IBufferWriter<byte> output)

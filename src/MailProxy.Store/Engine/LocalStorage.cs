@@ -8,7 +8,7 @@ internal abstract class LocalStorage(DataFolder folder) : EngineStorage(folder)
     /// <summary>True if the database is the only record of changes. False if it can be built again from the contents.</summary>
     protected virtual bool IsDatabaseSynced => true;
 
-    protected virtual HeapPlace HeapEnd => default;
+    protected virtual HeapPosition HeapEnd => default;
 
     private StoreFolders Folders => Folder.Folders;
 

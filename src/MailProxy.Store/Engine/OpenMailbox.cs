@@ -39,7 +39,7 @@ internal sealed class OpenMailbox : IMailbox
         var first = _state.TakeRecent(uidNext);
         if (first < uidNext)
         {
-            _parts.Users.Hold(_user);
+            _parts.Users.Retain(_user);
             _parts.Committer.Submit(new BackgroundChange(group => group.NoteRecent(_state), () => _parts.Users.Release(_user)));
         }
 
@@ -167,7 +167,7 @@ internal sealed class OpenMailbox : IMailbox
     private async Task<T> SubmitAsync<T>(Func<CommitGroup, T> change, CancellationToken cancellationToken, List<MessageDraft>? drafts = null)
     {
         ObjectDisposedException.ThrowIf(_disposed != 0, this);
-        _parts.Users.Hold(_user);
+        _parts.Users.Retain(_user);
         try
         {
             var links = _parts.Archive.LinksFor(1);

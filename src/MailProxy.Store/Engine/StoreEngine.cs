@@ -64,7 +64,7 @@ public sealed class StoreEngine : IStoreEngine
     /// <summary>Completes when the store has stopped accepting changes because of a failure that a restart can fix.</summary>
     public Task MustRestart => field ??= Task.WhenAny(_parts.Committer.MustRestart, ReportLossAsync());
 
-    internal UserMoves Moves { get; }
+    internal EngineMoves Moves { get; }
 
     internal StoreParts Parts => _parts;
 

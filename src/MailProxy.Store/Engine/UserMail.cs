@@ -76,7 +76,7 @@ internal sealed class UserMail(StoreParts parts, string user) : IUserMail
 
     public ValueTask<IMailbox?> OpenAsync(string name, CancellationToken cancellationToken) => ValueTask.FromResult<IMailbox?>(Open(name, parts.Loaded.Load));
 
-    public IMailbox? OpenForAppend(string name) => Open(name, parts.Loaded.Hold);
+    public IMailbox? OpenForAppend(string name) => Open(name, parts.Loaded.Retain);
 
     // Some mailboxes of a new user have a special use, such as Sent. If the user deletes Sent and creates it again, the new mailbox gets the same special use,
     // unless another mailbox has taken that special use.
@@ -93,7 +93,7 @@ internal sealed class UserMail(StoreParts parts, string user) : IUserMail
         }
 
         hold(mailbox);
-        parts.Users.Hold(state);
+        parts.Users.Retain(state);
         return new OpenMailbox(parts, state, mailbox, normal);
     });
 

@@ -151,7 +151,7 @@ public sealed class UsersDocumentTests
                 document.Add(new NewUser("first@example.net", "{PLAIN}x"));
                 document.Add(new NewUser("second@example.net", "{PLAIN}x"));
             });
-            var places = UsersPlaces.Find(Encoding.UTF8.GetBytes(changed));
+            var places = UsersPositions.Find(Encoding.UTF8.GetBytes(changed));
             Assert.Equal(
                 [.. Enumerable.Range(0, count).Select(number => ($"u{number}@example.org", $"store-{number}")), ("first@example.net", null),
                     ("second@example.net", null)], places.All.Select(user => (user.Name, user.Place.HomeText)));

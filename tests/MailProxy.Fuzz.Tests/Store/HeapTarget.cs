@@ -82,7 +82,7 @@ internal sealed class HeapTarget : FuzzTarget
         var last = input[0] % 4 == 1 ? 2u : 1u;
         File.WriteAllBytes(files.PathOf(last, HeapFiles.Segment), []);
         File.WriteAllBytes(files.PathOf(1, input[0] % 4 == 2 ? HeapFiles.Checkpoint : HeapFiles.Segment), Coverage.Without(() => Seal(input[1..])));
-        var reached = input[0] % 4 == 3 ? new HeapPlace(1, input.Length - 1) : default;
+        var reached = input[0] % 4 == 3 ? new HeapPosition(1, input.Length - 1) : default;
         var loose = new LooseBlobs(new SetAside(folders, TimeProvider.System), SingleInstance.Delivery);
         _ = HeapSalvage.FindDamage(files, new(last, long.MaxValue)).ToList();
         try

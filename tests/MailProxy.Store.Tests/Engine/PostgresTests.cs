@@ -65,19 +65,19 @@ public sealed class PostgresTests() : EngineTests(EngineKind.Database)
     public async Task A_row_with_a_growing_number_can_be_written_again()
     {
         var options = await SharedPostgres.NewAsync();
-        using (var first = PostgresDatabase.Open(options, new()))
+        using (var first = PostgresTables.Open(options, new()))
         {
             Write(first, (5, "old"), (3, "three"));
         }
 
-        using var database = PostgresDatabase.Open(options, new());
+        using var database = PostgresTables.Open(options, new());
         Write(database, (5, "five"), (6, "old"));
         Write(database, (7, "old"), (7, "older"));
         Write(database, (7, "seven"));
         Write(database, (6, ""));
         Assert.Equal(["three", "five", "", "seven"], database.ReadAll(StoreTable.Blobs, [], (_, value) => Encoding.ASCII.GetString(value)));
 
-        static void Write(PostgresDatabase target, params (ulong Key, string Value)[] rows)
+        static void Write(PostgresTables target, params (ulong Key, string Value)[] rows)
         {
             using var batch = new StoreBatch();
             Array.ForEach(rows, row => batch.Put(StoreTable.Blobs, StoreKeys.Number(row.Key), Encoding.ASCII.GetBytes(row.Value)));
@@ -88,7 +88,7 @@ public sealed class PostgresTests() : EngineTests(EngineKind.Database)
     [Fact]
     public async Task A_number_is_written_when_it_changes_also_back_to_an_earlier_value()
     {
-        using var database = PostgresDatabase.Open(await SharedPostgres.NewAsync(), new());
+        using var database = PostgresTables.Open(await SharedPostgres.NewAsync(), new());
         foreach (var number in (ulong?[])[1, 1, 2, 1, null, 1])
         {
             using var batch = new StoreBatch();

@@ -18,7 +18,7 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
     private readonly ConcurrentLru<ClientPrefix, AddressRecord> _addresses =
         new(Environment.ProcessorCount, options.Entries, EqualityComparer<ClientPrefix>.Default);
     private readonly ConcurrentLru<string, UserRecord> _users = new(Environment.ProcessorCount, options.Entries, StringComparer.OrdinalIgnoreCase);
-    private readonly HeldBackLogins _held = new(options, time);
+    private readonly ThrottledLogins _held = new(options, time);
     private readonly byte[] _hashKey = RandomNumberGenerator.GetBytes(32);
     private int _waiting;
 

@@ -30,7 +30,7 @@ internal sealed class ThrottledDirectory(
         }
 
         _guard.Refused(attempt, refusal);
-        return new AuthenticationResult(AuthenticationOutcome.Throttled, Detail: HeldBackLogins.ReasonOf(refusal));
+        return new AuthenticationResult(AuthenticationOutcome.Throttled, Detail: ThrottledLogins.ReasonOf(refusal));
     }
 
     private async ValueTask<AuthenticationResult> JudgeAsync(AuthenticationRequest request, CancellationToken cancellationToken)

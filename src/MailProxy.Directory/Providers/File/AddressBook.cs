@@ -7,7 +7,7 @@ namespace MailProxy.Directory.Providers.File;
 internal sealed class AddressBook(FileErrors errors, int expected)
 {
     private AddressMeaning[] _meanings = new AddressMeaning[expected];
-    private AddressPlace[] _places = new AddressPlace[expected];
+    private AddressPosition[] _places = new AddressPosition[expected];
 
     public OctetTable Names { get; } = new(expected);
 
@@ -26,7 +26,7 @@ internal sealed class AddressBook(FileErrors errors, int expected)
 
     /// <summary>Defines an address. If the file has already defined it differently, the method adds an error and returns false.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public bool Take(int name, AddressMeaning meaning, AddressPlace place)
+    public bool Take(int name, AddressMeaning meaning, AddressPosition place)
     {
         Grow(ref _places, name);
         var taken = _places[name];
@@ -67,7 +67,7 @@ internal sealed class AddressBook(FileErrors errors, int expected)
 /// <param name="Line">The number of the line, from 1, or 0 if the address is not defined yet.</param>
 /// <param name="User">The index of the user in the file, or -1 if the alias belongs to no single user.</param>
 /// <param name="Alias">The position of the address in the user's own list of aliases, or -1 if the address is the user's name.</param>
-internal readonly record struct AddressPlace(int Line, int User = -1, int Alias = -1)
+internal readonly record struct AddressPosition(int Line, int User = -1, int Alias = -1)
 {
     public string Pointer(string address) => User < 0 ? $"/aliases/{address}" : Alias < 0 ? $"/users/{User}/name" : $"/users/{User}/aliases/{Alias}";
 }

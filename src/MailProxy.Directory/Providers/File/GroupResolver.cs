@@ -35,7 +35,7 @@ internal sealed class GroupResolver(FileErrors errors, AddressBook book, FileGro
         var taken = new bool[groups.Count];
         for (var group = 0; group < groups.Count; group++)
         {
-            taken[group] = book.Take(groups[group].Name, new AddressMeaning(AddressKind.Several, group), new AddressPlace(groups[group].Line));
+            taken[group] = book.Take(groups[group].Name, new AddressMeaning(AddressKind.Several, group), new AddressPosition(groups[group].Line));
         }
 
         var path = new List<int>(MaxDepth);
@@ -192,7 +192,7 @@ internal sealed class GroupResolver(FileErrors errors, AddressBook book, FileGro
 
     private void Tell(int group, string problem) => errors.Add(new FileError(groups[group].Line, PointerOf(group), problem));
 
-    private string PointerOf(int group) => new AddressPlace(groups[group].Line).Pointer(TextOf(group));
+    private string PointerOf(int group) => new AddressPosition(groups[group].Line).Pointer(TextOf(group));
 
     private string TextOf(int group) => book.TextOf(groups[group].Name);
 }

@@ -29,7 +29,7 @@ internal sealed class UserFileReader(FileErrors errors, FileDomains domains, str
     private readonly List<(string Home, FileError Place)> _homes = [];
 
     // The users' own aliases, which are checked after the last user was read.
-    private readonly List<(int Name, int User, AddressPlace Place)> _ownAliases = [];
+    private readonly List<(int Name, int User, AddressPosition Place)> _ownAliases = [];
     private readonly List<(int Name, int Element, int Index, int Line)> _acting = [];
 
     /// <summary>Reads the whole file. Returns null after a syntax error. The caller may use the table only if no error was added.</summary>
@@ -161,7 +161,7 @@ internal sealed class UserFileReader(FileErrors errors, FileDomains domains, str
                     {
                         if (Name(ref entry, entry.Text.Span, takesCatchAll: true) is >= 0 and var alias)
                         {
-                            _ownAliases.Add((alias, _users.Count, new AddressPlace(entry.Line(), element, entry.Index)));
+                            _ownAliases.Add((alias, _users.Count, new AddressPosition(entry.Line(), element, entry.Index)));
                         }
                     }
 
@@ -189,7 +189,7 @@ internal sealed class UserFileReader(FileErrors errors, FileDomains domains, str
         // A user without a valid password is not added. The name is still reserved, so that no other user can take it.
         var passwords = _userPasswords.Finish(ref entry, line, members.Has("password"), isExpired);
         var meaning = passwords.Length == 0 ? default : new AddressMeaning(AddressKind.Login, _users.Count);
-        if (name < 0 || !_book.Take(name, meaning, new AddressPlace(nameLine, element)) || passwords.Length == 0)
+        if (name < 0 || !_book.Take(name, meaning, new AddressPosition(nameLine, element)) || passwords.Length == 0)
         {
             _ownAliases.RemoveRange(aliases, _ownAliases.Count - aliases);
             return;

@@ -43,7 +43,7 @@ internal sealed class BlobChanges(BlobContents contents, StoreDatabase database,
     }
 
     /// <summary>Copies a blob to the end of the heap's files. Does nothing if the blob has been deleted or moved in the meantime.</summary>
-    public void Move(ulong blob, Heap.HeapPlace from, ReadOnlySpan<byte> octets)
+    public void Move(ulong blob, Heap.HeapPosition from, ReadOnlySpan<byte> octets)
     {
         if (RowOf(blob) is { Uses: > 0 } row && row.Place == from)
         {

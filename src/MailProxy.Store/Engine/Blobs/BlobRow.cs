@@ -7,13 +7,13 @@ namespace MailProxy.Store.Engine.Blobs;
 /// <param name="Length">The number of stored octets.</param>
 /// <param name="Place">The blob's position in the heap's files. Unused in PostgreSQL.</param>
 /// <param name="Digest">The blob's key in the table <c>instances</c>, or an empty array if the blob cannot be shared.</param>
-internal readonly record struct BlobRow(long Uses, int Length, BlobCompression Compression, HeapPlace Place, byte[] Digest)
+internal readonly record struct BlobRow(long Uses, int Length, BlobCompression Compression, HeapPosition Place, byte[] Digest)
 {
-    public const int FixedOctets = 13 + HeapPlace.Octets;
+    public const int FixedOctets = 13 + HeapPosition.Octets;
 
     public static BlobRow Read(ReadOnlySpan<byte> value) => new(
         BinaryPrimitives.ReadInt64LittleEndian(value), BinaryPrimitives.ReadInt32LittleEndian(value[8..]), (BlobCompression)value[12],
-        HeapPlace.Read(value[13..]), value[FixedOctets..].ToArray());
+        HeapPosition.Read(value[13..]), value[FixedOctets..].ToArray());
 
     public byte[] Write()
     {

@@ -10,7 +10,7 @@ internal interface IBlobStore
 
     /// <summary>Adds a blob to the current commit group, and returns the blob's position.</summary>
     /// <exception cref="IOException">The blob was not added.</exception>
-    HeapPlace Add(ulong blob, ReadOnlySpan<byte> octets);
+    HeapPosition Add(ulong blob, ReadOnlySpan<byte> octets);
 
     /// <summary>Removes the given blobs again. They must come from the most recent calls of <see cref="Add"/>.</summary>
     void TakeBack(IReadOnlyList<(ulong Blob, BlobRow Row)> blobs);

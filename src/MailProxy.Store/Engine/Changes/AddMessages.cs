@@ -11,15 +11,15 @@ internal static class AddMessages
     /// <param name="placed">The target mailboxes that Sieve scripts have chosen, by user. A user without an entry gets the message in INBOX.</param>
     public static IReadOnlyList<string> Deliver(
         CommitGroup group, MessageDraft draft, IReadOnlyList<UserState> all, DeliveryId? id, DateTimeOffset now, Archive.ArchiveIndex? archive = null,
-        Dictionary<string, IReadOnlyList<Placement>>? placed = null)
+        Dictionary<string, IReadOnlyList<FilingTarget>>? placed = null)
     {
         List<UserState> users = [.. all.Where(user => id is null || !group.Deliveries.IsAwaited(user.Name, id.Digest))];
 
         // All hard links are made first, because only this step can fail.
-        List<(UserState User, Placement Place, ulong Link)> copies = new(users.Count);
+        List<(UserState User, FilingTarget Place, ulong Link)> copies = new(users.Count);
         foreach (var user in users)
         {
-            foreach (var place in placed?.GetValueOrDefault(user.Name) ?? Placement.Inbox)
+            foreach (var place in placed?.GetValueOrDefault(user.Name) ?? FilingTarget.Inbox)
             {
                 copies.Add((user, place, group.AddLink(draft)));
             }

@@ -21,7 +21,7 @@ internal sealed class CommitGroup(DataFolder store, IContentChanges contents, Mo
     // Message structures to write, by link. If the value is null, the database row is deleted.
     private readonly Dictionary<ulong, byte[]?> _structures = [];
 
-    private readonly Dictionary<string, MoveRecord> _moves = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, StoredMove> _moves = new(StringComparer.Ordinal);
 
     // Raw database rows to write. If the value is null, the row is deleted. Rows in _localRows are not replicated to copies of this store.
     private readonly List<(StoreTable Table, byte[] Key, byte[]? Value)> _rows = [];
@@ -106,13 +106,13 @@ internal sealed class CommitGroup(DataFolder store, IContentChanges contents, Mo
     }
 
     /// <summary>Returns the record of a user's moves, including changes by this group.</summary>
-    public MoveRecord MoveOf(string user) => _moves.TryGetValue(user, out var record) ? record : gate.Record(user);
+    public StoredMove MoveOf(string user) => _moves.TryGetValue(user, out var record) ? record : gate.Record(user);
 
-    public void SetMove(string user, MoveRecord record) => _moves[user] = record;
+    public void SetMove(string user, StoredMove record) => _moves[user] = record;
 
     /// <summary>Stores the mailbox names of a user whose mail is being copied from another store. Null deletes the stored names.</summary>
     public void SetStagedNames(string user, StagedNames? names) => SetRow(
-        StoreTable.Staged, Encoding.UTF8.GetBytes(user), names is null ? null : JsonSerializer.SerializeToUtf8Bytes(names, MoveRecordJson.Default.StagedNames));
+        StoreTable.Staged, Encoding.UTF8.GetBytes(user), names is null ? null : JsonSerializer.SerializeToUtf8Bytes(names, StoredMoveJson.Default.StagedNames));
 
     /// <summary>Writes a raw database row. Null deletes the row.</summary>
     public void SetRow(StoreTable table, byte[] key, byte[]? value) => _rows.Add((table, key, value));
@@ -252,7 +252,7 @@ internal sealed class CommitGroup(DataFolder store, IContentChanges contents, Mo
 
         foreach ((var user, var record) in _moves)
         {
-            batch.Put(StoreTable.Moves, Encoding.UTF8.GetBytes(user), JsonSerializer.SerializeToUtf8Bytes(record, MoveRecordJson.Default.MoveRecord));
+            batch.Put(StoreTable.Moves, Encoding.UTF8.GetBytes(user), JsonSerializer.SerializeToUtf8Bytes(record, StoredMoveJson.Default.StoredMove));
         }
 
         _rows.ForEach(row => batch.Set(row.Table, row.Key, row.Value));

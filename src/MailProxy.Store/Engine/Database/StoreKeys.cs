@@ -30,7 +30,7 @@ internal static class StoreKeys
     /// <summary>The key of the number that the next new blob gets.</summary>
     public static readonly byte[] NextBlob = "next-blob"u8.ToArray();
 
-    /// <summary>The key of a <see cref="Heap.HeapPlace"/>. All batches before this position in the heap have been applied to the database.</summary>
+    /// <summary>The key of a <see cref="Heap.HeapPosition"/>. All batches before this position in the heap have been applied to the database.</summary>
     public static readonly byte[] HeapEnd = "heap-end"u8.ToArray();
 
     /// <summary>

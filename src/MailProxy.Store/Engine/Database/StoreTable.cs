@@ -26,7 +26,7 @@ internal enum StoreTable
     /// <summary>Hard links and mailboxes to remove. The key of a row is a <see cref="Database.Garbage"/>, and the value is empty.</summary>
     Garbage,
 
-    /// <summary>Maps a user to the user's <see cref="Moves.MoveRecord"/>.</summary>
+    /// <summary>Maps a user to the user's <see cref="Moves.StoredMove"/>.</summary>
     Moves,
 
     /// <summary>Maps a user to the <see cref="Moves.StagedNames"/> while the user's mail is being copied from another store.</summary>

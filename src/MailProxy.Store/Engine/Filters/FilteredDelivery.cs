@@ -26,8 +26,9 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
     public int ExtraCopies => _outcomes.Values.Sum(outcome => Math.Max(0, outcome.Filings.Count - 1));
 
     /// <summary>Returns the mailboxes that get the message, for each user. Only the committer's thread may call this method.</summary>
-    public Dictionary<string, IReadOnlyList<Placement>> Place(List<UserState> users) => users.ToDictionary(
-        user => user.Name, user => _outcomes.TryGetValue(user.Name, out var outcome) ? Placement.Of(outcome.Filings, user, parts.Options) : Placement.Inbox);
+    public Dictionary<string, IReadOnlyList<FilingTarget>> Place(List<UserState> users) => users.ToDictionary(
+        user => user.Name,
+        user => _outcomes.TryGetValue(user.Name, out var outcome) ? FilingTarget.Of(outcome.Filings, user, parts.Options) : FilingTarget.Inbox);
 
     /// <summary>Runs the users' scripts, and sends their redirects.</summary>
     /// <exception cref="StoreFaultException">A user is not served here, or the store has failed.</exception>
@@ -115,7 +116,7 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
             await content.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, CancellationToken.None);
             content.Position = start.AsSpan().SequenceEqual(first) ? first.Length : 0;
             var head = Encoding.UTF8.GetBytes($"{RedirectField}: {user}\r\n");
-            if ((obstacle ?? await RelayClient.SendAsync(Options, Sender, address, head, content, stop)) is { } problem)
+            if ((obstacle ?? await SmtpSender.SendAsync(Options, Sender, address, head, content, stop)) is { } problem)
             {
                 Logger.LogWarning("A message for {User} was not redirected to <{Address}>, so it goes to INBOX: {Problem}", user, address, problem);
                 outcome.Filings.Insert(0, Filing.Keep);
@@ -160,7 +161,7 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
         }
 
         // The empty sender keeps other programs from answering the reply (RFC 5230 5.1).
-        if (await RelayClient.SendAsync(Options, "", Sender, reply, Stream.Null, stop) is { } problem)
+        if (await SmtpSender.SendAsync(Options, "", Sender, reply, Stream.Null, stop) is { } problem)
         {
             Logger.LogWarning("The vacation reply of {User} to <{Sender}> was not sent: {Problem}", user, Sender, problem);
             await parts.FilterChanges.ChangeAnsweredAsync(user, list => AnsweredSenders.Without(list, id));

@@ -27,7 +27,7 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
     private int _quietGroups = QuietGroups;
 
     /// <param name="end">The position that <see cref="HeapReplay"/> has returned.</param>
-    public HeapBlobs(HeapFiles files, HeapIndex database, HeapOptions options, HeapPlace end)
+    public HeapBlobs(HeapFiles files, HeapIndex database, HeapOptions options, HeapPosition end)
     {
         (Files, _database, _options, _last, _committed) = (files, database, options, end.Segment, end.Offset);
         _synced = end.Offset;
@@ -48,7 +48,7 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
     public IReadOnlyDictionary<uint, long> Deleted => _deleted;
 
     /// <summary>The end of the last durable batch. Only the committer's thread may read this while the store runs.</summary>
-    public HeapPlace End => new(_last, _synced);
+    public HeapPosition End => new(_last, _synced);
 
     /// <summary>Makes the next commit group begin a new segment. Only the committer's thread may call this method.</summary>
     public void EndSegment() => _mustEndSegment = true;
@@ -81,7 +81,7 @@ internal sealed class HeapBlobs : IBlobStore, IDisposable
         }
     }
 
-    public HeapPlace Add(ulong blob, ReadOnlySpan<byte> octets) => new(_last, _writer.Add(HeapRecordKind.Blob, blob, octets));
+    public HeapPosition Add(ulong blob, ReadOnlySpan<byte> octets) => new(_last, _writer.Add(HeapRecordKind.Blob, blob, octets));
 
     public void TakeBack(IReadOnlyList<(ulong Blob, BlobRow Row)> blobs) => CutAt(blobs.Count > 0 ? blobs[0].Row.Place.Offset : _writer.End);
 

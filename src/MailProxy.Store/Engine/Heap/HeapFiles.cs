@@ -74,7 +74,7 @@ internal sealed class HeapFiles(StoreFolders folders) : IDisposable
     }
 
     /// <summary>Opens a segment to append to it.</summary>
-    public RecordWriter OpenSegment(HeapPlace end)
+    public RecordWriter OpenSegment(HeapPosition end)
     {
         var path = PathOf(end.Segment, Segment);
         return new(Disk, Disk.Open(path, FileAccess.ReadWrite), end.Offset, DirectFile.TryOpen(Disk, path));
@@ -103,7 +103,7 @@ internal sealed class HeapFiles(StoreFolders folders) : IDisposable
     }
 
     /// <summary>Reads from a segment, and returns the number of octets. Returns null if the segment is gone.</summary>
-    public int? Read(HeapPlace place, Span<byte> buffer)
+    public int? Read(HeapPosition place, Span<byte> buffer)
     {
         SafeFileHandle? file;
         var isHeld = false;

@@ -113,14 +113,14 @@ internal sealed class HeapReclaimer : IDisposable
 
     private void MoveBlobs(uint segment, string path, CancellationToken stop)
     {
-        List<(ulong Blob, HeapPlace Place, byte[] Octets)> blobs = [];
+        List<(ulong Blob, HeapPosition Place, byte[] Octets)> blobs = [];
         var octets = 0;
         ForEach(
             path,
             HeapRecordKind.Blob,
             reader =>
             {
-                var place = new HeapPlace(segment, reader.Offset);
+                var place = new HeapPosition(segment, reader.Offset);
                 if (_parts.Database.Get(StoreTable.Blobs, StoreKeys.Number(reader.Record.Blob)) is { } row && BlobRow.Read(row).Place == place)
                 {
                     blobs.Add((reader.Record.Blob, place, PayloadOf(reader, path).ToArray()));

@@ -17,7 +17,7 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
     /// <summary>Runs the replay, and returns the position at which the next record must be written.</summary>
     /// <param name="reached">A position that the heap is known to have reached (<see cref="ReachMark"/>).</param>
     /// <exception cref="StoreDamagedException">The heap is damaged, or does not belong to the database.</exception>
-    public HeapPlace Run(HeapPlace reached, LooseBlobs loose)
+    public HeapPosition Run(HeapPosition reached, LooseBlobs loose)
     {
         var segments = files.Numbers(HeapFiles.Segment);
         var known = database.Get(StoreTable.Default, StoreKeys.HeapEnd);
@@ -27,7 +27,7 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
         }
 
         var checkpoint = files.Numbers(HeapFiles.Checkpoint).LastOrDefault();
-        var end = known is null ? LoadCheckpoint(checkpoint) : HeapPlace.Read(known);
+        var end = known is null ? LoadCheckpoint(checkpoint) : HeapPosition.Read(known);
         var last = Math.Max(segments.LastOrDefault(), Math.Max(end.Segment, reached.Segment));
         for (var number = end.Segment; number <= last; number++)
         {
@@ -49,7 +49,7 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
         return end;
     }
 
-    private HeapPlace LoadCheckpoint(uint number)
+    private HeapPosition LoadCheckpoint(uint number)
     {
         if (number == 0)
         {
@@ -67,7 +67,7 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
         return reader.IsAtEnd ? new(number, 0) : throw Damaged(path, reader.End);
     }
 
-    private HeapPlace Replay(HeapPlace from, bool isLast, HeapPlace reached, LooseBlobs loose)
+    private HeapPosition Replay(HeapPosition from, bool isLast, HeapPosition reached, LooseBlobs loose)
     {
         var path = from.Offset == 0 && !isLast ? files.BatchesOf(from.Segment) : files.PathOf(from.Segment, HeapFiles.Segment);
         if (!File.Exists(path) || new FileInfo(path).Length < from.Offset)
@@ -89,7 +89,7 @@ internal sealed class HeapReplay(HeapFiles files, StoreDatabase database, ILogge
 
             // A batch that is followed by more data, or by an orderly stop, must have been synced and acknowledged. Such a batch is applied even if one of
             // its blobs is damaged. The damage is reported when the message is read.
-            if (!reader.TryReadRows(out var rows) || (!hasAllBlobs && reader.IsAtEnd && !new HeapPlace(from.Segment, end).IsBefore(reached)))
+            if (!reader.TryReadRows(out var rows) || (!hasAllBlobs && reader.IsAtEnd && !new HeapPosition(from.Segment, end).IsBefore(reached)))
             {
                 break;
             }

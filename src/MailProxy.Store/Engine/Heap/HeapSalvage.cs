@@ -8,7 +8,7 @@ namespace MailProxy.Store.Engine.Heap;
 /// </summary>
 internal sealed class HeapSalvage(HeapFiles files, RocksDatabase database, LooseBlobs loose, Action<string> tell)
 {
-    private readonly List<(ulong Blob, HeapPlace Place)> _unplaced = [];
+    private readonly List<(ulong Blob, HeapPosition Place)> _unplaced = [];
 
     /// <summary>True if the index may lack something now. False if the heap had all that the index needed.</summary>
     public bool HasLost { get; private set; }
@@ -18,7 +18,7 @@ internal sealed class HeapSalvage(HeapFiles files, RocksDatabase database, Loose
 
     /// <summary>Describes each place in the heap that a rebuild of the index could not read.</summary>
     /// <param name="end">The end of the last batch that has been written completely.</param>
-    public static IEnumerable<string> FindDamage(HeapFiles files, HeapPlace end)
+    public static IEnumerable<string> FindDamage(HeapFiles files, HeapPosition end)
     {
         var checkpoint = files.Numbers(HeapFiles.Checkpoint).LastOrDefault();
         for (var number = checkpoint == 0 ? 1 : checkpoint - 1; number <= end.Segment; number++)
@@ -46,11 +46,11 @@ internal sealed class HeapSalvage(HeapFiles files, RocksDatabase database, Loose
 
     /// <summary>Replays the heap, and returns the number for the next segment.</summary>
     /// <param name="reached">A position that the heap is known to have reached.</param>
-    public uint Replay(HeapPlace reached)
+    public uint Replay(HeapPosition reached)
     {
         var checkpoint = files.Numbers(HeapFiles.Checkpoint).LastOrDefault();
         var known = database.Get(StoreTable.Default, StoreKeys.HeapEnd);
-        var from = known is null ? new(Math.Max(1, checkpoint), 0) : HeapPlace.Read(known);
+        var from = known is null ? new(Math.Max(1, checkpoint), 0) : HeapPosition.Read(known);
         if (known is null && checkpoint > 0)
         {
             Replay(files.PathOf(checkpoint, HeapFiles.Checkpoint), default, 0);
@@ -60,7 +60,7 @@ internal sealed class HeapSalvage(HeapFiles files, RocksDatabase database, Loose
         for (var number = from.Segment; number <= last; number++)
         {
             var path = files.BatchesOf(number);
-            var start = new HeapPlace(number, number == from.Segment && path.EndsWith(HeapFiles.Segment, StringComparison.Ordinal) ? from.Offset : 0);
+            var start = new HeapPosition(number, number == from.Segment && path.EndsWith(HeapFiles.Segment, StringComparison.Ordinal) ? from.Offset : 0);
             Replay(path, start, Math.Max(start.Offset, number == reached.Segment && number == last ? reached.Offset : 0));
         }
 
@@ -78,7 +78,7 @@ internal sealed class HeapSalvage(HeapFiles files, RocksDatabase database, Loose
         return last + 1;
     }
 
-    private void Replay(string path, HeapPlace from, long leastOctets)
+    private void Replay(string path, HeapPosition from, long leastOctets)
     {
         if (!File.Exists(path) || new FileInfo(path).Length < leastOctets)
         {
@@ -98,7 +98,7 @@ internal sealed class HeapSalvage(HeapFiles files, RocksDatabase database, Loose
             {
                 Lose($"{path} is damaged at octet {offset}.");
                 _unplaced.AddRange(batch.Blobs.Where(blob => blob.Record is not null)
-                    .Select(blob => (blob.Record!.Value.Blob, new HeapPlace(from.Segment, blob.Offset))));
+                    .Select(blob => (blob.Record!.Value.Blob, new HeapPosition(from.Segment, blob.Offset))));
                 loose.Save(files.Disk, path, [.. batch.Blobs.Where(blob => blob.Record is not { } record || RowOf(record.Blob) is null)], isCut: false);
             }
         }

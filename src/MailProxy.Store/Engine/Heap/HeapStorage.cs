@@ -14,7 +14,7 @@ internal sealed class HeapStorage(DataFolder folder) : LocalStorage(folder)
 
     protected override bool IsDatabaseSynced => false;
 
-    protected override HeapPlace HeapEnd => Blobs?.End ?? default;
+    protected override HeapPosition HeapEnd => Blobs?.End ?? default;
 
     public override IMessageContents OpenContents() => new BlobContents(Folder, Blobs!, compressesDrafts: false);
 

@@ -8,8 +8,8 @@ namespace MailProxy.Store.Engine.Moves;
 /// </summary>
 internal sealed class MoveGate
 {
-    private readonly ConcurrentDictionary<string, MoveRecord> _records;
-    private readonly ConcurrentDictionary<string, UserHold> _holds = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, StoredMove> _records;
+    private readonly ConcurrentDictionary<string, StoreLease> _holds = new(StringComparer.Ordinal);
     private readonly TimeProvider _time;
 
     /// <summary>Reads the records of all moves: a few hundred octets for each user who has ever moved.</summary>
@@ -19,21 +19,21 @@ internal sealed class MoveGate
         Newcomers = new NewcomerGate(time);
         _records = new(
             database.ReadAll(StoreTable.Moves, [], (key, value) => KeyValuePair.Create(
-                Encoding.UTF8.GetString(key), JsonSerializer.Deserialize(value, MoveRecordJson.Default.MoveRecord)!)),
+                Encoding.UTF8.GetString(key), JsonSerializer.Deserialize(value, StoredMoveJson.Default.StoredMove)!)),
             StringComparer.Ordinal);
     }
 
     public NewcomerGate Newcomers { get; }
 
     /// <summary>Returns the durable record of the user's moves.</summary>
-    public MoveRecord Record(string user) => _records.GetValueOrDefault(user) ?? MoveRecord.None;
+    public StoredMove Record(string user) => _records.GetValueOrDefault(user) ?? StoredMove.None;
 
     /// <summary>The users whose mail is being copied to this store. This store does not serve these users yet.</summary>
     public IEnumerable<(string User, StageRecord Stage)> Stages =>
         _records.Where(pair => pair.Value.Stage is not null).Select(pair => (pair.Key, pair.Value.Stage!));
 
     /// <summary>Returns the user's hold (a pause in serving the user). Returns null if there is no hold, or if it has expired.</summary>
-    public UserHold? Hold(string user)
+    public StoreLease? Hold(string user)
     {
         if (!_holds.TryGetValue(user, out var hold))
         {
@@ -49,15 +49,15 @@ internal sealed class MoveGate
         return null;
     }
 
-    public UserHold SetHold(string user, string move, string id, TimeSpan lease)
+    public StoreLease SetHold(string user, string move, string id, TimeSpan lease)
         => _holds[user] = new(move, id, _time.GetTimestamp(), lease, _time.GetUtcNow() + lease);
 
     public void EndHold(string user) => _holds.TryRemove(user, out _);
 
     /// <summary>Sets the record of a user's moves. Call this when the record is durable.</summary>
-    public void Publish(string user, MoveRecord record)
+    public void Publish(string user, StoredMove record)
     {
-        if (record == MoveRecord.None)
+        if (record == StoredMove.None)
         {
             _records.TryRemove(user, out _);
         }
@@ -77,7 +77,7 @@ internal sealed class MoveGate
     public void Check(string user) => Check(user, Record(user));
 
     /// <summary>Like <see cref="Check(string)"/>, but uses the given record, which need not be durable yet.</summary>
-    public void Check(string user, MoveRecord record)
+    public void Check(string user, StoredMove record)
     {
         if (record.Fence is { } fence)
         {
@@ -100,4 +100,4 @@ internal sealed class MoveGate
 /// <param name="Since">The time at which the hold began or was last renewed, as a timestamp of TimeProvider.</param>
 /// <param name="Lease">The duration of the hold, counted from <paramref name="Since"/>.</param>
 /// <param name="Ends">The date and time at which the hold ends, for texts that people read.</param>
-internal sealed record UserHold(string Move, string Id, long Since, TimeSpan Lease, DateTimeOffset Ends);
+internal sealed record StoreLease(string Move, string Id, long Since, TimeSpan Lease, DateTimeOffset Ends);

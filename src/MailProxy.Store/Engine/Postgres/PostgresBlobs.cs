@@ -4,7 +4,7 @@ using MailProxy.Store.Engine.Heap;
 namespace MailProxy.Store.Engine.Postgres;
 
 /// <summary>Keeps each blob as a row of the table <c>octets</c>. The rows are written in the transaction of their commit group.</summary>
-internal sealed class PostgresBlobs(PostgresDatabase database) : IBlobStore, IDisposable
+internal sealed class PostgresBlobs(PostgresTables database) : IBlobStore, IDisposable
 {
     // When this many octets are buffered, the rows are sent without waiting for the end of the commit group. So a large message need not fit into memory.
     private const int SendOctets = 4 << 20;
@@ -17,7 +17,7 @@ internal sealed class PostgresBlobs(PostgresDatabase database) : IBlobStore, IDi
         _rows.Clear();
     }
 
-    public HeapPlace Add(ulong blob, ReadOnlySpan<byte> octets)
+    public HeapPosition Add(ulong blob, ReadOnlySpan<byte> octets)
     {
         if (_rows.Length > SendOctets)
         {

@@ -5,7 +5,7 @@ namespace MailProxy.Store.Engine.Postgres;
 /// <summary>The engine <c>database</c>: everything is in PostgreSQL.</summary>
 internal sealed class PostgresStorage(DataFolder folder) : EngineStorage(folder)
 {
-    private PostgresDatabase? _database;
+    private PostgresTables? _database;
     private PostgresBlobs? _blobs;
 
     public override EngineKind Kind => EngineKind.Database;
@@ -26,7 +26,7 @@ internal sealed class PostgresStorage(DataFolder folder) : EngineStorage(folder)
         base.Dispose();
     }
 
-    protected override StoreDatabase Connect() => _database = PostgresDatabase.Open(Folder.Options.Database, Folder.Folders.Files);
+    protected override StoreDatabase Connect() => _database = PostgresTables.Open(Folder.Options.Database, Folder.Folders.Files);
 
     protected override void CheckLayout(StoreDatabase database)
     {

@@ -107,7 +107,7 @@ public sealed class FolderRepair(StoreOptions options, IMessageAnalyzer analyzer
         _folders.Files.Replace(_folders.Repairing, [], durable: true);
         using var files = new HeapFiles(_folders);
         var salvage = new HeapSalvage(files, database, new(_aside, options.SingleInstance), tell);
-        var end = new HeapPlace(salvage.Replay(mark?.HeapEnd ?? default), 0);
+        var end = new HeapPosition(salvage.Replay(mark?.HeapEnd ?? default), 0);
         using var index = new HeapIndex(database);
         using var heap = new HeapBlobs(new(_folders), index, options.Heap, end);
         using var mending = new IndexMending(database);

@@ -8,7 +8,7 @@ namespace MailProxy.Store.Engine.Repair;
 /// </summary>
 /// <param name="Time">Unix time at which the mark was made.</param>
 /// <param name="Files">The length of the intact part of RocksDB's manifest and, after a stop, of each of its logs, by file name.</param>
-internal sealed record ReachMark(EngineKind Engine, long Time, HeapPlace HeapEnd, Dictionary<string, long> Files)
+internal sealed record ReachMark(EngineKind Engine, long Time, HeapPosition HeapEnd, Dictionary<string, long> Files)
 {
     /// <summary>The <see cref="NativeFiles.IdentityOf"/> of the mark's own file.</summary>
     public long Identity { get; init; }

@@ -32,7 +32,7 @@ internal sealed class StoreVerify(StoreParts parts, bool records)
 
     public static IEnumerable<string> FindHeapDamage(StoreParts parts) =>
         parts.Engine is HeapStorage { Blobs: { } heap } && parts.Database.Get(StoreTable.Default, StoreKeys.HeapEnd) is { } end
-            ? HeapSalvage.FindDamage(heap.Files, HeapPlace.Read(end)) : [];
+            ? HeapSalvage.FindDamage(heap.Files, HeapPosition.Read(end)) : [];
 
     /// <summary>Returns an item for each finding, and items with the progress.</summary>
     public IEnumerable<MailItem> Run()

@@ -15,9 +15,9 @@ internal abstract class IdleCache<T>(long limit)
     protected Lock Gate { get; } = new();
 
     /// <summary>
-    /// Keeps an item in memory until <see cref="Release"/> is called. Each call of <see cref="Hold"/> needs its own call of <see cref="Release"/>.
+    /// Keeps an item in memory until <see cref="Release"/> is called. Each call of <see cref="Retain"/> needs its own call of <see cref="Release"/>.
     /// </summary>
-    public void Hold(T item)
+    public void Retain(T item)
     {
         lock (Gate)
         {

@@ -6,7 +6,7 @@ internal sealed class LoadedMailboxes(StoreDatabase database, int maxIdleEntries
     /// <summary>Loads a mailbox's messages and keeps them in memory until the mailbox is released.</summary>
     public void Load(MailboxState mailbox)
     {
-        Hold(mailbox);
+        Retain(mailbox);
         try
         {
             mailbox.Load(database);

@@ -16,7 +16,7 @@ internal sealed class UserCache(StoreDatabase database, LoadedMailboxes loaded, 
                 _users.Add(name, user = new UserState(name));
             }
 
-            Hold(user);
+            Retain(user);
         }
 
         try
@@ -43,7 +43,7 @@ internal sealed class UserCache(StoreDatabase database, LoadedMailboxes loaded, 
                 return null;
             }
 
-            Hold(user);
+            Retain(user);
             return user;
         }
     }

@@ -7,8 +7,8 @@ internal sealed class ReferenceThreads
     // child is not linked. Without the limit, unusual references could make threading take hours.
     private const int DepthLimit = 1_000;
 
-    private readonly Dictionary<string, Place> _places = new(StringComparer.Ordinal);
-    private readonly List<Place> _messages = [];
+    private readonly Dictionary<string, Position> _places = new(StringComparer.Ordinal);
+    private readonly List<Position> _messages = [];
 
     // Step 1: links the message and its references into a tree.
     public void Add(ThreadNode message, string? id, IEnumerable<string> references)
@@ -16,7 +16,7 @@ internal sealed class ReferenceThreads
         var place = id is not null && PlaceOf(id) is { Message: null } free ? free : new();
         place.Message = message;
         _messages.Add(place);
-        Place? parent = null;
+        Position? parent = null;
         foreach (var child in references.Select(PlaceOf))
         {
             if (child.Parent is null)
@@ -57,7 +57,7 @@ internal sealed class ReferenceThreads
 
     // Returns the nearest ancestor that is a real message and not a placeholder. If there is none, returns the root. The nodes on the way are linked directly
     // to the result (path compression), so that no path is walked twice.
-    private static Place? Anchor(Place place)
+    private static Position? Anchor(Position place)
     {
         var anchor = place.Parent;
         while (anchor is { Message: null, Parent: { } above })
@@ -75,7 +75,7 @@ internal sealed class ReferenceThreads
         return anchor;
     }
 
-    private static void Link(Place? parent, Place child)
+    private static void Link(Position? parent, Position child)
     {
         var depth = 0;
         for (var above = parent; above is not null; above = child.HasChildren ? above.Parent : null)
@@ -117,13 +117,13 @@ internal sealed class ReferenceThreads
         return joined;
     }
 
-    private Place PlaceOf(string id) => _places.TryGetValue(id, out var place) ? place : _places[id] = new();
+    private Position PlaceOf(string id) => _places.TryGetValue(id, out var place) ? place : _places[id] = new();
 
-    private sealed class Place
+    private sealed class Position
     {
         public ThreadNode? Message { get; set; }
 
-        public Place? Parent { get; set; }
+        public Position? Parent { get; set; }
 
         public bool HasChildren { get; set; }
     }

@@ -27,7 +27,7 @@ internal sealed unsafe class Reactor : IDisposable
     private readonly KernelQueue _queue;
     private readonly SafeDescriptor _wake = SafeDescriptor.Of(Libc.EventDescriptor(0, Libc.NonBlocking | Libc.CloseOnExec));
     private readonly ConcurrentQueue<WorkItem> _posted = new();
-    private readonly SlotTable _slots = new();
+    private readonly HandleTable _slots = new();
     private readonly ILogger _logger;
     private readonly Thread _thread;
     private int _isAsleep;

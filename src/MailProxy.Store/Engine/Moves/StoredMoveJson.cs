@@ -7,14 +7,14 @@ namespace MailProxy.Store.Engine.Moves;
 /// Writes the values of the table <c>moves</c> as JSON, so that operators can read them. JSON is larger than a binary format, but the table is small.
 /// </summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
-[JsonSerializable(typeof(MoveRecord))]
+[JsonSerializable(typeof(StoredMove))]
 [JsonSerializable(typeof(StagedNames))]
-internal sealed partial class MoveRecordJson : JsonSerializerContext;
+internal sealed partial class StoredMoveJson : JsonSerializerContext;
 
 /// <summary>Records that a user has moved to another store.</summary>
 /// <param name="Hold">Id of the hold (a pause in serving the user) during which the mail was copied.</param>
 /// <param name="IsPurged">True if the user's old mail in this store has been deleted.</param>
-internal sealed record FenceRecord(string Move, string Hold, FenceTarget To, bool IsPurged = false);
+internal sealed record ForwardingRecord(string Move, string Hold, FenceTarget To, bool IsPurged = false);
 
 /// <summary>The name of a mailbox at the source store. The user gets a mailbox with this name when this store begins to serve the copied mail.</summary>
 /// <param name="Name">The mailbox's name in normal form.</param>
@@ -25,10 +25,10 @@ internal sealed record StagedName(string Name, SpecialUse SpecialUse, ulong Sour
 /// <param name="Fence">The record of the user's move to another store, or null if the user has not left this store.</param>
 /// <param name="Stage">The mail that was copied from another store, but is not served here yet. Null if there is none.</param>
 /// <param name="Activated">The id of the last move that brought the user here, or null if no move did.</param>
-internal sealed record MoveRecord(FenceRecord? Fence, StageRecord? Stage, string? Activated)
+internal sealed record StoredMove(ForwardingRecord? Fence, StageRecord? Stage, string? Activated)
 {
     /// <summary>The record of users who have never moved.</summary>
-    public static MoveRecord None { get; } = new(null, null, null);
+    public static StoredMove None { get; } = new(null, null, null);
 }
 
 /// <summary>A copy of a user's mail from another store. The mail is still arriving, or the copy is complete and waits to be activated.</summary>

@@ -1,7 +1,7 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>Reads the content of messages from the client's connection, within the time limits.</summary>
-internal static class ContentReader
+internal static class ClientContent
 {
     /// <summary>Waits for the next bytes, but not longer than the setting Limits:RelayIdle allows.</summary>
     /// <param name="clock">The deadline for the whole message.</param>

@@ -1,7 +1,7 @@
 namespace MailProxy.Directory.Pipeline.Throttle;
 
 /// <summary>Remembers the logins that were delayed or refused because of wrong passwords, so that operators can see them. This class is thread-safe.</summary>
-internal sealed class HeldBackLogins(ThrottleOptions options, TimeProvider time)
+internal sealed class ThrottledLogins(ThrottleOptions options, TimeProvider time)
 {
     // The maximum number of entries, one for each user and address. An entry takes about 200 octets.
     private const int Most = 4_096;

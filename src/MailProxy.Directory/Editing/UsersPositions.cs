@@ -1,31 +1,31 @@
 namespace MailProxy.Directory.Editing;
 
 /// <summary>Finds the positions in a users' file at which a command can change or add values. The file must have no errors.</summary>
-internal sealed class UsersPlaces
+internal sealed class UsersPositions
 {
-    private readonly List<(string Name, UserPlace Place)> _users = [];
+    private readonly List<(string Name, UserPosition Place)> _users = [];
 
-    private UsersPlaces()
+    private UsersPositions()
     {
     }
 
-    public JsonPlace Root { get; private set; }
+    public JsonPosition Root { get; private set; }
 
-    public JsonPlace? Domains { get; private set; }
+    public JsonPosition? Domains { get; private set; }
 
-    public JsonPlace? Users { get; private set; }
+    public JsonPosition? Users { get; private set; }
 
     public List<string> DomainNames { get; } = [];
 
-    public IReadOnlyList<(string Name, UserPlace Place)> All => _users;
+    public IReadOnlyList<(string Name, UserPosition Place)> All => _users;
 
     /// <param name="octets">The file without its byte order mark. Positions are counted from the first octet after the byte order mark.</param>
-    public static UsersPlaces Find(ReadOnlySpan<byte> octets)
+    public static UsersPositions Find(ReadOnlySpan<byte> octets)
     {
-        var places = new UsersPlaces();
+        var places = new UsersPositions();
         var reader = new Utf8JsonReader(octets, JsonFile.Options);
         reader.Read();
-        var root = new PlaceBuilder(ref reader);
+        var root = new PositionBuilder(ref reader);
         while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
         {
             root.Begin(ref reader);
@@ -51,9 +51,9 @@ internal sealed class UsersPlaces
         return places;
     }
 
-    private JsonPlace ReadDomains(ref Utf8JsonReader reader)
+    private JsonPosition ReadDomains(ref Utf8JsonReader reader)
     {
-        var array = new PlaceBuilder(ref reader);
+        var array = new PositionBuilder(ref reader);
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
         {
             array.Begin(ref reader);
@@ -64,9 +64,9 @@ internal sealed class UsersPlaces
         return array.Close(ref reader);
     }
 
-    private JsonPlace ReadUsers(ref Utf8JsonReader reader)
+    private JsonPosition ReadUsers(ref Utf8JsonReader reader)
     {
-        var array = new PlaceBuilder(ref reader);
+        var array = new PositionBuilder(ref reader);
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
         {
             array.Begin(ref reader);
@@ -82,8 +82,8 @@ internal sealed class UsersPlaces
         var (name, home) = ("", (string?)null);
         Range? passwordAt = null, homeAt = null, expiredAt = null, disabledAt = null;
         var (isDisabled, isExpired, isLocked) = (false, false, false);
-        AttributesPlace? attributes = null;
-        var user = new PlaceBuilder(ref reader);
+        AttributesPosition? attributes = null;
+        var user = new PositionBuilder(ref reader);
         while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
         {
             user.Begin(ref reader);
@@ -121,7 +121,7 @@ internal sealed class UsersPlaces
             user.End(ref reader);
         }
 
-        _users.Add((name, new UserPlace(user.Close(ref reader), passwordAt, expiredAt, homeAt, home)
+        _users.Add((name, new UserPosition(user.Close(ref reader), passwordAt, expiredAt, homeAt, home)
         {
             Disabled = disabledAt,
             IsDisabled = isDisabled,
@@ -131,9 +131,9 @@ internal sealed class UsersPlaces
         }));
     }
 
-    private static AttributesPlace ReadAttributes(ref Utf8JsonReader reader)
+    private static AttributesPosition ReadAttributes(ref Utf8JsonReader reader)
     {
-        var attributes = new PlaceBuilder(ref reader);
+        var attributes = new PositionBuilder(ref reader);
         List<(string, Range, string)> values = [];
         while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
         {
@@ -150,18 +150,18 @@ internal sealed class UsersPlaces
     }
 
     // Records where the values of an array or object begin and end, while a reader reads them.
-    private struct PlaceBuilder
+    private struct PositionBuilder
     {
         private readonly int _open;
         private int _start;
         private int _end;
 
-        public PlaceBuilder(ref Utf8JsonReader reader) => _open = _start = _end = (int)reader.BytesConsumed;
+        public PositionBuilder(ref Utf8JsonReader reader) => _open = _start = _end = (int)reader.BytesConsumed;
 
         public void Begin(ref Utf8JsonReader reader) => _start = (int)reader.TokenStartIndex;
 
         public void End(ref Utf8JsonReader reader) => _end = (int)reader.BytesConsumed;
 
-        public readonly JsonPlace Close(ref Utf8JsonReader reader) => new(_open, _start, _end, (int)reader.TokenStartIndex);
+        public readonly JsonPosition Close(ref Utf8JsonReader reader) => new(_open, _start, _end, (int)reader.TokenStartIndex);
     }
 }

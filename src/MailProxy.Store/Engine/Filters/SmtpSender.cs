@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace MailProxy.Store.Engine.Filters;
 
 /// <summary>Sends one message for one recipient to the SMTP relay (RFC 5321).</summary>
-internal sealed class RelayClient(PipeReader input, PipeWriter output, CancellationToken stop)
+internal sealed class SmtpSender(PipeReader input, PipeWriter output, CancellationToken stop)
 {
     private const int ReplyLimit = 16 * 1024;
 
@@ -19,7 +19,7 @@ internal sealed class RelayClient(PipeReader input, PipeWriter output, Cancellat
             await using var stream = new NetworkStream(socket);
             var own = ((IPEndPoint)socket.LocalEndPoint!).Address;
             var name = own.IsIPv4MappedToIPv6 || own.AddressFamily == AddressFamily.InterNetwork ? $"[{own.MapToIPv4()}]" : $"[IPv6:{own}]";
-            await new RelayClient(PipeReader.Create(stream), PipeWriter.Create(stream), stop).SendAsync(name, from, to, head, content);
+            await new SmtpSender(PipeReader.Create(stream), PipeWriter.Create(stream), stop).SendAsync(name, from, to, head, content);
             return null;
         }
         catch (Exception error) when (error is IOException or SocketException or OperationCanceledException)

@@ -6,7 +6,7 @@ namespace MailProxy.Store.Engine.Moves;
 /// Runs the steps that move a user to or from this store. A refused step throws <see cref="StoreFaultException"/> of kind MoveConflict. A step is durable when
 /// its task completes. Only a hold (a pause in serving the user) is not durable: it ends when the process ends.
 /// </summary>
-internal sealed class UserMoves(StoreParts parts)
+internal sealed class EngineMoves(StoreParts parts)
 {
     public UserMoveState Get(string user, string store)
     {
@@ -77,7 +77,7 @@ internal sealed class UserMoves(StoreParts parts)
                     // The mailbox names are written to the database only when the copy of the user's mail is complete. So null means that the copy is
                     // incomplete.
                     var names = group.Database.Get(StoreTable.Staged, Encoding.UTF8.GetBytes(user)) is { } value
-                        ? JsonSerializer.Deserialize(value, MoveRecordJson.Default.StagedNames) : null;
+                        ? JsonSerializer.Deserialize(value, StoredMoveJson.Default.StagedNames) : null;
                     return ChangeMoves.Activate(group, state, staged, names, move, hold);
                 },
                 cancellationToken);

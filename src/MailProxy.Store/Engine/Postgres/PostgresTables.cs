@@ -3,7 +3,7 @@ using Npgsql;
 namespace MailProxy.Store.Engine.Postgres;
 
 /// <summary>The tables of a store in PostgreSQL. Each table has two bytea columns: the key <c>k</c> and the value <c>v</c>.</summary>
-internal sealed class PostgresDatabase : StoreDatabase
+internal sealed class PostgresTables : StoreDatabase
 {
     // A scan's page size grows from FirstPage to LastPage rows, because most scans need only a few rows.
     private const int FirstPage = 64;
@@ -23,7 +23,7 @@ internal sealed class PostgresDatabase : StoreDatabase
     private volatile Thread? _committer;
     private int _disposed;
 
-    private PostgresDatabase(NpgsqlDataSource source, PostgresWriter writer, string schema, DiskFiles files)
+    private PostgresTables(NpgsqlDataSource source, PostgresWriter writer, string schema, DiskFiles files)
     {
         (_source, _writer, _files) = (source, writer, files);
         _tables = [.. Enum.GetNames<StoreTable>().Select(name => $"\"{schema}\".\"{name.ToLowerInvariant()}\"")];
@@ -37,10 +37,10 @@ internal sealed class PostgresDatabase : StoreDatabase
     /// <summary>Connects, and creates the tables that are missing.</summary>
     /// <exception cref="StoreBusyException">Another node uses the tables.</exception>
     /// <exception cref="DatabaseException">The server cannot be used.</exception>
-    public static PostgresDatabase Open(PostgresOptions options, DiskFiles files)
+    public static PostgresTables Open(PostgresOptions options, DiskFiles files)
     {
         var source = options.CreateSource();
-        PostgresDatabase? database = null;
+        PostgresTables? database = null;
         try
         {
             var writer = PostgresWriter.TryOpen(source, options.Schema) ?? throw new StoreBusyException(

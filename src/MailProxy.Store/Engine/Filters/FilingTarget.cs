@@ -3,21 +3,21 @@ using MailProxy.Store.Sieve;
 namespace MailProxy.Store.Engine.Filters;
 
 /// <summary>A mailbox that gets a delivered message. The mailbox exists, or it can be created.</summary>
-internal sealed record Placement(string Mailbox, MessageFlags Flags, ImmutableArray<string> Keywords)
+internal sealed record FilingTarget(string Mailbox, MessageFlags Flags, ImmutableArray<string> Keywords)
 {
     private static readonly FrozenDictionary<string, MessageFlags> SystemFlags =
         Enum.GetValues<MessageFlags>().ToFrozenDictionary(flag => $"\\{flag}", StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The placement for a user without a script.</summary>
-    public static IReadOnlyList<Placement> Inbox { get; } = [new(MailboxName.Inbox, MessageFlags.None, [])];
+    public static IReadOnlyList<FilingTarget> Inbox { get; } = [new(MailboxName.Inbox, MessageFlags.None, [])];
 
     /// <summary>
     /// Turns a script's filing actions into placements that cannot fail. If a mailbox cannot be used, INBOX is used instead. Each mailbox gets the message only
     /// once, with the flags of the last action for that mailbox. Invalid flags are ignored (RFC 5232 2, 3). Only the committer's thread may call this method.
     /// </summary>
-    public static IReadOnlyList<Placement> Of(IReadOnlyList<Filing> filings, UserState user, StoreOptions options)
+    public static IReadOnlyList<FilingTarget> Of(IReadOnlyList<Filing> filings, UserState user, StoreOptions options)
     {
-        Dictionary<string, Placement> placements = new(StringComparer.Ordinal);
+        Dictionary<string, FilingTarget> placements = new(StringComparer.Ordinal);
         var room = user.PendingMailboxes.IsEmpty ? 0 : options.MaxMailboxes - user.PendingMailboxes.Count;
         foreach (var filing in filings)
         {

@@ -4,7 +4,7 @@ namespace MailProxy.Transport.Linux.Reactors;
 /// Finds event targets by number. epoll and io_uring return the number with each event. The lower half of the number is an index, and the upper half is a
 /// generation counter for that index. So an event for a descriptor that has just been closed finds no target, even if its index is in use again.
 /// </summary>
-internal sealed class SlotTable
+internal sealed class HandleTable
 {
     private const int FirstCapacity = 64;
 

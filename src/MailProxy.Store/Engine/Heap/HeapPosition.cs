@@ -3,14 +3,14 @@ using System.Numerics;
 namespace MailProxy.Store.Engine.Heap;
 
 /// <summary>A position in the heap.</summary>
-internal readonly record struct HeapPlace(uint Segment, long Offset)
+internal readonly record struct HeapPosition(uint Segment, long Offset)
 {
     public const int Octets = 12;
 
-    public static HeapPlace Read(ReadOnlySpan<byte> value) =>
+    public static HeapPosition Read(ReadOnlySpan<byte> value) =>
         new(BinaryPrimitives.ReadUInt32LittleEndian(value), BinaryPrimitives.ReadInt64LittleEndian(value[4..]));
 
-    public bool IsBefore(HeapPlace other) => Segment != other.Segment ? Segment < other.Segment : Offset < other.Offset;
+    public bool IsBefore(HeapPosition other) => Segment != other.Segment ? Segment < other.Segment : Offset < other.Offset;
 
     public void Write(Span<byte> value)
     {

@@ -5,7 +5,7 @@ namespace MailProxy.Proxy.SessionLimits;
 /// from authentication to its end. Each node always checks the limits against its own sessions. If the nodes share a counter and can reach it, the limits also
 /// apply to the total of all nodes.
 /// </summary>
-internal sealed class UserSessions(LimitOptions limits, ISharedSessions? shared)
+internal sealed class SessionCounts(LimitOptions limits, ISharedSessions? shared)
 {
     private volatile int _perUser = limits.SessionsPerUser;
     private volatile int _perUserAndAddress = limits.SessionsPerUserAndAddress;
