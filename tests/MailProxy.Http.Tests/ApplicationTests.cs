@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using MailProxy.Routing.Catalog;
 using MailProxy.Routing.Rules;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Http.Tests;
@@ -149,10 +150,7 @@ public sealed class ApplicationTests : HttpTierFixture
         Hold = Patience;
         Router.Outcome = RouteOutcome.Held;
         var request = SendAsync(Request(new Uri(User, "/v1/me"), Alice));
-        while (!Router.IsWatched)
-        {
-            await Testing.Beat.WaitAsync(5);
-        }
+        await Eventually.TrueAsync(() => Router.IsWatched);
 
         Assert.False(request.IsCompleted);
         Router.Outcome = RouteOutcome.Routed;

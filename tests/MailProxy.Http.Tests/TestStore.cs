@@ -40,7 +40,7 @@ internal sealed class TestStore : IAsyncDisposable
             if (context.Request.Path == "/v1/wait")
             {
                 Waiting.TrySetResult();
-                await Task.Delay(Timeout.Infinite, context.RequestAborted);
+                await new TaskCompletionSource().Task.WaitAsync(context.RequestAborted);
             }
 
             if (context.Request.Path == "/v1/full")

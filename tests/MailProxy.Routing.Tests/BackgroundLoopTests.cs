@@ -10,7 +10,7 @@ public sealed class BackgroundLoopTests
     {
         var loop = new BackgroundLoop();
         var cleanUp = new TaskCompletionSource();
-        loop.Start(() => Task.WhenAll(Task.Delay(Timeout.Infinite, loop.Token), cleanUp.Task));
+        loop.Start(() => Task.WhenAll(new TaskCompletionSource().Task.WaitAsync(loop.Token), cleanUp.Task));
         var disposal = loop.DisposeAsync().AsTask();
         Assert.True(loop.IsStopping);
         Assert.False(disposal.IsCompleted);

@@ -37,10 +37,8 @@ public sealed class MinioServer : IAsyncDisposable
         })!;
         var errors = _process.StandardError.ReadToEndAsync();
         using var http = new HttpClient();
-        while (!await IsReadyAsync(http))
-        {
-            await (_process.HasExited ? throw new InvalidOperationException($"minio does not start: {await errors}") : Beat.WaitAsync(50));
-        }
+        await Eventually.TrueAsync(
+            async () => _process.HasExited ? throw new InvalidOperationException($"minio does not start: {await errors}") : await IsReadyAsync(http));
     }
 
     public async ValueTask DisposeAsync()

@@ -71,10 +71,7 @@ public sealed class PostgresServer : IAsyncDisposable
         await standby.LaunchAsync();
         await ExecuteAsync("ALTER SYSTEM SET synchronous_standby_names = '*'");
         await ExecuteAsync("SELECT pg_reload_conf()");
-        while (await ExecuteAsync("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync'") is null)
-        {
-            await Beat.WaitAsync(50);
-        }
+        await Eventually.TrueAsync(async () => await ExecuteAsync("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync'") is not null);
 
         return standby;
     }
@@ -87,23 +84,20 @@ public sealed class PostgresServer : IAsyncDisposable
         var (program, arguments) = AsUser("postgres", ["-D", Data, .. settings.SelectMany(setting => new[] { "-c", setting })]);
         _process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardError = true, RedirectStandardOutput = true })!;
         var errors = _process.StandardError.ReadToEndAsync();
-        for (var attempt = 0; ; attempt++)
-        {
-            try
+        await Eventually.TrueAsync(
+            async () =>
             {
-                await ExecuteAsync("SELECT 1");
-                return;
-            }
-            catch (NpgsqlException) when (attempt < 3_000 && !_process.HasExited)
-            {
-                // Poll until the server answers.
-                await Beat.WaitAsync(50);
-            }
-            catch (NpgsqlException exception)
-            {
-                throw new InvalidOperationException($"postgres does not start: {(_process.HasExited ? await errors : "no answer")}", exception);
-            }
-        }
+                try
+                {
+                    await ExecuteAsync("SELECT 1");
+                    return true;
+                }
+                catch (NpgsqlException exception)
+                {
+                    return _process.HasExited ? throw new InvalidOperationException($"postgres does not start: {await errors}", exception) : false;
+                }
+            },
+            everyMilliseconds: 50);
     }
 
     /// <summary>Kills all processes of the server, like a power failure.</summary>

@@ -64,13 +64,9 @@ public abstract class BoundarySuite(Func<TimeProvider, IMailTransport> create) :
         await store.SendAsync("half");
         Assert.Equal("half", await client.ReadAsync(4));
         splice.StopAtBoundary();
-        var passed = TimeSpan.Zero;
-        while (!owner.Ending.IsCompleted)
-        {
-            Time.Advance(TimeSpan.FromSeconds(1));
-            passed += TimeSpan.FromSeconds(1);
-            await Beat.WaitAsync(10);
-        }
+        var began = Time.GetUtcNow();
+        await Eventually.TrueAsync(() => owner.Ending.IsCompleted, between: () => Time.Advance(TimeSpan.FromSeconds(1)), everyMilliseconds: 10);
+        var passed = Time.GetUtcNow() - began;
 
         Assert.Equal(SpliceEnd.Cancelled, (await owner.Ending).End);
         Assert.True(passed >= Settings.BoundaryLimit, $"stopped after {passed.TotalSeconds} s");

@@ -30,7 +30,7 @@ public abstract class ConnectionLimitSuite(Func<TimeProvider, IMailTransport> cr
             Assert.Equal((3, 1, 2), (limits.Count, small.Count, large.Count));
         }
 
-        await WaitForAsync(() => limits.Count == 2);
+        await Eventually.TrueAsync(() => limits.Count == 2);
         await using var again = await ServedAsync(large);
     }
 
@@ -70,7 +70,7 @@ public abstract class ConnectionLimitSuite(Func<TimeProvider, IMailTransport> cr
             Assert.Equal((1, 1), (limits.Count, limits.Networks));
         }
 
-        await WaitForAsync(() => limits.Count == 0);
+        await Eventually.TrueAsync(() => limits.Count == 0);
         Assert.Equal(0, limits.Networks);
         await using var again = await ServedAsync(server);
 
@@ -97,11 +97,11 @@ public abstract class ConnectionLimitSuite(Func<TimeProvider, IMailTransport> cr
             await client.ReadToTheEndAsync();
         }
 
-        await WaitForAsync(() => Volatile.Read(ref refused) == Flood);
+        await Eventually.TrueAsync(() => Volatile.Read(ref refused) == Flood);
         Assert.Equal((1, 1), (limits.Count, server.Count));
         Assert.Single(Warnings());
         Time.Advance(RepeatedEvent.Period);
-        await WaitForAsync(() => Warnings().Count == 2);
+        await Eventually.TrueAsync(() => Warnings().Count == 2);
         Assert.StartsWith("Refused 1 connections", Warnings()[0], StringComparison.Ordinal);
         Assert.StartsWith($"Refused {Flood - 1} connections", Warnings()[1], StringComparison.Ordinal);
         await served.SendLineAsync("still here");
@@ -121,17 +121,14 @@ public abstract class ConnectionLimitSuite(Func<TimeProvider, IMailTransport> cr
             waiting.Add(await DialAsync(server));
         }
 
-        await WaitForAsync(() => Volatile.Read(ref told) == 100);
+        await Eventually.TrueAsync(() => Volatile.Read(ref told) == 100);
         await CutAsync(server);
 
         Assert.Equal(100, Volatile.Read(ref told));
         var gone = Task.WhenAll(waiting.Select(client => client.ExpectGoneAsync()));
-        while (!gone.IsCompleted)
-        {
-            // A refused connection might start its timeout after the clock was advanced. So advance the clock repeatedly.
-            Time.Advance(TimeSpan.FromSeconds(6));
-            await Beat.WaitAsync(5);
-        }
+
+        // A refused connection might start its timeout after the clock was advanced. So advance the clock repeatedly.
+        await Eventually.TrueAsync(() => gone.IsCompleted, between: () => Time.Advance(TimeSpan.FromSeconds(6)));
 
         await gone;
         foreach (var client in waiting)

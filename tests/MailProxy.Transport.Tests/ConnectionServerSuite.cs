@@ -36,7 +36,7 @@ public abstract class ConnectionServerSuite(Func<TimeProvider, IMailTransport> c
             await new DialogueClient(connection).SendLineAsync("421 goodbye");
         });
         await using var client = await DialAsync(server);
-        await WaitForAsync(() => server.Count == 1);
+        await Eventually.TrueAsync(() => server.Count == 1);
         await server.StopAsync(Patience).WaitAsync(Patience);
         await client.ExpectAsync("421 goodbye");
         await client.ExpectEndAsync();
@@ -48,7 +48,7 @@ public abstract class ConnectionServerSuite(Func<TimeProvider, IMailTransport> c
     {
         await using var server = await ServeAsync(async (connection, _) => await new DialogueClient(connection).ReadLineAsync());
         await using var client = await DialAsync(server);
-        await WaitForAsync(() => server.Count == 1);
+        await Eventually.TrueAsync(() => server.Count == 1);
         await server.StopAsync(TimeSpan.Zero).WaitAsync(Patience);
         await Assert.ThrowsAsync<ConnectionResetException>(client.ReadLineAsync);
     }
@@ -73,7 +73,7 @@ public abstract class ConnectionServerSuite(Func<TimeProvider, IMailTransport> c
             Time);
         await server.BindAsync(CancellationToken.None);
         await using var client = await DialAsync(server);
-        await WaitForAsync(() => server.Count == 1);
+        await Eventually.TrueAsync(() => server.Count == 1);
         await server.StopAsync(TimeSpan.Zero).WaitAsync(Patience);
         Assert.True(rest.WasCut);
     }
@@ -93,7 +93,7 @@ public abstract class ConnectionServerSuite(Func<TimeProvider, IMailTransport> c
             await second.ExpectEndAsync();
         }
 
-        await WaitForAsync(() => server.Count == 0);
+        await Eventually.TrueAsync(() => server.Count == 0);
         await using var third = await DialAsync(server);
         await third.SendLineAsync("again");
         await third.ExpectAsync("again");
@@ -119,7 +119,7 @@ public abstract class ConnectionServerSuite(Func<TimeProvider, IMailTransport> c
         await client.SendLineAsync("x");
         await client.ExpectAsync("x");
         client.Connection.Abort();
-        await WaitForAsync(() => server.Count == 0);
+        await Eventually.TrueAsync(() => server.Count == 0);
         await server.StopAsync(Patience);
         Assert.DoesNotContain(_logger.Entries, entry => entry.Level > LogLevel.Information);
     }
@@ -141,7 +141,7 @@ public abstract class ConnectionServerSuite(Func<TimeProvider, IMailTransport> c
         await using var server = await ServeAsync(EchoAsync, options);
         await using var client = await DialAsync(server);
         var ending = client.ExpectEndAsync();
-        await WaitForAsync(() => server.Count == 1);
+        await Eventually.TrueAsync(() => server.Count == 1);
         while (!ending.IsCompleted && server.Count == 1)
         {
             // Advance the clock repeatedly, because the handshake's timeout may start only after the first advance.

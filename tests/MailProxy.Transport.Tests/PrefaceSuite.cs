@@ -63,7 +63,7 @@ public abstract class PrefaceSuite(Func<TimeProvider, IMailTransport> create) : 
             Assert.Equal(2, limits.Networks);
         }
 
-        await WaitForAsync(() => limits.Count == 2);
+        await Eventually.TrueAsync(() => limits.Count == 2);
 
         // The same connection switches to another client, as with repeated XCLIENT commands.
         await first.SendLineAsync("192.0.2.3");
@@ -72,7 +72,7 @@ public abstract class PrefaceSuite(Func<TimeProvider, IMailTransport> create) : 
         await first.DisposeAsync();
         await second.DisposeAsync();
         await third.DisposeAsync();
-        await WaitForAsync(() => limits.Count == 0);
+        await Eventually.TrueAsync(() => limits.Count == 0);
         Assert.Equal(0, limits.Networks);
 
         // The caller of TrySpeakFor counts refusals itself.

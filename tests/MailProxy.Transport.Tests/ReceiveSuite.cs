@@ -97,17 +97,13 @@ public abstract class ReceiveSuite(Func<TimeProvider, IMailTransport> create) : 
         do
         {
             writing = client.Connection.Transport.Output.WriteAsync(new byte[500_000]).AsTask();
-            await Task.WhenAny(writing, Beat.WaitAsync(300));
+            await Task.WhenAny(writing, Pace.PauseAsync(300));
         }
         while (writing.IsCompleted);
 
         // The peer never reads, so advance the clock until the timeout for sending the remaining data expires.
         var disposing = client.Connection.DisposeAsync().AsTask();
-        while (!disposing.IsCompleted)
-        {
-            Time.Advance(TimeSpan.FromSeconds(1));
-            await Beat.WaitAsync(5);
-        }
+        await Eventually.TrueAsync(() => disposing.IsCompleted, between: () => Time.Advance(TimeSpan.FromSeconds(1)));
 
         await Assert.ThrowsAnyAsync<Exception>(() => writing.WaitAsync(Patience));
         Assert.True(writing.IsCompleted);

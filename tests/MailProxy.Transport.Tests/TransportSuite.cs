@@ -88,15 +88,4 @@ public abstract class TransportSuite : IAsyncLifetime
             await peer.SendLineAsync(line);
         }
     }
-
-    // Waits until another thread makes the condition true.
-    protected static async Task WaitForAsync(Func<bool> isTrue)
-    {
-        var since = TimeProvider.System.GetTimestamp();
-        while (!isTrue())
-        {
-            Assert.True(TimeProvider.System.GetElapsedTime(since) < Patience, "The condition was not fulfilled in time.");
-            await Task.Yield();
-        }
-    }
 }

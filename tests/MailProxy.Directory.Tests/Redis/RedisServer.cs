@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
 using MailProxy.Testing;
 using Xunit;
 
@@ -48,18 +46,9 @@ internal sealed class RedisServer : IAsyncDisposable
             _program,
             ["--port", Port.ToString(CultureInfo.InvariantCulture), "--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", _folder.File(""),
                 "--logfile", _folder.File("log"), .. _more]))!;
-        while (!_process.HasExited)
+        if (await Eventually.ListensAsync(_process, Port))
         {
-            using var probe = new TcpClient();
-            try
-            {
-                await probe.ConnectAsync(IPAddress.Loopback, Port);
-                return;
-            }
-            catch (SocketException)
-            {
-                await Beat.WaitAsync(20);
-            }
+            return;
         }
 
         Assert.Fail($"redis-server ended: {await System.IO.File.ReadAllTextAsync(_folder.File("log"))}");

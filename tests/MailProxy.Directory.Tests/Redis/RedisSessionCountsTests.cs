@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using MailProxy.Directory.Redis;
 using MailProxy.Testing;
 using StackExchange.Redis;
@@ -93,18 +92,15 @@ public sealed class RedisSessionCountsTests
     private static async Task CountUntilAsync(RedisServer server, long count)
     {
         await using var client = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{server.Port}");
-        var patience = Stopwatch.StartNew();
-        while (true)
-        {
-            RedisKey[] keys = [.. client.GetServers()[0].Keys(pattern: "mailproxy:sessions:*")];
-            var found = keys.Length == 0 ? 0 : await client.GetDatabase().SortedSetLengthAsync(Assert.Single(keys));
-            if (found == count)
+        long found = 0;
+        await Eventually.TrueAsync(
+            async () =>
             {
-                return;
-            }
-
-            Assert.True(patience.Elapsed < TimeSpan.FromSeconds(20), $"{found} sessions after 20 s");
-            await Beat.WaitAsync(20);
-        }
+                RedisKey[] keys = [.. client.GetServers()[0].Keys(pattern: "mailproxy:sessions:*")];
+                found = keys.Length == 0 ? 0 : await client.GetDatabase().SortedSetLengthAsync(Assert.Single(keys));
+                return found == count;
+            },
+            () => $"{found} sessions",
+            within: TimeSpan.FromSeconds(20));
     }
 }

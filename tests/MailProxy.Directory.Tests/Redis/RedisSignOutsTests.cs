@@ -16,10 +16,7 @@ public sealed class RedisSignOutsTests
         Assert.True(await one.Counts.SignOuts.AddAsync("b", TimeSpan.FromMilliseconds(1)));
         Assert.True(await two.Counts.SignOuts.ContainsAsync("a"));
         Assert.False(await two.Counts.SignOuts.ContainsAsync("c"));
-        while (await two.Counts.SignOuts.ContainsAsync("b"))
-        {
-            await Beat.WaitAsync(5);
-        }
+        await Eventually.TrueAsync(async () => !await two.Counts.SignOuts.ContainsAsync("b"));
 
         // Users can keep working while Redis is down.
         await server.KillAsync();

@@ -100,10 +100,7 @@ public sealed class RedisThrottleTests
         one.Provider.Hold();
         two.Provider.Hold();
         var asking = Enumerable.Range(0, 40).Select(number => (number % 2 == 0 ? one : two).AskAsync($"guess {number}", from: $"192.0.2.{number}")).ToList();
-        while (asking.Count(task => task.IsCompleted) < 27)
-        {
-            await Beat.WaitAsync(5, TestContext.Current.CancellationToken);
-        }
+        await Eventually.TrueAsync(() => asking.Count(task => task.IsCompleted) >= 27);
 
         // A user has 3 attempts without delay from one IP address, and 12 (4 times as many) from all addresses together. The first attempt above that limit is
         // checked too, which makes 13. It does not matter which node gets which attempt.

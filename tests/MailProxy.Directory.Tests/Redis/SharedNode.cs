@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Text;
 using MailProxy.Directory.Pipeline.Throttle;
@@ -64,15 +63,8 @@ internal sealed class SharedNode : IAsyncDisposable
     }
 
     /// <summary>If <paramref name="together"/> is true, waits until this node uses the shared counters again. If false, waits until it uses its own.</summary>
-    public async Task UntilAsync(bool together)
-    {
-        var patience = Stopwatch.StartNew();
-        while (Counts.Notice is null != together)
-        {
-            Assert.True(patience.Elapsed < TimeSpan.FromSeconds(20), $"after 20 s: {Counts.Notice ?? "together"}");
-            await Beat.WaitAsync(10);
-        }
-    }
+    public Task UntilAsync(bool together) =>
+        Eventually.TrueAsync(() => Counts.Notice is null == together, () => Counts.Notice ?? "together", within: TimeSpan.FromSeconds(20));
 
     /// <summary>Adds a session and asserts that Redis did not answer, so that only this node knows the session.</summary>
     public async Task UntilEnteringFailsAsync(ulong session)

@@ -36,7 +36,7 @@ public sealed class FileScaleTests
             var start = Stopwatch.GetTimestamp();
             Assert.Equal(LookupOutcome.Found, (await directory.LookUpAsync(ScaleSet.Alias(77_777), default)).Outcome);
             slowest = Math.Max(slowest, Stopwatch.GetTimestamp() - start);
-            await MailProxy.Testing.Beat.WaitAsync(1);
+            await MailProxy.Testing.Pace.PauseAsync(1);
         }
 
         ScaleSet.Tell(

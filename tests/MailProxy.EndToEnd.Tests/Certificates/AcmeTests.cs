@@ -71,11 +71,9 @@ public sealed class AcmeTests(DevClusterFixture cluster) : IClassFixture<DevClus
             await using var proxy = await SmallProxy.StartWithAsync(configuration, settings);
             await proxy.Process.SeeAsync(InUse);
             var before = await CertificateAsync(proxy.Port);
-            for (var orders = proxy.Process.CountOf(InUse); proxy.Process.CountOf(InUse) == orders;)
-            {
-                Assert.Equal(0, proxy.Process.CountOf("WRN ACME"));
-                await Beat.WaitAsync(100, TestContext.Current.CancellationToken);
-            }
+            var orders = proxy.Process.CountOf(InUse);
+            await Eventually.TrueAsync(
+                () => proxy.Process.CountOf(InUse) > orders, between: () => Assert.Equal(0, proxy.Process.CountOf("WRN ACME")), everyMilliseconds: 100);
 
             Assert.NotEqual(before, await CertificateAsync(proxy.Port));
         }

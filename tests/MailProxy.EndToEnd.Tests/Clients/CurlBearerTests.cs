@@ -95,13 +95,14 @@ public sealed class CurlBearerTests(DevClusterFixture cluster, TokenProxyFixture
         var token = tokens.Issuer.Token(key: next, user: user);
 
         // The proxy fetches the keys at most once in ten seconds, so retry until it tries again.
-        ProgramResult result;
-        do
-        {
-            await Beat.WaitAsync(1_000, TestContext.Current.CancellationToken);
-            result = await CurlAsync(user, token, "OAUTHBEARER", tokens.Url("imaps", "imap"), "--verbose");
-        }
-        while (result.Errors.Contains("NO [AUTHENTICATIONFAILED]", StringComparison.Ordinal));
+        ProgramResult result = default!;
+        await Eventually.TrueAsync(
+            async () =>
+            {
+                result = await CurlAsync(user, token, "OAUTHBEARER", tokens.Url("imaps", "imap"), "--verbose");
+                return !result.Errors.Contains("NO [AUTHENTICATIONFAILED]", StringComparison.Ordinal);
+            },
+            everyMilliseconds: 1_000);
         Assert.Contains("NO [UNAVAILABLE]", result.Errors, StringComparison.Ordinal);
     }
 

@@ -59,8 +59,13 @@ internal sealed class WebProxy : IAsyncDisposable
     public async Task MoveAsync(string store, HttpClient client)
     {
         await PinAsync(store);
-        while (Process.CountOf($"{User} -> {store} ") == 0)
+        await Eventually.TrueAsync(async () =>
         {
+            if (Process.CountOf($"{User} -> {store} ") > 0)
+            {
+                return true;
+            }
+
             try
             {
                 using var answer = await client.GetAsync(new Uri("https://example.org/"));
@@ -70,8 +75,8 @@ internal sealed class WebProxy : IAsyncDisposable
                 // The move aborts a request that is still running at the old store.
             }
 
-            await Beat.WaitAsync(20);
-        }
+            return false;
+        });
     }
 
     /// <summary>Returns a client that connects to this proxy for example.org. The tests have no DNS server.</summary>

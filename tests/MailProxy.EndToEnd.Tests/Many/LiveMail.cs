@@ -63,7 +63,7 @@ internal sealed class LiveMail
             var user = users[number % users.Count];
             await _cluster.DeliverAsync(user, $"live-{number}");
             Taken(user).Add($"live-{number}");
-            await Beat.WaitAsync(PauseMilliseconds);
+            await Pace.PauseAsync(PauseMilliseconds);
         }
     }
 }

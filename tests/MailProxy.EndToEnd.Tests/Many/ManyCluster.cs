@@ -65,19 +65,16 @@ internal sealed class ManyCluster : IMailCluster, IAsyncDisposable
     /// <summary>Delivers one message. Retries after a temporary failure, as a mail server does.</summary>
     public async Task DeliverAsync(string user, string id)
     {
-        using var patience = new CancellationTokenSource(Patience);
-        while (true)
-        {
-            await using var sender = await MailSender.ConnectAsync(Port(25));
-            var answer = await sender.DeliverAsync("me@example.net", [user], Messages.Make(id));
-            if (answer.StartsWith('2'))
+        await Eventually.TrueAsync(
+            async () =>
             {
-                return;
-            }
-
-            Assert.StartsWith("4", answer, StringComparison.Ordinal);
-            await Beat.WaitAsync(50, patience.Token);
-        }
+                await using var sender = await MailSender.ConnectAsync(Port(25));
+                var answer = await sender.DeliverAsync("me@example.net", [user], Messages.Make(id));
+                Assert.Matches("^[24]", answer);
+                return answer.StartsWith('2');
+            },
+            everyMilliseconds: 50,
+            within: Patience);
     }
 
     /// <summary>Returns the sorted ids of the messages in a user's INBOX, including duplicates.</summary>

@@ -149,10 +149,6 @@ public sealed class StoresDrainTests
     // Polls, because the proxy applies a changed route a moment later.
     private static async Task UntilAsync(ManyCluster cluster, string user, string[] ids)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        while (!(await cluster.IdsAsync(user)).SequenceEqual(ids))
-        {
-            await Beat.WaitAsync(50, patience.Token);
-        }
+        await Eventually.TrueAsync(async () => (await cluster.IdsAsync(user)).SequenceEqual(ids));
     }
 }

@@ -96,16 +96,16 @@ public sealed class DescriptorShortageTests
     {
         using var patience = new CancellationTokenSource(Patience);
         using var client = new HttpClient();
-        while (true)
-        {
-            using var answer = await client.GetAsync(readiness, patience.Token);
-            if (answer.StatusCode == wanted)
+        var text = "";
+        await Eventually.TrueAsync(
+            async () =>
             {
-                return await answer.Content.ReadAsStringAsync(patience.Token);
-            }
-
-            await Beat.WaitAsync(100, patience.Token);
-        }
+                using var answer = await client.GetAsync(readiness, patience.Token);
+                text = await answer.Content.ReadAsStringAsync(patience.Token);
+                return answer.StatusCode == wanted;
+            },
+            everyMilliseconds: 100);
+        return text;
     }
 
     // The problem is logged every ten seconds. In that time a busy loop would use ten seconds of CPU, and a loop that pauses would use almost none.

@@ -118,7 +118,7 @@ public sealed class DrainTests(DevClusterFixture cluster)
         proxy.Process.Interrupt();
         for (var attempt = 0; attempt < 20; attempt++)
         {
-            await Beat.WaitAsync(50);
+            await Pace.PauseAsync(50);
             await ConnectAsync(proxy.Port);
         }
 

@@ -119,7 +119,7 @@ public sealed class OperatorCommandTests(DevClusterFixture cluster)
                 for (var attempt = 0; attempt < 300; attempt++)
                 {
                     (await MailClients.ImapAsync(cluster, user)).Dispose();
-                    await Beat.WaitAsync(100);
+                    await Pace.PauseAsync(100);
                 }
             });
         }
@@ -157,17 +157,23 @@ public sealed class OperatorCommandTests(DevClusterFixture cluster)
     // Each proxy applies the change a moment later.
     private async Task<MailKit.Net.Imap.ImapClient> LogInAsync(string user)
     {
-        for (var attempt = 0; ; attempt++)
-        {
-            try
+        MailKit.Net.Imap.ImapClient? client = null;
+        await Eventually.TrueAsync(
+            async () =>
             {
-                return await MailClients.ImapAsync(cluster, user);
-            }
-            catch (MailKit.Security.AuthenticationException) when (attempt < 50)
-            {
-                await MailProxy.Testing.Beat.WaitAsync(100, TestContext.Current.CancellationToken);
-            }
-        }
+                try
+                {
+                    client = await MailClients.ImapAsync(cluster, user);
+                    return true;
+                }
+                catch (MailKit.Security.AuthenticationException)
+                {
+                    return false;
+                }
+            },
+            everyMilliseconds: 100,
+            within: TimeSpan.FromSeconds(30));
+        return client!;
     }
 
     private MailProxyProcess Run(params string[] arguments) => MailProxyProcess.Start([.. arguments, "--config", Path.Combine(cluster.Data, "proxy.json")]);

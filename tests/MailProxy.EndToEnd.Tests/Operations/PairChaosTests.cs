@@ -195,13 +195,7 @@ public sealed class PairChaosTests : IAsyncDisposable
         "consul", arguments, environment: new Dictionary<string, string> { ["CONSUL_HTTP_ADDR"] = _consul!.Options.Address, ["CONSUL_HTTP_TOKEN"] = Token }))
         .Expect(0).Output;
 
-    private async Task UntilAsync(Func<bool> condition)
-    {
-        for (var end = DateTime.UtcNow.AddMinutes(2); !condition(); await Beat.WaitAsync(100))
-        {
-            Assert.True(DateTime.UtcNow < end, Explain("The pair does not settle."));
-        }
-    }
+    private Task UntilAsync(Func<bool> condition) => Eventually.TrueAsync(condition, () => Explain("The pair does not settle."), everyMilliseconds: 100);
 
     private string Explain(string problem) => $"{problem}\n{string.Join(", ", _story)}\n\n{string.Join("\n\n", _nodes.Select(node => node.Log))}";
 }

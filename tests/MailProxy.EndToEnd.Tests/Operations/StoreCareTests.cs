@@ -34,11 +34,7 @@ public sealed class StoreCareTests : IDisposable
             Assert.Contains("Imported 1 message (", await RunAsync(0, "import", Alice, _folder.File("Maildir")), StringComparison.Ordinal);
             Assert.Contains("has 2 messages", await RunAsync(0, "backup", _folder.File("backup.tar")), StringComparison.Ordinal);
             Assert.Contains("in use by another process", await RunAsync(1, "convert", "maildir"), StringComparison.Ordinal);
-            for (var waited = 0; minio?.Objects == 0; waited++)
-            {
-                Assert.True(waited < 600, store.Output);
-                await Beat.WaitAsync(100);
-            }
+            await Eventually.TrueAsync(() => minio?.Objects != 0, () => store.Output, everyMilliseconds: 100);
 
             var archived =
                 JsonNode.Parse(await RunAsync(0, "archive", Alice, "--since", "2020-01-01", "--save", _folder.File("saved"), "--json"))!["messages"]!;

@@ -155,13 +155,7 @@ public sealed class StorePairTests : IChaosProxies, IAsyncLifetime
     private static Task SeeAsync(ChaosNode node, string text) =>
         UntilAsync(() => node.Runs[^1].Output.Contains(text, StringComparison.Ordinal), () => node.Runs[^1].Output);
 
-    private static async Task UntilAsync(Func<bool> condition, Func<string>? explain = null)
-    {
-        for (var until = ChaosClock.Now + 120; !condition(); await Beat.WaitAsync(250))
-        {
-            Assert.True(ChaosClock.Now < until, explain?.Invoke());
-        }
-    }
+    private static Task UntilAsync(Func<bool> condition, Func<string>? explain = null) => Eventually.TrueAsync(condition, explain, everyMilliseconds: 250);
 
     private ChaosNode Node(string role, object store)
     {

@@ -3,6 +3,7 @@ using System.Text;
 using MailKit;
 using MailKit.Search;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using MimeKit;
 using Xunit;
 
@@ -132,7 +133,7 @@ public sealed class UserMoveOfMailTests(DevClusterFixture cluster)
                 }
 
                 Assert.StartsWith("4", answer, StringComparison.Ordinal);
-                await MailProxy.Testing.Beat.WaitAsync(50, CancellationToken.None);
+                await Pace.PauseAsync(50, CancellationToken.None);
             }
         }
 

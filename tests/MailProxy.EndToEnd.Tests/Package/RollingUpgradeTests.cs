@@ -52,7 +52,7 @@ public sealed class RollingUpgradeTests(DevClusterFixture cluster) : IClassFixtu
         {
             await MoveAsync(nodes.Machines[moves % 3], moves++);
             Tell($"{Stopwatch.GetElapsedTime(began).TotalMinutes:0} min mixed: {moves} moves", load);
-            await Beat.WaitAsync(20_000);
+            await Pace.PauseAsync(20_000);
         }
 
         var (mixed, rounds) = (load.Logins, 0);

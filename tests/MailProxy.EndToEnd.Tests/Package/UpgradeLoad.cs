@@ -44,10 +44,8 @@ internal sealed class UpgradeLoad : IAsyncDisposable
     /// <summary>Waits for this many more logins, or for a fault.</summary>
     public async Task SeeAsync(int logins)
     {
-        for (var wanted = _logins + logins; _logins < wanted && _faults.IsEmpty;)
-        {
-            await Beat.WaitAsync(50);
-        }
+        var wanted = _logins + logins;
+        await Eventually.TrueAsync(() => _logins >= wanted || !_faults.IsEmpty, everyMilliseconds: 50, within: Patience + TimeSpan.FromSeconds(logins));
     }
 
     public async ValueTask DisposeAsync()
@@ -75,7 +73,7 @@ internal sealed class UpgradeLoad : IAsyncDisposable
                 _faults.Enqueue($"{DateTime.UtcNow:HH:mm:ss.fff} {user}: {exception.Message}");
             }
 
-            await Beat.WaitAsync(Pause);
+            await Pace.PauseAsync(Pause);
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Testing;
 using Xunit;
@@ -14,20 +13,6 @@ internal static class Listener
     /// <summary>Waits until the server accepts connections at this address.</summary>
     public static async Task AppearsAsync(EndPoint place, WatchedProcess server)
     {
-        var until = DateTime.UtcNow + Patience;
-        while (true)
-        {
-            using var socket = new Socket(place.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
-            try
-            {
-                await socket.ConnectAsync(place);
-                return;
-            }
-            catch (SocketException)
-            {
-                Assert.True(DateTime.UtcNow < until, $"Nobody listens at {place}:\n{server.Output}");
-                await Beat.WaitAsync(50);
-            }
-        }
+        await Eventually.TrueAsync(() => Eventually.AcceptsAsync(place), () => $"Nobody listens at {place}:\n{server.Output}", within: Patience);
     }
 }

@@ -53,10 +53,7 @@ public sealed class RepeatedMessageTests : IDisposable
 
         // The message was repeated twice, and the store logs each repeat for both of its recipients. That makes four lines. The store writes its log a moment
         // later.
-        for (var beat = 0; beat < 600 && node.Store(0).CountOf("already has this message") < 4; beat++)
-        {
-            await Beat.WaitAsync(100);
-        }
+        await Eventually.TrueAsync(() => node.Store(0).CountOf("already has this message") >= 4, everyMilliseconds: 100);
 
         Assert.Equal(4, node.Store(0).CountOf("already has this message"));
 

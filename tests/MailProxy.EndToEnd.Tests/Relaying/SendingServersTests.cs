@@ -87,11 +87,8 @@ public sealed class SendingServersTests : IDisposable
             ["-m", "20", "-t", "4", "-c", "3", "-r", "6000", "-p", node.Port("mx").ToString(CultureInfo.InvariantCulture), "-f", _folder.File("users"),
                 "127.0.0.1", _folder.File("users")])))
         {
-            for (var attempt = 0; node.Proxy.CountOf(Taken) < Count; attempt++)
-            {
-                Assert.True(attempt < 600, $"postal sent {node.Proxy.CountOf(Taken)} messages: {postal.Output}");
-                await Beat.WaitAsync(100);
-            }
+            await Eventually.TrueAsync(
+                () => node.Proxy.CountOf(Taken) >= Count, () => $"postal sent {node.Proxy.CountOf(Taken)} messages: {postal.Output}", everyMilliseconds: 100);
 
             await postal.KillAsync();
         }

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.Testing;
 using Xunit;
@@ -69,17 +68,11 @@ internal sealed class PostfixServer : WatchedProcess
     /// <summary>Waits for a log line that contains all these texts.</summary>
     public async Task<string> SeeInLogAsync(params string[] texts)
     {
-        var until = DateTime.UtcNow + Patience;
-        while (true)
-        {
-            if (Log.Split('\n').FirstOrDefault(line => texts.All(text => line.Contains(text, StringComparison.Ordinal))) is { } found)
-            {
-                return found;
-            }
-
-            Assert.True(DateTime.UtcNow < until, $"Postfix did not log '{string.Join("' and '", texts)}':\n{Log}\n{Output}");
-            await Beat.WaitAsync(50);
-        }
+        string? Find() => Log.Split('\n').FirstOrDefault(line => texts.All(text => line.Contains(text, StringComparison.Ordinal)));
+        await Eventually.TrueAsync(
+            () => Find() is not null, () => $"Postfix did not log '{string.Join("' and '", texts)}':\n{Log}\n{Output}",
+            everyMilliseconds: 50, within: Patience);
+        return Find()!;
     }
 
     /// <summary>Stops Postfix's master process, even if it is not our child, and then the command that started it.</summary>
@@ -118,27 +111,11 @@ internal sealed class PostfixServer : WatchedProcess
     // 10 lines. If the socket is full, that daemon could wait forever to send its own warning.
     private static IEnumerable<string> EachOnce(IEnumerable<string> settings) => settings.DistinctBy(setting => setting.Split('=')[0].Trim());
 
-    private async Task ListenAsync()
-    {
-        var until = DateTime.UtcNow + Patience;
-        while (true)
-        {
-            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            try
-            {
-                await socket.ConnectAsync(IPAddress.Loopback, Port);
-                return;
-            }
-            catch (SocketException) when (DateTime.UtcNow < until && !Log.Contains("fatal:", StringComparison.Ordinal))
-            {
-                await Beat.WaitAsync(100);
-            }
-            catch (SocketException exception)
-            {
-                throw new InvalidOperationException($"Postfix does not listen: {Log}\n{Output}", exception);
-            }
-        }
-    }
+    private Task ListenAsync() => Eventually.TrueAsync(
+        () => Eventually.AcceptsAsync(new IPEndPoint(IPAddress.Loopback, Port)),
+        () => $"Postfix does not listen: {Log}\n{Output}",
+        () => Xunit.Assert.False(Log.Contains("fatal:", StringComparison.Ordinal), Log),
+        within: Patience);
 
     private static string MainFile(string home, string name) =>
         $"""

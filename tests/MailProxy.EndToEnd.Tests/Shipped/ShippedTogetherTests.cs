@@ -138,14 +138,15 @@ public sealed class ShippedTogetherTests(ShippedCluster cluster) : IClassFixture
         // HAProxy spreads its first checks over time. Until a server's first check, its state is "UP 1/2".
         await cluster.Balancer!.SeeAsync("imap/proxy-3 is DOWN");
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        List<string> lines;
-        do
-        {
-            await Beat.WaitAsync(100, patience.Token);
-            lines = [.. (await http.GetStringAsync(statistics, patience.Token)).Split('\n')
-                .Where(line => line.Contains(",proxy-1,", StringComparison.Ordinal) || line.Contains(",proxy-2,", StringComparison.Ordinal))];
-        }
-        while (lines.Exists(line => line.Contains(",UP 1/2,", StringComparison.Ordinal)));
+        List<string> lines = [];
+        await Eventually.TrueAsync(
+            async () =>
+            {
+                lines = [.. (await http.GetStringAsync(statistics, patience.Token)).Split('\n')
+                    .Where(line => line.Contains(",proxy-1,", StringComparison.Ordinal) || line.Contains(",proxy-2,", StringComparison.Ordinal))];
+                return !lines.Exists(line => line.Contains(",UP 1/2,", StringComparison.Ordinal));
+            },
+            everyMilliseconds: 100);
 
         Assert.Equal(18, lines.Count);
         Assert.All(lines, line => Assert.Contains(",UP,", line, StringComparison.Ordinal));

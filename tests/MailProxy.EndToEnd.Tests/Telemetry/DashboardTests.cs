@@ -51,7 +51,7 @@ public sealed partial class DashboardTests(DevClusterFixture cluster)
         for (var second = 0; second < 60 && missing.Count > 0; second++)
         {
             await UseAsync(user);
-            await Beat.WaitAsync(1_000, TestContext.Current.CancellationToken);
+            await Pace.PauseAsync(1_000, TestContext.Current.CancellationToken);
             foreach (var query in missing.ToList())
             {
                 if ((await prometheus.QueryAsync(query.Expression)).Count > 0)

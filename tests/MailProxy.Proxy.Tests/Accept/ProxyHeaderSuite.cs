@@ -97,11 +97,7 @@ public abstract class ProxyHeaderSuite(RigTransport on)
         var client = await rig.ConnectAsync(MailProtocol.Imap);
         await client.SendAsync("PROXY TCP4 ");
         var gone = client.ExpectGoneAsync();
-        while (!gone.IsCompleted)
-        {
-            rig.Time.Advance(TimeSpan.FromSeconds(1));
-            await Beat.WaitAsync(5);
-        }
+        await Eventually.TrueAsync(() => gone.IsCompleted, between: () => rig.Time.Advance(TimeSpan.FromSeconds(1)));
 
         await gone;
         await rig.Log.SeeAsync("sent no PROXY header within 5 s");
@@ -191,7 +187,7 @@ public abstract class ProxyHeaderSuite(RigTransport on)
         await third.ExpectGoneAsync();
         await first.SendLineAsync("a LOGOUT");
         await first.ReadToTheEndAsync();
-        await Eventually.TrueAsync(() => rig.Node.Limits.Networks == 1, "one client left");
+        await Eventually.TrueAsync(() => rig.Node.Limits.Networks == 1);
         var fourth = await rig.ConnectAgainAsync();
         await fourth.SendAsync(Header(Form.Binary));
         await fourth.ExpectAsync("* OK *");

@@ -82,11 +82,7 @@ public abstract class FailureLogSuite(RigTransport on)
         await using var rig = new ProxyRig(on);
         var client = await rig.ConnectAsync(MailProtocol.Imap, ListenerTlsMode.Implicit);
         var gone = client.ExpectGoneAsync();
-        while (!gone.IsCompleted)
-        {
-            rig.Time.Advance(TimeSpan.FromSeconds(1));
-            await Beat.WaitAsync(5);
-        }
+        await Eventually.TrueAsync(() => gone.IsCompleted, between: () => rig.Time.Advance(TimeSpan.FromSeconds(1)));
 
         await gone;
         await rig.Log.SeeAsync("got no TLS: it started no TLS within 15 s; a mail program without encryption would wait for a greeting here");

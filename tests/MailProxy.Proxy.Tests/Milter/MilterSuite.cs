@@ -281,11 +281,7 @@ public abstract class MilterSuite(RigTransport on) : MilterRig(on)
         await SendAsync(client, Message);
         await milter.SeeUntilAsync('E');
         var answer = client.ExpectAsync("451 4.7.1 *");
-        while (!answer.IsCompleted)
-        {
-            rig.Time.Advance(TimeSpan.FromSeconds(10));
-            await Beat.WaitAsync(20, CancellationToken.None);
-        }
+        await Eventually.TrueAsync(() => answer.IsCompleted, between: () => rig.Time.Advance(TimeSpan.FromSeconds(10)), everyMilliseconds: 20);
 
         await answer;
         await store.AssertCutAsync();

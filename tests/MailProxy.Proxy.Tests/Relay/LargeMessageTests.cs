@@ -52,7 +52,7 @@ public sealed class LargeMessageTests(ITestOutputHelper output)
         var since = Stopwatch.GetTimestamp();
         while (!sending.IsCompleted)
         {
-            await Task.WhenAny(sending, Beat.WaitAsync(IsFull ? 5_000 : 200));
+            await Task.WhenAny(sending, Testing.Pace.PauseAsync(IsFull ? 5_000 : 200));
             mostHeap = Math.Max(mostHeap, GC.GetTotalMemory(forceFullCollection: true) - heap);
             mostResident = Math.Max(mostResident, ResidentNow() - resident);
         }

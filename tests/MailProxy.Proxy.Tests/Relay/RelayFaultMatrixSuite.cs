@@ -81,7 +81,7 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
 
             while (isStalling && !reply.IsCompleted)
             {
-                await Beat.WaitAsync(beat);
+                await Pace.PauseAsync(beat);
                 var isGoodBusy = isSeveral && step == StoreStep.AfterDot && good.CopiesOf(Bob, First) == 0;
                 rig.Time.Advance(reply.IsCompleted || isGoodBusy ? TimeSpan.Zero : slice);
             }
@@ -152,36 +152,18 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
     }
 
     // Advances the clock until the proxy closes its idle connections.
-    private static async Task RestAsync(ProxyRig rig, Task until)
-    {
-        var since = TimeProvider.System.GetTimestamp();
-        while (!until.IsCompleted)
-        {
-            Assert.True(TimeProvider.System.GetElapsedTime(since) < Patience, "No QUIT.");
-            rig.Time.Advance(TimeSpan.FromSeconds(20));
-            await Beat.WaitAsync(5);
-        }
-    }
+    private static Task RestAsync(ProxyRig rig, Task until) =>
+        Eventually.TrueAsync(() => until.IsCompleted, () => "No QUIT.", () => rig.Time.Advance(TimeSpan.FromSeconds(20)), within: Patience);
 
     private static async Task AssertNothingIsLeftAsync(ProxyRig rig, CountingStore bad, CountingStore good)
     {
-        var since = TimeProvider.System.GetTimestamp();
-        var usage = default(TransportUsage?);
-        while (true)
-        {
-            usage = (rig.Transport as LinuxTransport)?.Usage;
+        TransportUsage? Usage() => (rig.Transport as LinuxTransport)?.Usage;
 
-            // Each of the two reactors watches the three listeners, which makes 6.
-            if (bad.Live + good.Live + rig.Node.Limits.Count == 0 && (usage is null || usage is { Watched: 6, BuffersRented: 0 }))
-            {
-                return;
-            }
-
-            Assert.True(
-                TimeProvider.System.GetElapsedTime(since) < Patience,
-                $"Left: {bad.Live} and {good.Live} at the stores, {rig.Node.Limits.Count} clients, {usage}");
-            rig.Time.Advance(TimeSpan.FromSeconds(20));
-            await Beat.WaitAsync(5);
-        }
+        // Each of the two reactors watches the three listeners, which makes 6.
+        await Eventually.TrueAsync(
+            () => bad.Live + good.Live + rig.Node.Limits.Count == 0 && Usage() is null or { Watched: 6, BuffersRented: 0 },
+            () => $"Left: {bad.Live} and {good.Live} at the stores, {rig.Node.Limits.Count} clients, {Usage()}",
+            () => rig.Time.Advance(TimeSpan.FromSeconds(20)),
+            within: Patience);
     }
 }

@@ -208,12 +208,14 @@ public abstract class RelayFaultSuite(RigTransport on)
         await client.SendAsync("Subject: x\r\n\r\nbody\r\n.\r\n");
         await data;
         var answer = client.ExpectAsync(verdict);
-        while (rig.Node.Health.Down.Count < 2 || (isCutOff && !answer.IsCompleted))
-        {
-            Assert.False(answer.IsFaulted, answer.Exception?.Message);
-            rig.Time.Advance(TimeSpan.FromSeconds(0.2));
-            await Beat.WaitAsync(2);
-        }
+        await Eventually.TrueAsync(
+            () => rig.Node.Health.Down.Count >= 2 && (!isCutOff || answer.IsCompleted),
+            between: () =>
+            {
+                Assert.False(answer.IsFaulted, answer.Exception?.Message);
+                rig.Time.Advance(TimeSpan.FromSeconds(0.2));
+            },
+            everyMilliseconds: 2);
 
         if (isCutOff)
         {

@@ -124,7 +124,7 @@ public abstract class RelayOutsideSuite(RigTransport on)
         await using var rig = new ProxyRig(on);
         var relay = await DialAsync(rig, offer);
         await relay.ExpectGoneAsync();
-        await Eventually.TrueAsync(() => rig.Node.RelayNotice?.Contains(told, StringComparison.Ordinal) == true, "a notice");
+        await Eventually.TrueAsync(() => rig.Node.RelayNotice?.Contains(told, StringComparison.Ordinal) == true);
         await rig.Log.SeeAsync(entry => entry.Level == LogLevel.Error && entry.Text.Contains(told, StringComparison.Ordinal));
     }
 

@@ -25,7 +25,7 @@ public abstract class RelayPaceSuite(RigTransport on)
         // Only the slow store's reads advance the clock, so no other timeout can expire on a busy machine.
         async ValueTask ReadSlowlyAsync(long octets, CancellationToken stop)
         {
-            await Beat.WaitAsync(5, stop);
+            await Pace.PauseAsync(5, stop);
             rig.Time.Advance(rig.Limits.RelayStall / 20);
         }
 

@@ -58,11 +58,7 @@ public abstract class RelayRepeatSuite(RigTransport on)
         await two.SendLineAsync("452 4.2.2 over quota");
         await one.ExpectAsync("XREPEAT *");
         var reply = client.ExpectAsync("451 4.4.0 *");
-        while (!reply.IsCompleted)
-        {
-            rig.Time.Advance(TimeSpan.FromSeconds(1));
-            await Beat.WaitAsync(5);
-        }
+        await Eventually.TrueAsync(() => reply.IsCompleted, between: () => rig.Time.Advance(TimeSpan.FromSeconds(1)));
 
         await reply;
         Assert.Contains(
@@ -111,11 +107,8 @@ public abstract class RelayRepeatSuite(RigTransport on)
             await two.SendLineAsync("250 2.1.5 stored");
             var told = one.ReadLineAsync();
             var answer = isListening ? client.ExpectUntilAsync("221 *") : null;
-            while (!(answer ?? (Task)told).IsCompleted)
-            {
-                rig.Time.Advance(TimeSpan.FromMilliseconds(100));
-                await Beat.WaitAsync(20);
-            }
+            await Eventually.TrueAsync(
+                () => (answer ?? (Task)told).IsCompleted, between: () => rig.Time.Advance(TimeSpan.FromMilliseconds(100)), everyMilliseconds: 20);
 
             if (isListening)
             {

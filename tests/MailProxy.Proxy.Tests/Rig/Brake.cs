@@ -17,7 +17,7 @@ internal sealed class Brake(int octetsPerSecond)
         _before = octets;
         while (Stopwatch.GetElapsedTime(_since).TotalSeconds < (double)octets / octetsPerSecond)
         {
-            await Beat.WaitAsync(10, cancellationToken);
+            await Pace.PauseAsync(10, cancellationToken);
         }
     }
 }

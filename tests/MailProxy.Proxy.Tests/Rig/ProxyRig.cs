@@ -156,7 +156,7 @@ internal sealed class ProxyRig : IAsyncDisposable
         for (var passed = TimeSpan.Zero; !done.IsCompleted && passed < most; passed += TimeSpan.FromSeconds(0.5))
         {
             Time.Advance(TimeSpan.FromSeconds(0.5));
-            await Task.WhenAny(done, Beat.WaitAsync(50));
+            await Task.WhenAny(done, Pace.PauseAsync(50));
         }
 
         await done.WaitAsync(TimeSpan.FromSeconds(20));
@@ -167,7 +167,7 @@ internal sealed class ProxyRig : IAsyncDisposable
         for (var i = _parts.Count - 1; i >= 0; i--)
         {
             var disposing = _parts[i].DisposeAsync().AsTask();
-            if (!disposing.IsCompleted && await Task.WhenAny(disposing, Beat.WaitAsync(5_000)) != disposing)
+            if (!disposing.IsCompleted && await Task.WhenAny(disposing, Pace.PauseAsync(5_000)) != disposing)
             {
                 // The connection may have closed just as the proxy sent an answer. The proxy then tries for 10 s to tell the stores about a repeat.
                 Time.Advance(TimeSpan.FromSeconds(11));

@@ -116,7 +116,7 @@ public abstract class DirectoryAnswerSuite(RigTransport on)
         while (!heard.IsCompleted)
         {
             // The delay starts on another thread, so advance the clock in small steps until it is over.
-            await Task.WhenAny(heard, Beat.WaitAsync(50));
+            await Task.WhenAny(heard, Pace.PauseAsync(50));
             if (!heard.IsCompleted)
             {
                 rig.Time.Advance(TimeSpan.FromMilliseconds(500));

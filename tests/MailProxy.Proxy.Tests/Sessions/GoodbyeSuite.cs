@@ -78,11 +78,7 @@ public abstract class GoodbyeSuite(RigTransport on)
         Move(rig);
         var gone = client.ExpectGoneAsync();
         var since = rig.Time.GetUtcNow();
-        while (!gone.IsCompleted)
-        {
-            rig.Time.Advance(TimeSpan.FromSeconds(1));
-            await Beat.WaitAsync(10);
-        }
+        await Eventually.TrueAsync(() => gone.IsCompleted, between: () => rig.Time.Advance(TimeSpan.FromSeconds(1)), everyMilliseconds: 10);
 
         await gone;
         Assert.True(rig.Time.GetUtcNow() - since >= rig.Limits.Goodbye - TimeSpan.FromSeconds(1));
@@ -120,10 +116,7 @@ public abstract class GoodbyeSuite(RigTransport on)
         await client.ExpectAsync("hello");
 
         // Data can flow a moment before the session can stop its splice. A move in that moment could take effect only after DELE.
-        while (rig.Node.Sessions.Page(null, null, 1).Sessions is not [{ BytesIn: > 0 }])
-        {
-            await Beat.WaitAsync(10, TestContext.Current.CancellationToken);
-        }
+        await Eventually.TrueAsync(() => rig.Node.Sessions.Page(null, null, 1).Sessions is [{ BytesIn: > 0 }]);
 
         Move(rig);
         await proxy.SendAsync("\r\n+OK\r\n..\r\n.\r\n");
@@ -216,10 +209,7 @@ public abstract class GoodbyeSuite(RigTransport on)
     // Polls, because the thread that ends the session writes the log line.
     private static async Task LogSaysAsync(ProxyRig rig, string text)
     {
-        while (!rig.Log.Entries.Any(entry => entry.Text.Contains(text, StringComparison.Ordinal)))
-        {
-            await Beat.WaitAsync(10, TestContext.Current.CancellationToken);
-        }
+        await Eventually.TrueAsync(() => rig.Log.Entries.Any(entry => entry.Text.Contains(text, StringComparison.Ordinal)));
     }
 
     private static async Task<(DialogueClient Client, DialogueClient Proxy)> ImapAsync(ProxyRig rig)

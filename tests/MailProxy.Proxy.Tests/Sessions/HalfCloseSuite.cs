@@ -99,10 +99,7 @@ public abstract class HalfCloseSuite(RigTransport on)
 
         // The proxy waits a second to see whether the client is still there. A client that is gone may have missed the reply, and may send the message again.
         var goodbye = client.ExpectAsync("221 *");
-        for (; !goodbye.IsCompleted; await Task.WhenAny(goodbye, Beat.WaitAsync(20)))
-        {
-            rig.Time.Advance(TimeSpan.FromSeconds(1));
-        }
+        await Eventually.TrueAsync(() => goodbye.IsCompleted, between: () => rig.Time.Advance(TimeSpan.FromSeconds(1)), everyMilliseconds: 20);
 
         await goodbye;
         await client.ExpectEndAsync();
@@ -125,10 +122,7 @@ public abstract class HalfCloseSuite(RigTransport on)
         await client.EndAsync();
         var begin = rig.Time.GetUtcNow();
         var gone = proxy.ExpectGoneAsync();
-        for (; !gone.IsCompleted; await Task.WhenAny(gone, Beat.WaitAsync(20)))
-        {
-            rig.Time.Advance(TimeSpan.FromSeconds(1));
-        }
+        await Eventually.TrueAsync(() => gone.IsCompleted, between: () => rig.Time.Advance(TimeSpan.FromSeconds(1)), everyMilliseconds: 20);
 
         await gone;
         Assert.InRange(rig.Time.GetUtcNow() - begin, rig.Limits.HalfClose, rig.Limits.StoreLogin);

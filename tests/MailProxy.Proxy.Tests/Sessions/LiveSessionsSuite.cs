@@ -167,17 +167,9 @@ public abstract class LiveSessionsSuite(RigTransport on)
     private static async Task<SessionListingPage> PageAsync(ProxyRig rig, Predicate<SessionListingPage> isWanted)
     {
         // Bytes are counted after they were sent, so the peer may see them earlier.
-        for (var beat = 0; ; beat++)
-        {
-            var page = rig.Node.Sessions.Page(null, null, 100);
-            if (isWanted(page))
-            {
-                return page;
-            }
-
-            Assert.True(beat < 3_000, $"Not what was wanted: {string.Join(", ", page.Sessions)}");
-            await Beat.WaitAsync(10, TestContext.Current.CancellationToken);
-        }
+        SessionListingPage page = default!;
+        await Eventually.TrueAsync(() => isWanted(page = rig.Node.Sessions.Page(null, null, 100)), () => string.Join(", ", page.Sessions));
+        return page;
     }
 
     private static async Task<(DialogueClient Client, DialogueClient Proxy)> LogInAsync(ProxyRig rig)

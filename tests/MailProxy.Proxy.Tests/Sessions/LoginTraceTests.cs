@@ -3,6 +3,7 @@ using System.Diagnostics;
 using MailProxy.Directory;
 using MailProxy.Proxy.Accept;
 using MailProxy.Proxy.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Proxy.Tests.Sessions;
@@ -104,7 +105,7 @@ public sealed class LoginTraceTests : IDisposable
     private async Task<Activity> SeeLoginAsync(string told)
     {
         Activity? login = null;
-        await Eventually.TrueAsync(() => (login = _ended.FirstOrDefault(IsWanted)) is not null, "the end of the login's span");
+        await Eventually.TrueAsync(() => (login = _ended.FirstOrDefault(IsWanted)) is not null);
         return login!;
 
         bool IsWanted(Activity span) => span.ParentSpanId == default && told.Contains(span.TraceId.ToString(), StringComparison.Ordinal);

@@ -71,12 +71,7 @@ public abstract class MovingUserSuite(RigTransport on)
         client.Connection.Abort();
         await proxy.SendLineAsync("L OK [CAPABILITY IMAP4rev1] in");
         proxy.Connection.Abort();
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
-        while (rig.Router.UsesOf("store-1").Total > 0)
-        {
-            rig.Time.Advance(TimeSpan.FromSeconds(1));
-            await Beat.WaitAsync(5, patience.Token);
-        }
+        await Eventually.TrueAsync(() => rig.Router.UsesOf("store-1").Total <= 0, between: () => rig.Time.Advance(TimeSpan.FromSeconds(1)));
     }
 
     [Fact]

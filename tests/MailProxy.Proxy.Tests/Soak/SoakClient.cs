@@ -1,7 +1,7 @@
 using System.Globalization;
-using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using MailProxy.Testing;
 
 namespace MailProxy.Proxy.Tests.Soak;
 
@@ -49,7 +49,7 @@ internal sealed class SoakClient(SoakProxy proxy, Random random, SoakTally tally
                 return;
             case SoakAct.LeaveInHello:
                 await client.SendAsync("\u0016\u0003\u0001\u0002\u0000\u0001"[..random.Next(7)], patience);
-                await SoakPause.OfAsync(random.Next(20), patience);
+                await Pace.PauseAsync(random.Next(20), patience);
                 return;
         }
 
@@ -67,7 +67,7 @@ internal sealed class SoakClient(SoakProxy proxy, Random random, SoakTally tally
         if (act == SoakAct.LeaveInLogin)
         {
             await client.SendAsync(login[..random.Next(login.Length + 1)], patience);
-            await SoakPause.OfAsync(random.Next(20), patience);
+            await Pace.PauseAsync(random.Next(20), patience);
             return;
         }
 
@@ -104,7 +104,7 @@ internal sealed class SoakClient(SoakProxy proxy, Random random, SoakTally tally
                 await client.SendAsync(Text($"b GET {Largest}\r\n"), patience);
                 await ReadHeaderAsync(client, patience);
                 Check(await client.ReadPatternAsync(random.Next(2) * random.Next(Largest), patience), "half a download");
-                await SoakPause.OfAsync(random.Next(50), patience);
+                await Pace.PauseAsync(random.Next(50), patience);
                 break;
             case SoakAct.Put:
                 await client.SendAsync(Text($"b PUT {{{size}+}}\r\n"), patience);

@@ -148,7 +148,7 @@ internal sealed class SoakProxy : IAsyncDisposable
             Assert.True(
                 TimeProvider.System.GetElapsedTime(since) < patience,
                 $"Left: {Node.LinkedSessions} linked, {Node.Limits.Count} counted, {_clear.Live} and {_encrypted.Live} at stores, {Usage}");
-            await SoakPause.OfAsync(20, CancellationToken.None);
+            await Pace.PauseAsync(20, CancellationToken.None);
         }
     }
 

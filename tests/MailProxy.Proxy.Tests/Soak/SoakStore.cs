@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using MailProxy.Testing;
 
 namespace MailProxy.Proxy.Tests.Soak;
 
@@ -120,7 +121,7 @@ internal sealed class SoakStore : IAsyncDisposable
                     await SendAsync(peer, number);
                     return;
                 case "STUCK":
-                    await SoakPause.OfAsync(number, _stop.Token);
+                    await Pace.PauseAsync(number, _stop.Token);
                     return;
             }
 

@@ -279,11 +279,7 @@ public abstract class SmtpEdgeSuite(RigTransport on)
 
     private static async Task AdvanceUntilAsync(ProxyRig rig, Task heard)
     {
-        while (!heard.IsCompleted)
-        {
-            rig.Time.Advance(TimeSpan.FromSeconds(1));
-            await Beat.WaitAsync(2);
-        }
+        await Eventually.TrueAsync(() => heard.IsCompleted, between: () => rig.Time.Advance(TimeSpan.FromSeconds(1)), everyMilliseconds: 2);
 
         await heard;
     }

@@ -10,8 +10,6 @@ namespace MailProxy.Routing.Tests.Catalog;
 
 public sealed class ConsulRelaysTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
-
     [Fact]
     public async Task Relays_of_the_service_are_addresses_of_one_node_and_follow_their_checks()
     {
@@ -19,17 +17,17 @@ public sealed class ConsulRelaysTests
         await using var relays = Relays(cluster);
         Assert.Null(relays.Node);
         relays.Start();
-        await UntilAsync(() => relays.Notice?.Contains("Consul lists no mail-relay", StringComparison.Ordinal) == true);
+        await Eventually.TrueAsync(() => relays.Notice?.Contains("Consul lists no mail-relay", StringComparison.Ordinal) == true);
 
         await RegisterAsync(cluster, "relay-a", "127.0.0.1", 2501);
         await RegisterAsync(cluster, "relay-b", "127.0.0.2", 2502);
-        await UntilAsync(() => relays.Node?.Candidates.Count == 2);
+        await Eventually.TrueAsync(() => relays.Node?.Candidates.Count == 2);
         var node = relays.Node!;
         Assert.Equal(("mail-relay", StoreTlsMode.StartTls, StoreState.Online, null), (node.Id, node.Tls, node.State, relays.Notice));
         Assert.Equal([2501, 2502], node.Candidates.Select(candidate => candidate.Ports[StoreService.Submission]));
 
         await cluster.Consul.Agent.UpdateCheckAsync("service:relay-a", new CheckUpdate(HealthStatus.Critical, "queue full"), CancellationToken.None);
-        await UntilAsync(() => relays.Node!.Candidates.Any(candidate => candidate.IsOut));
+        await Eventually.TrueAsync(() => relays.Node!.Candidates.Any(candidate => candidate.IsOut));
         Assert.Equal("127.0.0.2", relays.Node!.Address);
         Assert.Same(node.Health, relays.Node.Health);
     }
@@ -41,9 +39,9 @@ public sealed class ConsulRelaysTests
         await using var relays = Relays(cluster);
         relays.Start();
         await RegisterAsync(cluster, "relay-a", "127.0.0.1", 2501);
-        await UntilAsync(() => relays.Node is not null);
+        await Eventually.TrueAsync(() => relays.Node is not null);
         await cluster.Consul.Agent.DeregisterServiceAsync("relay-a", CancellationToken.None);
-        await UntilAsync(() => relays.Notice?.Contains("the last 1 stay in use", StringComparison.Ordinal) == true);
+        await Eventually.TrueAsync(() => relays.Notice?.Contains("the last 1 stay in use", StringComparison.Ordinal) == true);
         Assert.Equal(2501, relays.Node!.Ports[StoreService.Submission]);
     }
 
@@ -56,7 +54,8 @@ public sealed class ConsulRelaysTests
         await RegisterAsync(cluster, "relay-a", "127.0.0.1", 0);
         await RegisterAsync(cluster, "relay-b", "127.0.0.1", 2502, tls: "perhaps");
         await RegisterAsync(cluster, "relay-c", "127.0.0.1", 2503, tls: "none");
-        await UntilAsync(() => relays.Node is not null && cluster.Log.Warnings.Count(text => text.Contains("is ignored", StringComparison.Ordinal)) == 2);
+        await Eventually.TrueAsync(
+            () => relays.Node is not null && cluster.Log.Warnings.Count(text => text.Contains("is ignored", StringComparison.Ordinal)) == 2);
         Assert.Equal((StoreTlsMode.None, 2503), (relays.Node!.Tls, Assert.Single(relays.Node.Candidates).Ports[StoreService.Submission]));
     }
 
@@ -76,14 +75,4 @@ public sealed class ConsulRelaysTests
                 Check = new CheckDefinition { Ttl = "60s", Status = HealthStatus.Passing },
             },
             CancellationToken.None);
-
-    private static async Task UntilAsync(Func<bool> isSo)
-    {
-        var until = DateTime.UtcNow + Patience;
-        while (!isSo())
-        {
-            Assert.True(DateTime.UtcNow < until, "it did not come to that");
-            await Beat.WaitAsync(10);
-        }
-    }
 }

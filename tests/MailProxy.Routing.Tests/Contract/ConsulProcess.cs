@@ -9,8 +9,10 @@ namespace MailProxy.Routing.Tests.Contract;
 /// <summary>A real Consul agent on loopback. It keeps its data in its own folder, so it can be stopped and started again.</summary>
 internal sealed class ConsulProcess : IAsyncDisposable
 {
-    /// <summary>The path of the Consul program, or null if CONSUL_BINARY is not set.</summary>
-    public static readonly string? Binary = Environment.GetEnvironmentVariable("CONSUL_BINARY") is { Length: > 0 } path ? path : null;
+    /// <summary>The path of the Consul program: CONSUL_BINARY, or else the one in PATH. Null if there is none.</summary>
+    public static readonly string? Binary = Environment.GetEnvironmentVariable("CONSUL_BINARY") is { Length: > 0 } path
+        ? path
+        : Environment.GetEnvironmentVariable("PATH")?.Split(Path.PathSeparator).Select(folder => Path.Combine(folder, "consul")).FirstOrDefault(File.Exists);
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
@@ -48,16 +50,14 @@ internal sealed class ConsulProcess : IAsyncDisposable
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
         using var consul = new ConsulClient(Options, TimeProvider.System);
-        var since = Stopwatch.GetTimestamp();
-        while (!await IsReadyAsync(consul))
-        {
-            if (_process.HasExited || Stopwatch.GetElapsedTime(since) > Patience)
-            {
-                throw new InvalidOperationException($"{_binary} did not start:\n{string.Join('\n', said.TakeLast(20))}");
-            }
+        await Eventually.TrueAsync(
+            () => IsReadyAsync(consul),
+            Said,
+            () => Xunit.Assert.False(_process.HasExited, Said()),
+            everyMilliseconds: 50,
+            within: Patience);
 
-            await Beat.WaitAsync(50, CancellationToken.None);
-        }
+        string Said() => $"{_binary} did not start:\n{string.Join('\n', said.TakeLast(20))}";
     }
 
     /// <summary>Kills the process.</summary>

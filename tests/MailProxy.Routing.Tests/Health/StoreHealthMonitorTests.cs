@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using System.Threading.Channels;
 using MailProxy.Routing.Catalog;
 using MailProxy.Routing.Health;
+using MailProxy.Testing;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -56,7 +57,7 @@ public sealed class StoreHealthMonitorTests : IDisposable
         }
 
         (await NextProbeAsync()).SetResult("refused");
-        await UntilAsync(() => Imap.IsDown);
+        await Eventually.TrueAsync(() => Imap.IsDown);
     }
 
     [Fact]
@@ -84,7 +85,7 @@ public sealed class StoreHealthMonitorTests : IDisposable
             (await NextProbeAsync()).SetResult("refused");
         }
 
-        await UntilAsync(() => Imap.IsDown);
+        await Eventually.TrueAsync(() => Imap.IsDown);
     }
 
     [Fact]
@@ -211,7 +212,7 @@ public sealed class StoreHealthMonitorTests : IDisposable
         SpendSpareTrials();
         Assert.Empty(CandidateOrder.ForLogin(_store, StoreService.Imap, "alice"));
         (await NextProbeAsync()).SetResult(null);
-        await UntilAsync(() => CandidateOrder.ForLogin(_store, StoreService.Imap, "alice").Count == 1);
+        await Eventually.TrueAsync(() => CandidateOrder.ForLogin(_store, StoreService.Imap, "alice").Count == 1);
         Assert.True(Imap.IsDown);
 
         // The store allowed one trial login, and Alice's login has used it up. CandidateOrder.Of, which answers operators' queries, never gets a trial.
@@ -220,7 +221,7 @@ public sealed class StoreHealthMonitorTests : IDisposable
         LeaveUnanswered(0, 1);
         Assert.True(Imap.IsDown);
         (await NextProbeAsync()).SetResult(null);
-        await UntilAsync(() => CandidateOrder.ForLogin(_store, StoreService.Imap, "carol").Count == 1);
+        await Eventually.TrueAsync(() => CandidateOrder.ForLogin(_store, StoreService.Imap, "carol").Count == 1);
         _monitor.Succeeded(Imap);
         Assert.False(Imap.IsDown);
         Assert.Empty(_monitor.Down);
@@ -233,8 +234,8 @@ public sealed class StoreHealthMonitorTests : IDisposable
         LeaveUnanswered(0, _options.SilentUsers);
         (await NextProbeAsync()).SetResult("refused");
         (await NextProbeAsync()).SetResult(null);
-        await UntilAsync(() => !Imap.IsDown);
-        await UntilAsync(() => _monitor.Down.Count == 0);
+        await Eventually.TrueAsync(() => !Imap.IsDown);
+        await Eventually.TrueAsync(() => _monitor.Down.Count == 0);
     }
 
     [Fact]
@@ -296,16 +297,6 @@ public sealed class StoreHealthMonitorTests : IDisposable
         Imap.IsRetired = true;
         _time.Advance(_options.ProbeEvery);
         Assert.Equal(0, sums["mailproxy.store.down"]);
-    }
-
-    private static async Task UntilAsync(Func<bool> condition)
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        while (!condition())
-        {
-            patience.Token.ThrowIfCancellationRequested();
-            await Task.Yield();
-        }
     }
 
     private void Fail(int times)

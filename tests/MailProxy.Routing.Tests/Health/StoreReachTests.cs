@@ -143,11 +143,8 @@ public sealed class StoreReachTests : IAsyncLifetime
     {
         await proxy.Service.Reach!.TurnAsync(CancellationToken.None);
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (JsonSerializer.Serialize(proxy.Service.Reach.Report)
-            != JsonSerializer.Serialize(LiveProxies.Read((await _cluster.Consul.Kv.GetAsync(proxy.Key, default, patience.Token)).Value!)!.Reach))
-        {
-            await Beat.WaitAsync(50, patience.Token);
-        }
+        await Eventually.TrueAsync(async () => JsonSerializer.Serialize(proxy.Service.Reach.Report)
+            == JsonSerializer.Serialize(LiveProxies.Read((await _cluster.Consul.Kv.GetAsync(proxy.Key, default, patience.Token)).Value!)!.Reach));
     }
 
     private sealed class Proxy : IStoreProbe, IAsyncDisposable

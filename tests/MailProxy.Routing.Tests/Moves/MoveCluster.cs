@@ -46,10 +46,7 @@ internal sealed class MoveCluster : IAsyncDisposable
     public static async Task WaitForUnconfirmedAsync(IMoveHandle handle, params string[] wanted)
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
-        while (!(await handle.UnconfirmedAsync(patience.Token)).SequenceEqual(wanted))
-        {
-            await Beat.WaitAsync(20, patience.Token);
-        }
+        await Eventually.TrueAsync(async () => (await handle.UnconfirmedAsync(patience.Token)).SequenceEqual(wanted));
     }
 
     public async Task<string?> ValueAsync(string key) =>

@@ -55,11 +55,9 @@ public sealed class RollCallTests
         var pin = await moves.ValueAsync(PinKey);
 
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (await handle.AbsentAsync(isLast: false, patience.Token) is { Count: > 0 } absent)
-        {
-            Assert.Equal(["proxy-1"], absent);
-            await Beat.WaitAsync(50, patience.Token);
-        }
+        IEnumerable<string> absent = [];
+        await Eventually.TrueAsync(
+            async () => !(absent = await handle.AbsentAsync(isLast: false, patience.Token)).Any(), between: () => Assert.Equal(["proxy-1"], absent));
 
         Assert.Equal(pin, await moves.ValueAsync(PinKey));
     }

@@ -1,5 +1,6 @@
 using MailProxy.Routing.Consul.Membership;
 using MailProxy.Routing.Places;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Routing.Tests.Servers;
@@ -21,7 +22,7 @@ public sealed class FaultyServerTests
 
         // As long as the server works for the second proxy, nobody moves.
         first.Router.ServerFailed(first.Router.Route(Alice, ServerCluster.Store).Store!);
-        await ServerCluster.UntilAsync(() => Task.FromResult(other.Asked >= 3));
+        await Eventually.TrueAsync(() => Task.FromResult(other.Asked >= 3));
         Assert.Equal(ServerState.Up, In(await cluster.TableAsync(_ => true)).State);
 
         // A delivery that hangs at the server does not keep its users there.
@@ -33,7 +34,7 @@ public sealed class FaultyServerTests
 
         // The second proxy takes its report back with the first one's.
         probe.Faulty = null;
-        await ServerCluster.UntilAsync(
+        await Eventually.TrueAsync(
             async () => (await cluster.Cluster.Consul.Kv.ListAsync(ServerCluster.Table + "/silent/", default, CancellationToken.None)).Value.Count == 0);
         using var consul = new ClusterAdmin(cluster.Cluster.Options, TimeProvider.System);
         var look = Assert.Single(await consul.Servers.ListAsync(CancellationToken.None)).Servers.Single(look => look.Name == server);

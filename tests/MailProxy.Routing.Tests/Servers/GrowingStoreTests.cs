@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using MailProxy.Routing.Places;
 using MailProxy.Routing.Rules;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Routing.Tests.Servers;
@@ -68,7 +69,7 @@ public sealed class GrowingStoreTests
 
         var after = await cluster.TableAsync(table => table.Epoch > before.Epoch);
         Assert.False(after.ChangesSince(before).HasAnySet());
-        await ServerCluster.UntilAsync(async () => await cluster.ReadAsync("mailproxy/members/proxy-1") is not null);
+        await Eventually.TrueAsync(async () => await cluster.ReadAsync("mailproxy/members/proxy-1") is not null);
     }
 
     private static bool IsShared(PlaceTable table, int servers) =>

@@ -42,20 +42,12 @@ internal sealed class ServerCluster : IAsyncDisposable
     public Task DeregisterAsync(int server) => TellCatalogAsync("deregister", $$"""{"Node":"mail-{{server}}"}""");
 
     /// <summary>Waits for a condition for which the router raises no event.</summary>
-    public static async Task UntilAsync(Func<Task<bool>> isTrue)
-    {
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        while (!await isTrue())
-        {
-            await Beat.WaitAsync(20, patience.Token);
-        }
-    }
 
     /// <summary>Waits until the table in Consul meets a condition, and returns the table.</summary>
     public async Task<PlaceTable> TableAsync(Func<PlaceTable, bool> isWanted)
     {
         PlaceTable? table = null;
-        await UntilAsync(async () => await ReadAsync(Table) is { } pair && PlaceTableFormat.TryRead(pair.Value, out table, out _) && isWanted(table));
+        await Eventually.TrueAsync(async () => await ReadAsync(Table) is { } pair && PlaceTableFormat.TryRead(pair.Value, out table, out _) && isWanted(table));
         return table!;
     }
 

@@ -61,11 +61,7 @@ public sealed class ServerPlacesTests
         await cluster.Cluster.PutAsync(ServerCluster.Table, """{"epoch":1,"servers":[{"name":"mail-9","state":"up","places":"0-4095"}]}""");
         await cluster.Cluster.Log.WaitForWarningAsync("was Consul restored from a backup?");
         Assert.Equal(server, proxy.Router.Route(Alice, ServerCluster.Store).Store!.Server);
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
-        while (!proxy.Problems.Any(problem => problem.Contains("has epoch 1", StringComparison.Ordinal)))
-        {
-            await Beat.WaitAsync(20, patience.Token);
-        }
+        await Eventually.TrueAsync(() => proxy.Problems.Any(problem => problem.Contains("has epoch 1", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -32,13 +32,6 @@ public sealed class ServerSilenceTests
         Assert.False(silence.WasSilent(ServerCluster.Store, server));
     }
 
-    private static async Task AdvanceUntilAsync(FakeTimeProvider time, Func<bool> isTrue)
-    {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(20));
-        while (!isTrue())
-        {
-            time.Advance(TimeSpan.FromMilliseconds(50));
-            await Beat.WaitAsync(5, patience.Token);
-        }
-    }
+    private static Task AdvanceUntilAsync(FakeTimeProvider time, Func<bool> isTrue) =>
+        Eventually.TrueAsync(isTrue, between: () => time.Advance(TimeSpan.FromMilliseconds(50)), within: TimeSpan.FromSeconds(20));
 }

@@ -44,16 +44,15 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
         using var done = new CancellationTokenSource();
         var filling = Task.Run(async () =>
         {
-            using var turn = new PeriodicTimer(TimeSpan.FromMilliseconds(150));
             while (!done.IsCancellationRequested)
             {
                 // Do not fill the disk while the store is being checked.
                 await _room.WaitAsync(CancellationToken.None);
                 disk.Fill();
-                await turn.WaitForNextTickAsync(CancellationToken.None);
+                await Pace.PauseAsync(150, CancellationToken.None);
                 disk.Free();
                 _room.Release();
-                await turn.WaitForNextTickAsync(CancellationToken.None);
+                await Pace.PauseAsync(150, CancellationToken.None);
             }
         });
         try

@@ -79,7 +79,7 @@ public abstract class RandomKillTests(EngineKind engine) : EngineTests(engine)
 
             if (lines-- == 0)
             {
-                await Beat.WaitAsync(1 + milliseconds, Stop);
+                await Pace.PauseAsync(1 + milliseconds, Stop);
                 process.Kill(); // SIGKILL
             }
         }

@@ -54,13 +54,8 @@ public sealed class ReplicatedPostgres : IAsyncLifetime
     }
 
     /// <summary>Returns when a commit waits for the standby, or when the task has ended.</summary>
-    public async Task UntilWaitingAsync(Task task)
-    {
-        while (!task.IsCompleted && await Primary.ExecuteAsync($"SELECT 1 {Waiting}") is null)
-        {
-            await Beat.WaitAsync(20, TestStore.Stop);
-        }
-    }
+    public Task UntilWaitingAsync(Task task) =>
+        Eventually.TrueAsync(async () => task.IsCompleted || await Primary.ExecuteAsync($"SELECT 1 {Waiting}") is not null);
 
     /// <summary>Cancels each wait for the standby until the task has ended, so that a test need not wait for the store to do that.</summary>
     public async Task CancelWaitsAsync(Task task)
@@ -68,7 +63,7 @@ public sealed class ReplicatedPostgres : IAsyncLifetime
         while (!task.IsCompleted)
         {
             await Primary.ExecuteAsync($"SELECT pg_cancel_backend(pid) {Waiting}");
-            await Beat.WaitAsync(50, TestStore.Stop);
+            await Pace.PauseAsync(50, TestStore.Stop);
         }
 
         await task;
@@ -78,10 +73,7 @@ public sealed class ReplicatedPostgres : IAsyncLifetime
     public async Task<long> MessagesAtStandbyAsync(PostgresOptions store)
     {
         var received = await Standby.ExecuteAsync("SELECT pg_last_wal_receive_lsn()::text");
-        while (await Standby.ExecuteAsync($"SELECT pg_last_wal_replay_lsn() >= '{received}'") is not true)
-        {
-            await Beat.WaitAsync(20, TestStore.Stop);
-        }
+        await Eventually.TrueAsync(async () => await Standby.ExecuteAsync($"SELECT pg_last_wal_replay_lsn() >= '{received}'") is true);
 
         return (long)(await Standby.ExecuteAsync($"SELECT count(*) FROM {store.Schema}.messages"))!;
     }

@@ -195,10 +195,7 @@ public sealed class SynchronousStandbyTests(ReplicatedPostgres servers) : IClass
     private async Task BringBackAsync(TestStore store)
     {
         await servers.BringStandbyBackAsync();
-        while (store.Engine.Parts.Committer.Trouble is not null)
-        {
-            await Beat.WaitAsync(20, Stop);
-        }
+        await Eventually.TrueAsync(() => store.Engine.Parts.Committer.Trouble is null);
 
         // This lets the store finish the write with which it resumes.
         await store.Engine.Parts.Committer.SubmitAsync(_ => true, Stop);

@@ -120,12 +120,8 @@ public sealed class UnsyncedTests() : EngineTests(EngineKind.Hashed)
 
         // The timer starts again for the next message.
         await store.DeliverAsync(Content, Alice);
-        for (var beat = 0; store.Engine.Counters.FileSystemSyncs < 2; beat++)
-        {
-            Assert.True(beat < 4_000, "The timer did not start again.");
-            _clock.Advance(TimeSpan.FromSeconds(1));
-            await Beat.WaitAsync(5, Stop);
-        }
+        await Eventually.TrueAsync(
+            () => store.Engine.Counters.FileSystemSyncs >= 2, () => "The timer did not start again.", () => _clock.Advance(TimeSpan.FromSeconds(1)));
 
         await store.DeliverAsync(Content, Alice);
         await store.CloseAsync();
@@ -214,10 +210,7 @@ public sealed class UnsyncedTests() : EngineTests(EngineKind.Hashed)
             deferredSync.Add(7, 1);
             Assert.True(deferredSync.HasRoom);
             deferredSync.SyncSoon();
-            while (deferredSync.HasRoom)
-            {
-                await Beat.WaitAsync(5, Stop);
-            }
+            await Eventually.TrueAsync(() => !deferredSync.HasRoom);
 
             Assert.True(deferredSync.Has(7));
         }
@@ -242,10 +235,7 @@ public sealed class UnsyncedTests() : EngineTests(EngineKind.Hashed)
         deferredSync.Add(2, 1);
         Assert.False(deferredSync.HasRoom);
         slow.Set();
-        while (!deferredSync.HasRoom)
-        {
-            await Beat.WaitAsync(5, Stop);
-        }
+        await Eventually.TrueAsync(() => deferredSync.HasRoom);
     }
 
     [Fact]
@@ -288,9 +278,6 @@ public sealed class UnsyncedTests() : EngineTests(EngineKind.Hashed)
 
     private static async Task ForSyncsAsync(DiskFiles counters, int count)
     {
-        while (counters[DiskCount.FileSystemSyncs] < count)
-        {
-            await Beat.WaitAsync(5, Stop);
-        }
+        await Eventually.TrueAsync(() => counters[DiskCount.FileSystemSyncs] >= count);
     }
 }

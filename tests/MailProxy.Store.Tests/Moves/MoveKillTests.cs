@@ -57,7 +57,7 @@ public sealed class MoveKillTests(ITestOutputHelper output) : IAsyncLifetime
         {
             while (kills < MostKills && !Volatile.Read(ref done))
             {
-                await Beat.WaitAsync(random.Next(1, 150), stop.Token);
+                await Pace.PauseAsync(random.Next(1, 150), stop.Token);
                 var victim = random.Next(2) == 0 ? _source : _target;
                 await victim.KillAsync();
                 kills++;
@@ -76,7 +76,7 @@ public sealed class MoveKillTests(ITestOutputHelper output) : IAsyncLifetime
             {
                 // Run the steps again. They continue from the state that they find.
                 output.WriteLine(exception.Message);
-                await Beat.WaitAsync(20, Stop);
+                await Pace.PauseAsync(20, Stop);
             }
         }
 

@@ -19,6 +19,7 @@ public sealed class ServedOnceTests(ITestOutputHelper output)
 
     private readonly ConcurrentBag<(string Store, long Begin, long End)> _served = [];
     private readonly ConcurrentBag<string> _acknowledged = [];
+    private readonly ConcurrentDictionary<string, bool> _serving = [];
     private int _next;
 
     [Fact]
@@ -35,12 +36,12 @@ public sealed class ServedOnceTests(ITestOutputHelper output)
         var (from, to) = (one, two);
         for (var number = 0; number < Moves; number++)
         {
-            await Beat.WaitAsync(50, Stop);
+            await ServedAtAsync(from);
             await MoveAsync(from, to, $"m-{number}");
             (from, to) = (to, from);
         }
 
-        await Beat.WaitAsync(50, Stop);
+        await ServedAtAsync(from);
         await end.CancelAsync();
         await Task.WhenAll(work);
 
@@ -74,10 +75,7 @@ public sealed class ServedOnceTests(ITestOutputHelper output)
         var store = (await node.Client.GetAsync(Alice, Stop)).Store;
 
         // Wait for the first move. An earlier login or delivery at the second store would create the user there.
-        while (store == "store-2" && await node.Client.GetAsync(Alice, Stop) is { Staged: null, ActivatedMove: null })
-        {
-            await Beat.WaitAsync(5, Stop);
-        }
+        await Eventually.TrueAsync(async () => store != "store-2" || await node.Client.GetAsync(Alice, Stop) is not { Staged: null, ActivatedMove: null });
 
         while (!end.IsCancellationRequested)
         {
@@ -87,9 +85,16 @@ public sealed class ServedOnceTests(ITestOutputHelper output)
             }
             catch (StoreFaultException fault) when (fault.Kind is StoreFaultKind.UserHeld or StoreFaultKind.UserMoved)
             {
-                await Beat.WaitAsync(1, Stop);
+                await Pace.PauseAsync(1, Stop);
             }
         }
+    }
+
+    // Waits until the store that has the user now has had a session, and has taken more mail.
+    private async Task ServedAtAsync(MoveNode node)
+    {
+        var (store, taken) = ((await node.Client.GetAsync(Alice, Stop)).Store, _acknowledged.Count);
+        await Eventually.TrueAsync(() => _serving.ContainsKey(store) && _acknowledged.Count > taken + Workers);
     }
 
     private async Task DeliverAsync(MoveNode node)
@@ -97,7 +102,7 @@ public sealed class ServedOnceTests(ITestOutputHelper output)
         var content = $"message {Interlocked.Increment(ref _next)}";
         await node.Store.DeliverAsync(content, Alice);
         _acknowledged.Add(content);
-        await Beat.WaitAsync(2, Stop);
+        await Pace.PauseAsync(2, Stop);
     }
 
     // Does what the protocol servers do: registers a session, opens the mail, and ends when asked to.
@@ -109,11 +114,8 @@ public sealed class ServedOnceTests(ITestOutputHelper output)
         {
             await node.Store.Engine.OpenUserAsync(Alice, Stop);
             var begin = Stopwatch.GetTimestamp();
-            while (!goodbye.IsCancellationRequested)
-            {
-                await Beat.WaitAsync(1, Stop);
-            }
-
+            _serving[store] = true;
+            await Eventually.TrueAsync(() => goodbye.IsCancellationRequested, everyMilliseconds: 1);
             _served.Add((store, begin, Stopwatch.GetTimestamp()));
         }
         finally

@@ -1,6 +1,7 @@
 using MailProxy.Store.Engine;
 using MailProxy.Store.Moves;
 using MailProxy.Store.Moves.Api;
+using MailProxy.Testing;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
@@ -79,14 +80,11 @@ public sealed class StagedSweepTests : TwoStores
         for (var hours = 0; hours < 30 && (await StateAsync()).Staged is not null; hours++)
         {
             _time.Advance(TimeSpan.FromHours(1));
-            await MailProxy.Testing.Beat.WaitAsync(20);
+            await Pace.PauseAsync(20);
         }
 
         // The fake clock is not advanced any more, so only a sweep that has already begun can remove the copy.
-        for (var beat = 0; beat < 3_000 && (await StateAsync()).Staged is not null; beat++)
-        {
-            await MailProxy.Testing.Beat.WaitAsync(20);
-        }
+        await Eventually.TrueAsync(async () => (await StateAsync()).Staged is null);
 
         Assert.Null((await StateAsync()).Staged);
     }

@@ -341,13 +341,8 @@ public abstract class PairHistoryTests : IAsyncDisposable
         node => node.Turn.IsCompletedSuccessfully && node.Turn.Result is { Trouble: null, Lost.IsCompleted: false } serving
             && serving.Term == _book.Record.Term));
 
-    private async Task UntilAsync(Func<bool> condition)
-    {
-        for (var end = DateTime.UtcNow.AddMinutes(1); !condition(); await Beat.WaitAsync(20))
-        {
-            Assert.True(DateTime.UtcNow < end, $"{_a.Turn.Exception}{_b.Turn.Exception}\n{string.Join('\n', _a.Log.Entries)}\n\n{string.Join('\n', _b.Log.Entries)}");
-        }
-    }
+    private Task UntilAsync(Func<bool> condition) => Eventually.TrueAsync(
+        condition, () => $"{_a.Turn.Exception}{_b.Turn.Exception}\n{string.Join('\n', _a.Log.Entries)}\n\n{string.Join('\n', _b.Log.Entries)}");
 
     private void Restore(PairRecord saved) => _book.Record = saved with { Version = ++_book.Index };
 

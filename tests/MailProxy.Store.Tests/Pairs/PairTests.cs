@@ -65,14 +65,14 @@ public sealed class PairTests
         await using var first = new PairNode(PairRole.First, EngineKind.Heap, _book).Start();
         await using var second = new PairNode(PairRole.Second, EngineKind.Heap, _book).Start();
         var store = await first.StoreAsync();
-        await UntilAsync(() => _book.Record!.Standby is not null);
+        await Eventually.TrueAsync(() => _book.Record!.Standby is not null);
 
         // While both nodes are up, they do not need the shared record in Consul.
         first.Book.IsAway = true;
         await store.DeliverAsync("one", Alice);
         await second.StopAsync();
         var delivery = store.DeliverAsync("two", Alice);
-        await UntilAsync(() => first.HasSaid("cannot be used"));
+        await Eventually.TrueAsync(() => first.HasSaid("cannot be used"));
         Assert.False(delivery.IsCompleted);
         (first.Book.AnswersToLose, first.Book.IsAway) = (1, false);
         await delivery;
@@ -81,7 +81,7 @@ public sealed class PairTests
         // The standby lacks a message, so it does not take over until an operator promotes it.
         await first.StopAsync();
         second.Start();
-        await UntilAsync(() => second.HasSaid("which serves the store: Connection refused"));
+        await Eventually.TrueAsync(() => second.HasSaid("which serves the store: Connection refused"));
         Assert.False(second.Turn.IsCompleted);
         await second.StopAsync();
         await second.Waiting.PromoteAsync(Stop);
@@ -89,7 +89,7 @@ public sealed class PairTests
         await promoted.DeliverAsync("three", Alice);
 
         first.Start();
-        await UntilAsync(() => _book.Record!.Standby is not null);
+        await Eventually.TrueAsync(() => _book.Record!.Standby is not null);
         await second.StopAsync();
         await using var inbox = await (await first.StoreAsync()).MailboxAsync(Alice);
         Assert.Equal(("one", "three", 2), (await ContentAsync(inbox, 1), await ContentAsync(inbox, Uids(inbox)[1]), Uids(inbox).Count));
@@ -101,7 +101,7 @@ public sealed class PairTests
         await using var first = new PairNode(PairRole.First, EngineKind.Heap, _book).Start();
         await using var second = new PairNode(PairRole.Second, EngineKind.Heap, _book).Start();
         var store = await first.StoreAsync();
-        await UntilAsync(() => _book.Record!.Standby is not null);
+        await Eventually.TrueAsync(() => _book.Record!.Standby is not null);
         await store.DeliverAsync("one", Alice);
 
         first.Book.IsAway = true;
@@ -114,7 +114,7 @@ public sealed class PairTests
         await (await first.Turn).Lost.WaitAsync(Stop);
         await first.StopAsync();
         first.Start();
-        await UntilAsync(() => _book.Record!.Standby is not null);
+        await Eventually.TrueAsync(() => _book.Record!.Standby is not null);
         await second.StopAsync();
         var back = await first.StoreAsync();
         await back.Engine.DrainGarbageAsync();
@@ -132,7 +132,7 @@ public sealed class PairTests
         }
 
         second.Start();
-        await UntilAsync(() => second.HasSaid("waits for the first node"));
+        await Eventually.TrueAsync(() => second.HasSaid("waits for the first node"));
         await using var first = new PairNode(PairRole.First, EngineKind.Heap, _book).Start();
         Assert.Contains("mail of another store", (await Assert.ThrowsAsync<StoreUnusableException>(() => second.Turn)).Message, StringComparison.Ordinal);
     }
@@ -170,19 +170,9 @@ public sealed class PairTests
         await (await first.StoreAsync()).DeliverAsync("secret", Alice);
         await using var second = new PairNode(PairRole.Second, EngineKind.Heap, _book) { Certificate = Certificates.OtherClient }.Start();
 
-        await UntilAsync(() => first.HasSaid("Access:TrustedStores does not name"));
+        await Eventually.TrueAsync(() => first.HasSaid("Access:TrustedStores does not name"));
 
         Assert.Null(_book.Record!.Standby);
         Assert.False(first.HasSaid("catches up"));
-    }
-
-    private static async Task UntilAsync(Func<bool> condition)
-    {
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        while (!condition())
-        {
-            await Beat.WaitAsync(20);
-            patience.Token.ThrowIfCancellationRequested();
-        }
     }
 }

@@ -14,10 +14,7 @@ internal sealed class WatchedTime : FakeTimeProvider
     /// <summary>Waits until no timer of length <paramref name="wait"/> is running, and then advances the clock.</summary>
     public async Task AdvanceBehindAsync(TimeSpan wait, TimeSpan by)
     {
-        while (_running.Values.Contains(wait))
-        {
-            await Beat.WaitAsync(5);
-        }
+        await Eventually.TrueAsync(() => !_running.Values.Contains(wait));
 
         Advance(by);
     }

@@ -129,7 +129,7 @@ public sealed class HttpFaultTests
     {
         await using var service = new AuthHttpService(async (request, stop) =>
         {
-            await Beat.WaitAsync(request["Auth-User"] == "slow" ? 120_000 : 1, stop);
+            await Pace.PauseAsync(request["Auth-User"] == "slow" ? 120_000 : 1, stop);
             return Answer(Yes);
         });
         await using var rig = new HttpAuthRig(new HttpAuthOptions { Urls = [service.Url], Timeout = TimeSpan.FromSeconds(3) });

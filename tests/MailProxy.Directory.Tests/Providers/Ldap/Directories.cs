@@ -1,5 +1,6 @@
 using System.Text;
 using MailProxy.Directory.Providers.Ldap;
+using MailProxy.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
@@ -55,17 +56,8 @@ internal static class Directories
     public static async Task<AuthenticationResult> LoginUntilAsync(
         this LdapUserDirectory directory, AuthenticationOutcome outcome, string name, string password)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        var end = Environment.TickCount64 + 20_000;
-        while (true)
-        {
-            var result = await directory.LoginAsync(name, password);
-            if (result.Outcome == outcome || Environment.TickCount64 > end)
-            {
-                return result;
-            }
-
-            await timer.WaitForNextTickAsync();
-        }
+        AuthenticationResult result = default!;
+        await Eventually.TrueAsync(async () => (result = await directory.LoginAsync(name, password)).Outcome == outcome, () => $"{result}");
+        return result;
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MailProxy.Directory.Providers.Ldap;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
@@ -58,7 +59,6 @@ public sealed class LdapServersTests
         var stop = false;
         var asking = Enumerable.Range(0, 4).Select(_ => Task.Run(async () =>
         {
-            using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(1));
             while (!Volatile.Read(ref stop))
             {
                 var result = await directory.LoginAsync("alice", "secret");
@@ -67,7 +67,7 @@ public sealed class LdapServersTests
                     outcomes.Add(result.Outcome);
                 }
 
-                await timer.WaitForNextTickAsync();
+                await Pace.PauseAsync(1);
             }
         })).ToArray();
         for (var round = 0; round < 3; round++)

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.Testing;
 using Xunit;
@@ -81,19 +79,9 @@ internal sealed class SlapdServer : IAsyncDisposable
         };
         _process = Process.Start(start)!;
         var errors = _process.StandardError.ReadToEndAsync();
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        while (!_process.HasExited)
+        if (await Eventually.ListensAsync(_process, Port))
         {
-            using var probe = new TcpClient();
-            try
-            {
-                await probe.ConnectAsync(IPAddress.Loopback, Port);
-                return;
-            }
-            catch (SocketException)
-            {
-                await timer.WaitForNextTickAsync();
-            }
+            return;
         }
 
         Assert.Fail($"slapd ended: {await errors}");

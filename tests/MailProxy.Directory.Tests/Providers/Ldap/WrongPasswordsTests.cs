@@ -1,4 +1,5 @@
 using MailProxy.Directory.Providers.Ldap;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
@@ -107,12 +108,7 @@ public sealed class WrongPasswordsTests : IAsyncDisposable
         await LoginAsync(directory, "last year's");
 
         var asking = directory.LoginAsync(user, password);
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(5));
-        while (!_time.Timers.Contains(pause))
-        {
-            Assert.False(asking.IsCompleted);
-            await timer.WaitForNextTickAsync();
-        }
+        await Eventually.TrueAsync(() => _time.Timers.Contains(pause), between: () => Assert.False(asking.IsCompleted));
 
         Assert.False(asking.IsCompleted);
         _time.Advance(pause);

@@ -122,11 +122,7 @@ public sealed class IntrospectionTests : IDisposable
         Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, (await rig.LogInAsync("opaque")).Outcome);
         Assert.DoesNotContain("/elsewhere", rig.Issuer.Requests);
         rig.Issuer.Instead = null;
-        while (rig.Directory.Unreadiness is not null)
-        {
-            rig.Time.Advance(TimeSpan.FromSeconds(1));
-            await Beat.WaitAsync(10, TestContext.Current.CancellationToken);
-        }
+        await Eventually.TrueAsync(() => rig.Directory.Unreadiness is null, between: () => rig.Time.Advance(TimeSpan.FromSeconds(1)), everyMilliseconds: 10);
 
         Assert.Equal(AuthenticationOutcome.Authenticated, (await rig.LogInAsync("opaque")).Outcome);
     }

@@ -40,7 +40,7 @@ public sealed class KeyRingTests
         Assert.Equal(AuthenticationOutcome.Authenticated, (await rig.LogInAsync(old)).Outcome);
         rig.Issuer.Rotate(TestKey.Rsa("key-2"), withdraw: true);
         rig.Time.Advance(TimeSpan.FromHours(1));
-        await UntilAsync(() => rig.Directory.Version > version);
+        await Eventually.TrueAsync(() => rig.Directory.Version > version);
         Assert.Equal(AuthenticationOutcome.WrongPassword, (await rig.LogInAsync(old)).Outcome);
     }
 
@@ -51,7 +51,7 @@ public sealed class KeyRingTests
         rig.Issuer.Instead = Abort;
         var token = rig.Issuer.Token(claims => claims["exp"] = rig.Issuer.Now() + 100_000);
         rig.Time.Advance(TimeSpan.FromHours(1));
-        await UntilAsync(() => rig.Directory.Notice is not null);
+        await Eventually.TrueAsync(() => rig.Directory.Notice is not null);
         Assert.Null(rig.Directory.Unreadiness);
         Assert.Equal(AuthenticationOutcome.Authenticated, (await rig.LogInAsync(token)).Outcome);
 
@@ -72,7 +72,7 @@ public sealed class KeyRingTests
         Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, result.Outcome);
         Assert.Null(result.LastChallenge);
         rig.Issuer.Instead = null;
-        await UntilAsync(() =>
+        await Eventually.TrueAsync(() =>
         {
             rig.Time.Advance(TimeSpan.FromSeconds(1));
             return rig.Directory.Unreadiness is null;
@@ -186,13 +186,5 @@ public sealed class KeyRingTests
 
         await context.Response.WriteAsync(body);
         return true;
-    }
-
-    private static async Task UntilAsync(Func<bool> isSo)
-    {
-        while (!isSo())
-        {
-            await Beat.WaitAsync(10, TestContext.Current.CancellationToken);
-        }
     }
 }

@@ -35,11 +35,10 @@ public sealed class MariaDbServer : IAsyncLifetime
     public async Task LaunchAsync()
     {
         _process = Process.Start("sh", ["-c", $"exec {Program} {Options} --bind-address=127.0.0.1 --port={Port} --socket={_folder.File("socket")} >> {_folder.File("log")} 2>&1"]);
-        while (await Record.ExceptionAsync(() => ExecuteAsync("", "SELECT 1")) is not null)
-        {
-            Assert.False(_process.HasExited, await System.IO.File.ReadAllTextAsync(_folder.File("log")));
-            await Beat.WaitAsync(50);
-        }
+        await Eventually.TrueAsync(
+            async () => await Record.ExceptionAsync(() => ExecuteAsync("", "SELECT 1")) is null,
+            between: () => Assert.False(_process.HasExited, System.IO.File.ReadAllText(_folder.File("log"))),
+            everyMilliseconds: 50);
     }
 
     public async Task KillAsync()

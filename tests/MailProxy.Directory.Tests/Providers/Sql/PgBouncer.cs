@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Sockets;
 using MailProxy.Testing;
 using Xunit;
 
@@ -37,19 +36,9 @@ internal sealed class PgBouncer : IAsyncDisposable
             default_pool_size = 3
             """);
         var bouncer = new PgBouncer(PostgresServer.Start(Program, "-q", file), port);
-        while (!bouncer._process.HasExited)
+        if (await Eventually.ListensAsync(bouncer._process, port))
         {
-            try
-            {
-                using var client = new TcpClient();
-                await client.ConnectAsync("127.0.0.1", port);
-                return bouncer;
-            }
-            catch (SocketException)
-            {
-                // Poll until the port is open.
-                await Beat.WaitAsync(20);
-            }
+            return bouncer;
         }
 
         throw new InvalidOperationException($"pgbouncer does not start: {await bouncer._process.StandardError.ReadToEndAsync()}");

@@ -210,10 +210,7 @@ public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<Postg
             await using var command = new NpgsqlCommand("BEGIN; LOCK TABLE mailproxy.users IN ACCESS EXCLUSIVE MODE", connection);
             await command.ExecuteNonQueryAsync();
             logins = [.. Enumerable.Range(0, 20).Select(_ => directory.LogInAsync("alice@example.org", "secret"))];
-            while (logins.Count(login => login.IsCompleted) < 15)
-            {
-                await Beat.WaitAsync(10);
-            }
+            await Eventually.TrueAsync(() => logins.Count(login => login.IsCompleted) >= 15);
         }
 
         var results = await Task.WhenAll(logins);

@@ -1,6 +1,7 @@
 using System.Net;
 using MailProxy.Directory.Providers.Sql;
 using MailProxy.Directory.Tests.Scram;
+using MailProxy.Testing;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -62,13 +63,7 @@ internal static class SqlRig
         this IUserDirectory directory, string name, string password, string protocol = "imap", string authorizationId = "") =>
         (await directory.LogInAsync(name, password, protocol, authorizationId)).Outcome;
 
-    /// <summary>Waits up to 30 s until the provider's background probe finds the database ready.</summary>
-    public static async Task ReadyAsync(this IUserDirectory directory)
-    {
-        for (var attempt = 0; directory.Unreadiness is not null; attempt++)
-        {
-            Xunit.Assert.True(attempt < 600, directory.Unreadiness);
-            await MailProxy.Testing.Beat.WaitAsync(50);
-        }
-    }
+    /// <summary>Waits until the provider's background probe finds the database ready.</summary>
+    public static Task ReadyAsync(this IUserDirectory directory) =>
+        Eventually.TrueAsync(() => directory.Unreadiness is null, () => directory.Unreadiness, within: TimeSpan.FromSeconds(30));
 }

@@ -13,7 +13,7 @@ internal sealed class ChaosKiller(ChaosCluster cluster, ChaosDice dice, ChaosJou
         {
             try
             {
-                await Beat.WaitAsync(dice.Around((int)every.TotalMilliseconds), stop);
+                await Pace.PauseAsync(dice.Around((int)every.TotalMilliseconds), stop);
             }
             catch (OperationCanceledException)
             {

@@ -33,7 +33,7 @@ internal sealed class ChaosNode(string name, string ready, params string[] argum
             catch (Exception exception) when (exception is InvalidOperationException or TimeoutException && attempt < Attempts)
             {
                 await process.DisposeAsync();
-                await Beat.WaitAsync(250);
+                await Pace.PauseAsync(250);
             }
         }
     }

@@ -71,7 +71,7 @@ internal sealed class ChaosOperator(string operatorFile, ChaosJournal journal)
         journal.Note(user.Name, $"MOVE {name}: begins");
         await using var move = MailProxyProcess.Start(["user", "move", user.Name, .. what, "--json", "--timeout", "20", "--config", operatorFile]);
         var exit = move.ExitAsync(Patience);
-        if (killAfter is { } after && await Task.WhenAny(exit, Beat.WaitAsync(after)) != exit)
+        if (killAfter is { } after && await Task.WhenAny(exit, Pace.PauseAsync(after)) != exit)
         {
             await move.KillAsync();
             journal.Killed($"the command that moves {user.Name}");

@@ -32,7 +32,7 @@ internal sealed class Deliveries(IChaosProxies cluster, IReadOnlyList<ChaosUser>
                 journal.Count("mx: no connection");
             }
 
-            await Beat.WaitAsync(dice.Around(pause), CancellationToken.None);
+            await Pace.PauseAsync(dice.Around(pause), CancellationToken.None);
         }
     }
 

@@ -49,7 +49,7 @@ internal sealed partial class ImapVisits(IChaosProxies cluster, ChaosUser user, 
             }
 
             // After a BYE, reconnect at once, as real clients do. After a refusal or a broken connection, wait a moment.
-            await Beat.WaitAsync(_isWell && (!appends || _farewell is not null) ? 50 : dice.Around(Math.Max(pause, 1_000)), CancellationToken.None);
+            await Pace.PauseAsync(_isWell && (!appends || _farewell is not null) ? 50 : dice.Around(Math.Max(pause, 1_000)), CancellationToken.None);
         }
     }
 
@@ -130,7 +130,7 @@ internal sealed partial class ImapVisits(IChaosProxies cluster, ChaosUser user, 
         for (var round = 0; round < 3 && !stop.IsCancellationRequested; round++)
         {
             var tag = await imap.BeginAsync("IDLE");
-            var enough = Beat.WaitAsync(dice.Around(Math.Max(pause, 5_000)), stop);
+            var enough = Pace.PauseAsync(dice.Around(Math.Max(pause, 5_000)), stop);
             var next = imap.ReadAsync();
             while (await Task.WhenAny(next, enough) == next)
             {
@@ -171,7 +171,7 @@ internal sealed partial class ImapVisits(IChaosProxies cluster, ChaosUser user, 
 
         // Send the message in two parts, so that a move can happen between them.
         await imap.SayAsync(message[..(message.Length / 2)]);
-        await Beat.WaitAsync(dice.Next(50), CancellationToken.None);
+        await Pace.PauseAsync(dice.Next(50), CancellationToken.None);
         await imap.SayAsync(message[(message.Length / 2)..] + "\r\n");
         answer = await imap.EndAsync(tag);
         journal.Note(user.Name, $"{_kind} of {id}: {answer}");

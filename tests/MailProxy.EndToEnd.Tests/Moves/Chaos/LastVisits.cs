@@ -60,7 +60,7 @@ internal sealed partial class LastVisits(IChaosProxies cluster, ChaosJournal jou
                 throw new InvalidOperationException(verdict);
             }
 
-            await Beat.WaitAsync(200);
+            await Pace.PauseAsync(200);
         }
     }
 

@@ -18,7 +18,7 @@ internal sealed partial class PopVisits(IChaosProxies cluster, ChaosUser user, C
     {
         while (!stop.IsCancellationRequested)
         {
-            await Beat.WaitAsync(dice.Around(pause), CancellationToken.None);
+            await Pace.PauseAsync(dice.Around(pause), CancellationToken.None);
             var proxy = dice.Next(ChaosCluster.Size);
             var began = ChaosClock.Now;
             try

@@ -66,7 +66,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
                 await _guarding;
             }
 
-            await Beat.WaitAsync(50);
+            await Pace.PauseAsync(50);
         }
     }
 
@@ -114,7 +114,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
         {
             if (_startNotBefore > ChaosClock.Now)
             {
-                await Beat.WaitAsync(50);
+                await Pace.PauseAsync(50);
                 continue;
             }
 
@@ -128,7 +128,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
             {
                 // The server was fenced before it started, or the fence killed it while it was starting.
                 File.Delete(options.Path("pid"));
-                await Beat.WaitAsync(100);
+                await Pace.PauseAsync(100);
                 continue;
             }
 

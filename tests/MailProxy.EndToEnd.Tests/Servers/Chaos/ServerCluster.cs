@@ -96,7 +96,7 @@ internal sealed class ServerCluster(ChaosJournal journal) : IChaosProxies, IAsyn
                 throw new TimeoutException($"After a minute not all servers have users: {listing}, {string.Join(", ", listing?.Servers ?? [])}");
             }
 
-            await Beat.WaitAsync(200);
+            await Pace.PauseAsync(200);
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed class ServerFaults(ServerCluster cluster, ChaosDice dice, ChaosJ
         {
             try
             {
-                await Beat.WaitAsync(dice.Around((int)size.FaultEvery.TotalMilliseconds), stop);
+                await Pace.PauseAsync(dice.Around((int)size.FaultEvery.TotalMilliseconds), stop);
             }
             catch (OperationCanceledException)
             {
@@ -71,7 +71,7 @@ internal sealed class ServerFaults(ServerCluster cluster, ChaosDice dice, ChaosJ
     {
         journal.Killed(server.Name);
         server.Kill(Duration());
-        await Beat.WaitAsync(500);
+        await Pace.PauseAsync(500);
         await server.WaitAsync();
     }
 
@@ -80,7 +80,7 @@ internal sealed class ServerFaults(ServerCluster cluster, ChaosDice dice, ChaosJ
         journal.Froze(server.Name);
         server.SlowFence(dice.Percent(25) ? size.Longest / 2_000 : 0);
         server.Freeze();
-        await Beat.WaitAsync(Duration());
+        await Pace.PauseAsync(Duration());
         server.Thaw();
         journal.Thawed(server.Name);
         await server.WaitAsync();
@@ -90,7 +90,7 @@ internal sealed class ServerFaults(ServerCluster cluster, ChaosDice dice, ChaosJ
     {
         journal.Killed(proxy.Name);
         await proxy.KillAsync();
-        await Beat.WaitAsync(Duration());
+        await Pace.PauseAsync(Duration());
         await proxy.StartAsync();
         journal.Note("", $"{proxy.Name} serves again");
     }
@@ -99,7 +99,7 @@ internal sealed class ServerFaults(ServerCluster cluster, ChaosDice dice, ChaosJ
     {
         journal.Froze(proxy.Name);
         proxy.Freeze();
-        await Beat.WaitAsync(Duration());
+        await Pace.PauseAsync(Duration());
         proxy.Thaw();
         journal.Thawed(proxy.Name);
     }
@@ -108,7 +108,7 @@ internal sealed class ServerFaults(ServerCluster cluster, ChaosDice dice, ChaosJ
     {
         journal.Killed("consul");
         await cluster.StopConsulAsync();
-        await Beat.WaitAsync(Duration());
+        await Pace.PauseAsync(Duration());
         await cluster.StartConsulAsync();
         journal.Note("", "consul answers again");
     }

@@ -22,7 +22,7 @@ internal sealed class ServerOperator(ServerCluster cluster, IReadOnlyList<ChaosU
         {
             try
             {
-                await Beat.WaitAsync(dice.Around((int)size.FaultEvery.TotalMilliseconds), stop);
+                await Pace.PauseAsync(dice.Around((int)size.FaultEvery.TotalMilliseconds), stop);
             }
             catch (OperationCanceledException)
             {
@@ -51,7 +51,7 @@ internal sealed class ServerOperator(ServerCluster cluster, IReadOnlyList<ChaosU
         var isEmpty = false;
         while (!isEmpty && ChaosClock.Now - began < Patience)
         {
-            await Beat.WaitAsync(500);
+            await Pace.PauseAsync(500);
             isEmpty = await PlacesOfAsync(admin, server) == 0;
         }
 
@@ -72,7 +72,7 @@ internal sealed class ServerOperator(ServerCluster cluster, IReadOnlyList<ChaosU
             }
             catch (ConsulException)
             {
-                await Beat.WaitAsync(500);
+                await Pace.PauseAsync(500);
             }
         }
     }

@@ -190,11 +190,7 @@ public sealed class FaultyServiceTests : IAsyncDisposable
 
         // A delivery starts its timer a moment after the server has got the message, so the clock goes on until the proxy has noticed.
         Pass(isHung ? 21 : 0);
-        while (isHung && WorkOf(0, service).Run?.FullAt is null)
-        {
-            await Beat.WaitAsync(5, _patience.Token);
-            Pass(1);
-        }
+        await Eventually.TrueAsync(() => !isHung || WorkOf(0, service).Run?.FullAt is not null, between: () => Pass(1));
 
         Pass(1);
     }

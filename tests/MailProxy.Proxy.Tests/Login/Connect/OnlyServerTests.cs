@@ -100,7 +100,7 @@ public sealed class OnlyServerTests
         Assert.Equal("alice@example.org", Assert.Single(rig.Node.UncountedUsersOf("store-1")).User);
         Assert.Empty(rig.Node.UncountedUsersOf("store-2"));
         await server.SendLineAsync("250 2.0.0 saved");
-        await Eventually.TrueAsync(() => !rig.Node.UncountedUsersOf("store-1").Any(), "the end of the delivery");
+        await Eventually.TrueAsync(() => !rig.Node.UncountedUsersOf("store-1").Any());
     }
 
     private static async Task HangAsync(ScriptedStore store)

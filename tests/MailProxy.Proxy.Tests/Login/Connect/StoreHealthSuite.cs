@@ -10,8 +10,6 @@ public abstract class StoreHealthSuite(RigTransport on)
 {
     private const string Alice = "alice@example.org";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
-
     [Theory]
     [InlineData("store-1")]
     [InlineData("store-1b")]
@@ -51,7 +49,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         var client = await LogInAsync(rig);
         await first.AcceptOneAsync();
         var accepted = second.AcceptImapLoginAsync();
-        await Eventually.TrueAsync(() => rig.Node.Sessions.Page(null, null, 10).Sessions is [{ Phase: "StoreLogin" }], "the wait for the greeting");
+        await Eventually.TrueAsync(() => rig.Node.Sessions.Page(null, null, 10).Sessions is [{ Phase: "StoreLogin" }]);
         rig.Time.Advance(rig.Limits.StoreConnect / 2);
         await rig.AdvanceUntilAsync(accepted, TimeSpan.FromSeconds(30));
         await client.ExpectAsync("a OK *");
@@ -96,13 +94,13 @@ public abstract class StoreHealthSuite(RigTransport on)
         var probe = await ProbeAsync(rig, store);
         await probe.SendLineAsync("* OK store");
         await probe.ExpectAsync("P LOGOUT");
-        await UntilAsync(() => rig.Node.Health.Down.Count == 0);
+        await Eventually.TrueAsync(() => rig.Node.Health.Down.Count == 0);
         await client.SendLineAsync($"b LOGIN {Alice} secret");
         await store.AcceptImapLoginAsync();
         await client.ExpectAsync("b OK *");
 
         // Wait for the log line, because it is written only after the store is marked as working.
-        await UntilAsync(() => rig.Log.Entries.Any(entry => entry.Text.Contains("works again after", StringComparison.Ordinal)));
+        await Eventually.TrueAsync(() => rig.Log.Entries.Any(entry => entry.Text.Contains("works again after", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -197,7 +195,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         var probe = await ProbeAsync(rig, store);
         await probe.SendLineAsync("* OK store");
         await probe.ExpectAsync("P LOGOUT");
-        await UntilAsync(() => rig.Log.Entries.Any(entry => entry.Text.Contains("the next login is tried", StringComparison.Ordinal)));
+        await Eventually.TrueAsync(() => rig.Log.Entries.Any(entry => entry.Text.Contains("the next login is tried", StringComparison.Ordinal)));
         await client.SendLineAsync("c LOGIN erik@example.org secret");
         await store.AcceptImapLoginAsync();
         await client.ExpectAsync("c OK *");
@@ -276,7 +274,7 @@ public abstract class StoreHealthSuite(RigTransport on)
 
         var one = await store.AcceptOneAsync();
         var two = await store.AcceptOneAsync();
-        await UntilAsync(() => rig.Router.HealthOf("store-1").Waiting == 2);
+        await Eventually.TrueAsync(() => rig.Router.HealthOf("store-1").Waiting == 2);
         await GreetAndLetInAsync(one);
         var three = await store.AcceptOneAsync();
         Assert.Equal(1, rig.Router.HealthOf("store-1").Waiting);
@@ -300,7 +298,7 @@ public abstract class StoreHealthSuite(RigTransport on)
         var first = await LogInAsync(rig);
         var proxy = await store.AcceptOneAsync();
         var others = new[] { await AgainAsync(rig), await AgainAsync(rig) };
-        await UntilAsync(() => rig.Router.HealthOf("store-1").Waiting == 2);
+        await Eventually.TrueAsync(() => rig.Router.HealthOf("store-1").Waiting == 2);
 
         // Two logins are waiting. After a second, the proxy might pass one of them to the store, where it gets no answer. So expect only one refusal.
         rig.Time.Advance(TimeSpan.FromSeconds(1));
@@ -378,12 +376,4 @@ public abstract class StoreHealthSuite(RigTransport on)
     }
 
     // Polls until the condition is true.
-    private static async Task UntilAsync(Func<bool> condition)
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        while (!condition())
-        {
-            await Beat.WaitAsync(5, patience.Token);
-        }
-    }
 }
