@@ -25,23 +25,18 @@ public sealed class HostileClientTests
         var other = await rig.ConnectAgainAsync();
         await other.ExpectAsync("220 *");
 
-        // The test itself may stall during a whole flood. An unfair reactor fails every attempt.
-        var wasFair = false;
-        for (var attempt = 0; attempt < 3 && !wasFair; attempt++)
+        using var stop = new CancellationTokenSource();
+        var flooding = FloodAsync(hostile, stop.Token);
+        for (var i = 0; i < Turns; i++)
         {
-            var sending = hostile.SendAsync(string.Concat(Enumerable.Repeat("RSET\r\n", Flood)));
-            var reading = ReadAsync(hostile, Flood);
-            for (var i = 0; i < Turns; i++)
-            {
-                await other.SendLineAsync("RSET");
-                await other.ExpectAsync("250 *");
-            }
-
-            wasFair = !reading.IsCompleted;
-            await Task.WhenAll(sending, reading);
+            await other.SendLineAsync("RSET");
+            await other.ExpectAsync("250 *");
         }
 
-        Assert.True(wasFair, "Each flood was served to its end before the other client's round trips.");
+        await stop.CancelAsync();
+
+        // With an unfair reactor, each round trip waits for a whole flood. With a fair one, a flood passes only if the test itself stalls.
+        Assert.InRange(await flooding, 1, Turns / 4);
     }
 
     [Fact]
@@ -118,6 +113,18 @@ public sealed class HostileClientTests
         await store.ExpectAsync("b NOOP");
         await store.SendLineAsync("b OK");
         await client.ExpectAsync("b OK");
+    }
+
+    // Sends one flood after another, and returns their number.
+    private static async Task<int> FloodAsync(DialogueClient client, CancellationToken stop)
+    {
+        var floods = 0;
+        for (; !stop.IsCancellationRequested; floods++)
+        {
+            await Task.WhenAll(client.SendAsync(string.Concat(Enumerable.Repeat("RSET\r\n", Flood))), ReadAsync(client, Flood));
+        }
+
+        return floods;
     }
 
     private static async Task ReadAsync(DialogueClient client, int replies)
