@@ -40,19 +40,47 @@ public sealed class OtherFormsTests : IDisposable
     }
 
     [Fact]
-    public async Task The_version_comes_from_the_tag_or_else_from_the_commit()
+    public async Task The_version_comes_from_one_file_and_has_the_commit_beside_it()
     {
         ForeignProgram.Require("git");
         var output = await RunAsync($$"""
             mkdir -p src/MailProxy && cp {{ShippedFile.Path("src", "MailProxy", "Version.targets")}} src/MailProxy
             version() { dotnet msbuild src/MailProxy/Version.targets -nodeReuse:false -t:FindProgramVersion -getProperty:ProgramVersion; }
             commit() { git -c user.name=a -c user.email=a@example.org commit -q --allow-empty -m a; git rev-parse --short=8 HEAD; }
-            version
-            git init -q 2> /dev/null; commit; git tag other; version
-            git tag v1.2.3-rc1; version
-            commit; version
+            echo 1.2.3-rc1 > VERSION; version
+            git init -q 2> /dev/null; commit; git tag v9.9.9; version
             """);
-        Assert.Matches(@"^0\.0\.0\+unknown\n(\w{8})\n0\.0\.0\+\1\n1\.2\.3-rc1\n(\w{8})\n1\.2\.3-rc1\+\2\n$", output);
+        Assert.Matches(@"^1\.2\.3-rc1\n(\w{8})\n1\.2\.3-rc1\+\1\n$", output);
+    }
+
+    [Fact]
+    public async Task The_installed_program_runs_without_its_checkout_and_can_be_installed_again()
+    {
+        var output = await RunAsync($"""
+            mkdir mailproxy && cp -R {ShippedFile.Path("deploy")} mailproxy/
+            mailproxy/deploy/install --prefix 'my prefix' --program {BuiltPackage.Program}
+            touch 'my prefix/lib/mailproxy/stale.dll' 'my prefix/bin/other'
+            mailproxy/deploy/install --prefix 'my prefix' --program {BuiltPackage.Program}
+            rm -r mailproxy
+            cd 'my prefix'
+            test ! -e lib/mailproxy/stale.dll -a -e bin/other -a -e share/man/man1/mailproxy.1
+            env -i DOTNET_ROOT=/nowhere bin/mailproxy {Init}
+            bin/mailproxy --version
+            """);
+        Assert.Contains("Checked and written", output, StringComparison.Ordinal);
+        var version = await File.ReadAllTextAsync(ShippedFile.Path("VERSION"), TestContext.Current.CancellationToken);
+        Assert.Equal(version.Trim(), output.TrimEnd().Split('\n')[^1].Split('+')[0]);
+    }
+
+    [Fact]
+    public async Task The_installer_leaves_a_folder_alone_that_it_did_not_make()
+    {
+        var output = await RunAsync($"""
+            mkdir -p lib/mailproxy && echo mine > lib/mailproxy/notes
+            {ShippedFile.Path("deploy", "install")} --prefix . 2>&1 || echo "exit $?"
+            cat lib/mailproxy/notes
+            """);
+        Assert.EndsWith("lib/mailproxy has other files. Remove it, or name another prefix.\nexit 1\nmine\n", output, StringComparison.Ordinal);
     }
 
     [Fact]
