@@ -122,5 +122,5 @@ def start_proxy(folder, port, store_port, transport):
             return proxy
         except ConnectionError:
             if proxy.poll() is not None or time.monotonic() > until:
-                raise SystemExit("the proxy does not start")
+                raise SystemExit("the proxy does not start") from None
             time.sleep(0.1)

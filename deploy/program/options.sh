@@ -1,5 +1,6 @@
 # Parses the options of deploy/deb/build and deploy/tarball/build, which source this file. They must first set $root to the repository's folder.
 # Sets $output, $source and $program. Builds the program, unless --program names a finished build.
+# shellcheck shell=bash disable=SC2154,SC2034 # The script that sources this file sets $root and reads $version.
 output=$root/dist source=$root program=
 while (($#)); do
   case $1 in

@@ -1,4 +1,5 @@
 # Completes the commands and options of mailproxy in bash. The suggestions come from mailproxy itself.
+# shellcheck shell=bash
 _mailproxy() {
   local word=${COMP_WORDS[COMP_CWORD]} line=${COMP_LINE:0:COMP_POINT} suggestion
   line=${line#*"${COMP_WORDS[0]}"}

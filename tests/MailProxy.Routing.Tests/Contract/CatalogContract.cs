@@ -46,13 +46,17 @@ public sealed class CatalogContract(ConsulTargets targets) : IClassFixture<Consu
     [Theory, MemberData(nameof(Targets))]
     public async Task Bad_registrations_are_refused_with_the_same_words(ConsulTarget target)
     {
+        // A real Consul ends two of these texts differently in old versions, such as 1.7.
+        string Text(string start, string end) => target == ConsulTarget.Embedded ? start + end : start;
         foreach (var (path, body, status, text) in new[]
         {
             (Register, "{}", 500, "Must provide node"),
             (Register, """{"Address":"10.0.0.1"}""", 500, "Must provide node"),
             (Register, """{"Node":"n"}""", 500, "Must provide address if SkipNodeUpdate is not set"),
-            (Register, """{"Node":"n","Address":"10.0.0.1","Service":{"ID":"s"}}""", 500, "Must provide service name (Service.Service) when service ID is provided"),
-            (Register, """{"Node":"n","Address":"10.0.0.1","Service":{"Service":"s"},"Check":{"Name":"x","ServiceID":"nope"}}""", 500, "Unknown service ID 'nope' for check ID 'x'"),
+            (Register, """{"Node":"n","Address":"10.0.0.1","Service":{"ID":"s"}}""", 500,
+                Text("Must provide service name ", "(Service.Service) when service ID is provided")),
+            (Register, """{"Node":"n","Address":"10.0.0.1","Service":{"Service":"s"},"Check":{"Name":"x","ServiceID":"nope"}}""", 500,
+                Text("Unknown service ", "ID 'nope' for check ID 'x'")),
             (Register, "", 400, "Request decode failed: EOF"),
             (Register, "{", 400, "Request decode failed: "),
             (Deregister, "{}", 500, "Must provide node"),

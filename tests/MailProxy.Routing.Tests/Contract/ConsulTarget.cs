@@ -6,7 +6,7 @@ public enum ConsulTarget
     /// <summary>The embedded agent. Always tested.</summary>
     Embedded,
 
-    /// <summary>Agents that the tests start, if CONSUL_BINARY is set.</summary>
+    /// <summary>Agents that the tests start. Skipped if Consul is not installed.</summary>
     Started,
 
     /// <summary>A running Consul, if CONSUL_HTTP_ADDR is set. Only for tests that need no restart.</summary>

@@ -11,7 +11,7 @@ public sealed class ConsulTargets : IAsyncLifetime
 {
     private readonly Dictionary<ConsulTarget, IContractAgent> _started = [];
 
-    /// <summary>The available targets. Real ones need an environment variable.</summary>
+    /// <summary>The targets. A running Consul is one of them if an environment variable names it.</summary>
     public static TheoryData<ConsulTarget> All
     {
         get
@@ -28,7 +28,10 @@ public sealed class ConsulTargets : IAsyncLifetime
 
     /// <summary>Targets that a test may restart.</summary>
     public static TheoryData<ConsulTarget> Restartable =>
-        ConsulProcess.Binary is null ? [ConsulTarget.Embedded] : [ConsulTarget.Embedded, ConsulTarget.Started];
+        [
+            ConsulTarget.Embedded,
+            new TheoryDataRow<ConsulTarget>(ConsulTarget.Started) { Skip = ConsulProcess.Binary is null ? "needs Consul: run tests/install" : null },
+        ];
 
     /// <summary>Returns a unique key prefix that ends in a slash. It must be unique, because a real Consul keeps the keys of earlier runs.</summary>
     public static string NewPrefix() => $"mailproxy-contract/{Guid.NewGuid():N}/";

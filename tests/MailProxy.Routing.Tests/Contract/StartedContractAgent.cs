@@ -2,7 +2,7 @@ using MailProxy.Routing.Consul;
 
 namespace MailProxy.Routing.Tests.Contract;
 
-/// <summary>Runs a Consul server and a Consul client agent. CONSUL_BINARY names the program to run.</summary>
+/// <summary>Runs a Consul server and a Consul client agent.</summary>
 internal sealed class StartedContractAgent : IContractAgent
 {
     private readonly ConsulProcess _server;
