@@ -14,6 +14,9 @@ internal sealed record Operation(
 
     public Interruption Interruption { get; init; }
 
+    /// <summary>True if a node runs this as a job, which outlives its client.</summary>
+    public bool IsJob => Interruption != Interruption.EndsProcess;
+
     public IReadOnlyList<Parameter> Parameters => Parameter.Of(RequestType);
 
     public static Operation Of<TRequest, TAnswer>(
@@ -42,9 +45,18 @@ internal sealed record Operation(
         return (request, problem ?? request.Problem());
     }
 
-    /// <summary>Returns the command line that asks for the same, for the audit log.</summary>
-    public string CommandLineOf(Request request) =>
-        string.Join(' ', [Command, .. Parameters.Select(parameter => parameter.WordOf(request)).OfType<string>(), "--json"]);
+    /// <summary>Makes a request from <see cref="TextsOf"/>. Returns null if a node may not or cannot run it.</summary>
+    public Request? Bind(IReadOnlyDictionary<string, string> texts) =>
+        texts.Keys.All(name => Parameters.Any(parameter => parameter.Name == name && !parameter.Rules.IsLocal))
+        && Parameters.All(parameter => !parameter.IsRequired || texts.ContainsKey(parameter.Name))
+        && Bind(parameter => texts.GetValueOrDefault(parameter.Name) is { } text ? [text] : null) is (var request, null) ? request : null;
+
+    /// <summary>Returns the parameters that do not have their default, by name.</summary>
+    public IReadOnlyDictionary<string, string> TextsOf(Request request) =>
+        Parameters.Where(parameter => parameter.TextOf(request) is not null).ToDictionary(parameter => parameter.Name, parameter => parameter.TextOf(request)!);
+
+    /// <summary>Returns the command line that asks for the same.</summary>
+    public string WordsOf(Request request) => string.Join(' ', [Command, .. Parameters.Select(parameter => parameter.WordOf(request)).OfType<string>()]);
 
     /// <summary>Returns null if the answer has no JSON.</summary>
     public string? JsonOf(Answer answer) => answer.Body is { } body ? JsonSerializer.Serialize(body, Json) : null;

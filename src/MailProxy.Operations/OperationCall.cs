@@ -1,7 +1,7 @@
 namespace MailProxy.Operations;
 
 /// <summary>One run of an operation: who asks, on which cluster, and where the reports go.</summary>
-internal sealed class OperationCall
+internal sealed record OperationCall
 {
     /// <summary>Who asks, for the locks and records of moves.</summary>
     public required string Operator { get; init; }

@@ -1,3 +1,4 @@
+using MailProxy.Operations.Jobs;
 using MailProxy.Operations.Moving;
 using MailProxy.Operations.Proxies;
 using MailProxy.Operations.Sessions;
@@ -120,6 +121,16 @@ internal static class OperationTable
         Moving(Interruption.FinishesMoves, Operation.Of<AssignSlotsRequest, Ended>(
             "slots assign", "Move a range of slots to a store, with their users.", Effect.Changes, MoveOperations.AssignSlotsAsync,
             ManyMoves("/slots/assign", "Move a range of slots to a store, with their users.") with { Needs = ["range", "store"] })),
+
+        Operation.Of<JobsRequest, JobsAnswer>(
+            "jobs", "List the moves, drains and rebalances that nodes run for the admin API, or follow or stop one.", Effect.Looks, JobOperations.ListAsync,
+            new ApiRoute("GET", "/jobs", "List the jobs, the newest first.")),
+        InLines(Operation.Of<FollowJobRequest, Ended>(
+            "jobs follow", "Show a job's progress until it ends. The exit code is 0 if it is done.", Effect.Looks, JobOperations.FollowAsync,
+            new ApiRoute("GET", "/jobs/{job}/follow", "Show a job's progress until it ends.") { IsLive = true, Reports = [typeof(JobAnswer)] })),
+        Operation.Of<StopJobRequest, JobAnswer>(
+            "jobs stop", "Stop a job. Its node finishes or undoes the moves that have begun.", Effect.Changes, JobOperations.StopAsync,
+            new ApiRoute("POST", "/jobs/{job}/stop", "Stop a job, and wait until it has ended.")),
     ];
 
     public static Operation For(Request request) => All.First(operation => operation.RequestType == request.GetType());

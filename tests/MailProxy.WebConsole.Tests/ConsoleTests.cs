@@ -1,4 +1,5 @@
 using MailProxy.Http.Admin;
+using MailProxy.Operations.Jobs;
 using MailProxy.Operations.Moving;
 using Microsoft.Playwright;
 using Xunit;
@@ -17,6 +18,7 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
         { "sessions", "/console/sessions" },
         { "stores", "/console/stores" },
         { "failures", "/console/failures" },
+        { "jobs", "/console/jobs" },
         { "maps", "/console/maps" },
         { "trace", "/console/trace" },
         { "not-found", "/console/nosuch" },
@@ -54,6 +56,17 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
         api.Problem = "Consul gave no usable answer: no leader.";
         await Expect(page.Page.GetByRole(AriaRole.Alert).GetByText("no leader").First).ToBeVisibleAsync();
         await Expect(page.Page.GetByText(known).First).ToBeVisibleAsync();
+    }
+
+    [Fact]
+    public async Task A_job_is_stopped_after_a_question()
+    {
+        var api = new FixedOperations();
+        await using var page = await browser.OpenAsync(api, "/console/jobs");
+        await page.Page.GetByRole(AriaRole.Button, new() { Name = "Stop" }).ClickAsync();
+        await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Stop the job" }).ClickAsync();
+        await Expect(page.Page.GetByRole(AriaRole.Button, new() { Name = "Close" })).ToBeVisibleAsync();
+        Assert.Equal(new StopJobRequest { Job = "0a1b2c3d" }, Assert.Single(api.Changes));
     }
 
     [Fact]

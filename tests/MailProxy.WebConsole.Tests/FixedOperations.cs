@@ -4,6 +4,7 @@ using System.Text.Json;
 using MailProxy.Http.Admin;
 using MailProxy.Moves;
 using MailProxy.Operations;
+using MailProxy.Operations.Jobs;
 using MailProxy.Operations.Moving;
 using MailProxy.Operations.Proxies;
 using MailProxy.Operations.Sessions;
@@ -47,6 +48,7 @@ internal sealed class FixedOperations : IOperations
                 : new SlotsAnswer(4096, 3, [new("store-1", 3072, 0.75, 3, "0-1023, 2048-4095"), new("store-2", 1024, 0.25, 1, "1024-2047")]),
             LoginsRequest => new LoginsAnswer([.. Enumerable.Range(0, 60).Select(Minute)], []),
             SessionsRequest sessions => SessionList(IsEmpty ? 0 : sessions.User is null ? Sessions : 2),
+            JobsRequest => new JobsAnswer(IsEmpty ? [] : [new("0a1b2c3d", "stores drain store-1", "running", "ann", "proxy-1", Then, "12 users moved")]),
             WhyRequest why => Why(why.User),
             TraceRequest => Trace(report),
             _ => Change(request, report),

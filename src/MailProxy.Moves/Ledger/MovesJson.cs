@@ -1,10 +1,12 @@
 using System.Text.Json.Serialization;
+using MailProxy.Moves.Jobs;
 
 namespace MailProxy.Moves.Ledger;
 
-/// <summary>The source-generated JSON serializer for the records of moves and plans in Consul.</summary>
+/// <summary>The source-generated JSON serializer for the records of moves, plans and jobs in Consul.</summary>
 [JsonSourceGenerationOptions(
     AllowDuplicateProperties = false, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(MoveDocument))]
 [JsonSerializable(typeof(PlanDocument))]
+[JsonSerializable(typeof(JobRecord))]
 internal sealed partial class MovesJson : JsonSerializerContext;

@@ -8,6 +8,9 @@ internal sealed class ClusterSettings
     /// <summary>With the operator's token, if the configuration names one.</summary>
     public required ConsulOptions Consul { get; init; }
 
+    /// <summary>With the proxy's own token.</summary>
+    public required ConsulOptions OwnConsul { get; init; }
+
     public required bool HasOperatorToken { get; init; }
 
     public required RoutingOptions Routing { get; init; }

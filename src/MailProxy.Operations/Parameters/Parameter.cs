@@ -73,16 +73,18 @@ internal sealed class Parameter
 
     public object? ValueIn(Request request) => _property.GetValue(request);
 
-    /// <summary>Returns the value as it would be written on a command line; null if it is the default.</summary>
-    public string? WordOf(Request request) => ValueIn(request) switch
+    /// <summary>Returns the value as <see cref="Set"/> reads it; null if it is the default.</summary>
+    public string? TextOf(Request request) => ValueIn(request) switch
     {
         null or IReadOnlyList<string> { Count: 0 } => null,
         var value when value.Equals(Default) => null,
-        var value when Rules is ArgumentAttribute => (string)value,
-        true => Word,
-        IReadOnlyList<string> list => $"{Word}={string.Join(',', list)}",
-        var value => string.Create(CultureInfo.InvariantCulture, $"{Word}={value}"),
+        IReadOnlyList<string> list => string.Join(',', list),
+        var value => Convert.ToString(value, CultureInfo.InvariantCulture),
     };
+
+    /// <summary>Returns the value as it would be written on a command line; null if it is the default.</summary>
+    public string? WordOf(Request request) =>
+        TextOf(request) is not { } text ? null : Rules is ArgumentAttribute ? text : Type == typeof(bool) ? Word : $"{Word}={text}";
 
     private static string[] Split(IEnumerable<string> texts) =>
         [.. texts.SelectMany(text => text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)).Distinct(StringComparer.Ordinal)];

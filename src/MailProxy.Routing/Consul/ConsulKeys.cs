@@ -31,6 +31,13 @@ internal sealed record ConsulKeys(string Prefix)
 
     public string Plan(string id) => Plans + id;
 
+    public string Jobs => $"{Prefix}/jobs/";
+
+    public string Job(string id) => Jobs + id;
+
+    /// <summary>The key with which an operator asks the job's node to stop.</summary>
+    public string JobStop(string id) => $"{Jobs}{id}/stop";
+
     public string StoreState(string store) => Stores + store;
 
     public string Pair(string store) => $"{Prefix}/pairs/{store}";

@@ -27,6 +27,7 @@ internal static class ClusterConfiguration
         return new()
         {
             Consul = admin.ConsulTokenFile.Length == 0 ? config.Consul : config.Consul.WithTokenFile(admin.ConsulTokenFile),
+            OwnConsul = config.Consul,
             HasOperatorToken = admin.ConsulTokenFile.Length > 0,
             Routing = config.Routing,
             Directory = config.Directory,

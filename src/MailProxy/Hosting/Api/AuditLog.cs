@@ -32,7 +32,7 @@ internal sealed class AuditLog(IRouter router, IDirectoryProvider directory, ILo
 
         logger.LogInformation(
             "Audit: {Operator} at {Client} ran '{Command}': before {Before}, after {After}, exit code {ExitCode}",
-            caller.Name, caller.Address, operation.CommandLineOf(request), before ?? "-", after ?? "-", exit);
+            caller.Name, caller.Address, $"{operation.WordsOf(request)} --json", before ?? "-", after ?? "-", exit);
     }
 
     private async Task<string?> StoreOfAsync(string user)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using MailProxy.Operations.Jobs;
 
 namespace MailProxy.Hosting.Api;
 
@@ -21,7 +22,7 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
             ? $"this token may only look, and '{operation.Command}' changes something: use the one in Admin:TokenFile" : null;
 
     /// <summary>Runs an operation that <see cref="Refusal"/> has allowed.</summary>
-    /// <param name="hangUp">Cancelled when the client has disconnected. The operation then ends as after Ctrl-C.</param>
+    /// <param name="hangUp">Cancelled when the client has disconnected. An operation that is no job then ends as after Ctrl-C.</param>
     /// <exception cref="OperationException">The operation was refused, has failed, or was interrupted.</exception>
     public Task<Answer> RunAsync(Request request, ApiCaller caller, CancellationToken hangUp)
     {
@@ -32,6 +33,12 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
         _ = work.ContinueWith(done => _running.TryRemove(done, out _), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
         return result.Task;
     }
+
+    /// <summary>Begins to take up the jobs of nodes that have died.</summary>
+    public void WatchJobs(ILogger logger) => _running[Task.Run(() => new JobWatch(() => Open(TextWriter.Null), logger, time).RunAsync(_finish.Token))] = true;
+
+    /// <summary>Tells running commands to start no new work.</summary>
+    public void Finish() => _finish.Cancel();
 
     /// <summary>Lets running commands finish the work that they have started. Cancels the commands when the time limit is reached.</summary>
     public async Task EndAsync(TimeSpan limit)
@@ -74,9 +81,9 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
     private async Task<Answer> CallAsync(Operation operation, Request request, ApiCaller caller, CancellationToken hangUp)
     {
         // When the node stops, a running "user move" is allowed to finish, because it takes only seconds. Other commands are told at once to start no new work.
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(
-            hangUp, operation.Interruption == Interruption.StopsMove ? _stop.Token : _finish.Token);
-        await using var cluster = new ClusterView(new ConfigurationFile(file, IsNamed: true), () => ClusterConfiguration.Of(running(), file), parts, caller.Notes);
+        var ending = operation.Interruption == Interruption.StopsMove ? _stop.Token : _finish.Token;
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(hangUp, ending);
+        await using var cluster = Open(caller.Notes);
         var call = new OperationCall
         {
             Operator = caller.Name,
@@ -87,8 +94,11 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
             ReadPassword = _ => caller.Input.Length == 0 ? null : Encoding.UTF8.GetBytes(caller.Input.Split('\r', '\n')[0]),
             Stop = either.Token,
         };
-        return await operation.RunAsync(call, request);
+        return operation.IsJob && !request.OnlyLooks
+            ? await JobRunner.BeginAsync(operation, request, call with { Stop = ending }, time, hangUp) : await operation.RunAsync(call, request);
     }
+
+    private ClusterView Open(TextWriter notes) => new(new ConfigurationFile(file, IsNamed: true), () => ClusterConfiguration.Of(running(), file), parts, notes);
 }
 
 /// <summary>A client of the admin API or of the web console. <see cref="OperationCall"/> explains the writers.</summary>

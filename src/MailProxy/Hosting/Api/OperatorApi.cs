@@ -41,7 +41,13 @@ internal sealed class OperatorApi(NodeOperations operations)
                 AddDocument(services);
                 ConsoleSite.AddServices(services, new ConsoleOperations(operations, signIn));
             },
-            new OperatorApi(operations).Map, operations.EndAsync);
+            routes =>
+            {
+                new OperatorApi(operations).Map(routes);
+                routes.Lifetime.ApplicationStarted.Register(() => operations.WatchJobs(loggers.CreateLogger("MailProxy.Admin")));
+                routes.Lifetime.ApplicationStopping.Register(operations.Finish);
+            },
+            operations.EndAsync);
     }
 
     private static void AddDocument(IServiceCollection services) => services.AddOpenApi(options => options.AddDocumentTransformer((document, _, _) =>

@@ -1,0 +1,31 @@
+namespace MailProxy.Moves.Jobs;
+
+/// <summary>A job, stored in the Consul key <c>mailproxy/jobs/ID</c>. The node that has locked this key runs the job.</summary>
+/// <param name="Command">The operation, such as <c>stores drain</c>.</param>
+/// <param name="Parameters">The operation's parameters by name, without those that have their default.</param>
+/// <param name="State">One of <see cref="JobStates"/>.</param>
+/// <param name="Node">The node that ran the job last.</param>
+/// <param name="Seen">When that node last wrote the record.</param>
+/// <param name="Last">The job's latest report, or the reason for its state.</param>
+internal sealed record JobRecord(
+    string Id, string Command, IReadOnlyDictionary<string, string> Parameters, string Operator, DateTimeOffset Started, string State, string Node,
+    DateTimeOffset Seen, string Last)
+{
+    /// <summary>Returns the name that the job writes into its plan and its moves. A node that takes the job up finds them by this name.</summary>
+    public string Driver() => $"{Operator} (job {Id})";
+}
+
+internal static class JobStates
+{
+    public const string Running = "running";
+    public const string Done = "done";
+    public const string Failed = "failed";
+    public const string Stopped = "stopped";
+    public const string NeedsOperator = "needs-operator";
+}
+
+/// <param name="IsDriven">True if a node runs the job. After that node has died, this stays true for up to 30 s.</param>
+internal sealed record JobListing(JobRecord Job, bool IsDriven, ulong Index)
+{
+    public bool IsInterrupted => Job.State == JobStates.Running && !IsDriven;
+}

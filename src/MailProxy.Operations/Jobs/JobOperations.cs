@@ -1,0 +1,76 @@
+using MailProxy.Moves.Jobs;
+
+namespace MailProxy.Operations.Jobs;
+
+/// <summary>The commands <c>jobs</c>, <c>jobs follow</c> and <c>jobs stop</c>. See docs/admin-api.md.</summary>
+internal static class JobOperations
+{
+    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
+
+    public static async Task<JobsAnswer> ListAsync(OperationCall call, JobsRequest request)
+    {
+        using var ledger = Open(call);
+        return new([.. (await ledger.ListAsync(call.Stop)).Select(JobAnswer.Of)]);
+    }
+
+    public static async Task<Ended> FollowAsync(OperationCall call, FollowJobRequest request)
+    {
+        using var ledger = Open(call);
+        for (JobAnswer? told = null; ; await Task.Delay(LookEvery, call.Stop))
+        {
+            var job = JobAnswer.Of(await FindAsync(ledger, request.Job, call.Stop));
+            if (job != told)
+            {
+                call.Report(told = job);
+            }
+
+            if (job.State is not (JobStates.Running or JobAnswer.Interrupted))
+            {
+                return new(job.State == JobStates.Done);
+            }
+        }
+    }
+
+    public static async Task<JobAnswer> StopAsync(OperationCall call, StopJobRequest request)
+    {
+        using var ledger = Open(call);
+        for (var isAsked = false; ; isAsked = true)
+        {
+            var listing = await FindAsync(ledger, request.Job, call.Stop);
+            if (!JobAnswer.Of(listing).IsOpen)
+            {
+                return JobAnswer.Of(listing);
+            }
+
+            if (!isAsked)
+            {
+                await ledger.AskToStopAsync(request.Job, call.Operator, call.Stop);
+                await call.Notes.WriteAsync(listing.IsDriven ? $"Waiting until {listing.Job.Node} has ended the moves that have begun.\n" : "");
+            }
+
+            await using var handle = listing.IsDriven ? null : await ledger.TakeAsync(listing, call.Stop);
+            if (handle is not null)
+            {
+                await CloseAsync(call, handle);
+            }
+
+            await Task.Delay(LookEvery, call.Stop);
+        }
+    }
+
+    // No node runs this job, and its records may be from a restored Consul. So its moves are only named.
+    private static async Task CloseAsync(OperationCall call, JobHandle handle)
+    {
+        await using var context = call.Cluster.OpenMoves(call.Operator);
+        var left = (await JobRemains.ReadAsync(context, handle.Job, call.Stop)).Moves.Select(
+            move => $"\nThe move of {move.User} is half done{(MoveMachine.IsHeld(move.Step) ? ", and logins wait" : "")}. {MoveReport.HowToContinue(move)}");
+        await handle.WriteAsync(handle.Job with { State = JobStates.Stopped, Last = $"Stopped by {call.Operator}.{string.Concat(left)}" }, call.Stop);
+    }
+
+    private static JobLedger Open(OperationCall call) => call.Cluster.Settings.Routing.Mode == RoutingMode.Consul
+        ? new(call.Cluster.Settings.Consul, TimeProvider.System)
+        : throw new OperationException($"{call.Cluster.File.Path}: Routing:Mode is static, so there are no jobs. Jobs need Consul.");
+
+    private static async Task<JobListing> FindAsync(JobLedger ledger, string id, CancellationToken stop) =>
+        await ledger.FindAsync(id, stop) ?? throw new OperationException($"There is no job '{id}'. To list all: mailproxy jobs");
+}

@@ -1,0 +1,125 @@
+using System.Security.Cryptography;
+using MailProxy.Moves.Jobs;
+using MailProxy.Operations.Moving;
+
+namespace MailProxy.Operations.Jobs;
+
+/// <summary>Runs an operation that moves users as a job: keeps its record in Consul up to date, and stops it when an operator asks.</summary>
+/// <param name="call">Its <c>Stop</c> is cancelled when the node stops. The record then stays as it is, so that another node takes the job up.</param>
+internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvider time)
+{
+    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
+
+    // The record is written at least this often, so that its age tells for how long no node has run the job.
+    private static readonly TimeSpan WriteEvery = TimeSpan.FromMinutes(1);
+
+    // Consul takes values of up to 512 KiB, and the last report of a drain may name thousands of users.
+    private const int MostCharacters = 4_000;
+
+    private volatile string _last = handle.Job.Last;
+    private volatile string? _stopper;
+
+    /// <summary>Records a new job and runs it. If the token may not record jobs, the operation runs only as long as its client is there.</summary>
+    /// <param name="hangUp">Cancelled when the client has disconnected.</param>
+    public static async Task<Answer> BeginAsync(Operation operation, Request request, OperationCall call, TimeProvider time, CancellationToken hangUp)
+    {
+        var settings = call.Cluster.Settings;
+        using var ledger = settings.Routing.Mode == RoutingMode.Consul ? new JobLedger(settings.Consul, time) : null;
+        if (ledger is null || !await ledger.MayWriteAsync(call.Stop))
+        {
+            await call.Notes.WriteAsync(ledger is null ? ""
+                : $"This is no job, and stops when you leave: the token in Admin:ConsulTokenFile of {settings.Own.Node} is missing, or lacks {ledger.Rule}.\n");
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, hangUp);
+            return await operation.RunAsync(call with { Stop = either.Token }, request);
+        }
+
+        var (id, now) = (RandomNumberGenerator.GetHexString(8, lowercase: true), time.GetUtcNow());
+        var job = new JobRecord(id, operation.Command, operation.TextsOf(request), call.Operator, now, JobStates.Running, settings.Own.Node, now, "");
+        await using var handle = await ledger.BeginAsync(job, call.Stop);
+        await call.Notes.WriteLineAsync($"This is job {id}, which goes on if you leave. To stop it: mailproxy jobs stop {id}");
+        return await new JobRunner(handle, call, time).RunAsync(request, running => operation.RunAsync(running, request));
+    }
+
+    /// <summary>Does the job's work, and records how it has ended.</summary>
+    public async Task<Answer> RunAsync(Request request, Func<OperationCall, Task<Answer>> work)
+    {
+        using var finish = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, handle.Lost);
+        using var ended = new CancellationTokenSource();
+        var own = call with { Operator = handle.Job.Driver(), Report = Report };
+        var watching = WatchAsync(finish, ended.Token);
+        Answer answer;
+        try
+        {
+            answer = await work(own with { Stop = finish.Token });
+            if (_stopper is not null && answer.ExitCode != 0)
+            {
+                await JobRecovery.SettleAsync(handle.Job, request, own);
+            }
+        }
+        catch (Exception exception) when (exception is OperationException or MoveException)
+        {
+            Report(new MoveAnswer(new MoveProblem(Done: false, exception.Message), exception.Message));
+            answer = new Ended(IsDone: false);
+        }
+        finally
+        {
+            await ended.CancelAsync();
+            await watching;
+        }
+
+        var isLeft = answer.ExitCode != 0 && _stopper is null && finish.IsCancellationRequested;
+        await TryWriteAsync(
+            answer.ExitCode == 0 ? JobStates.Done : isLeft ? JobStates.Running : _stopper is null ? JobStates.Failed : JobStates.Stopped, CancellationToken.None);
+        return answer;
+    }
+
+    private void Report(Answer report)
+    {
+        _last = report.ToText()?.Trim() is { Length: > 0 } text ? text[..Math.Min(text.Length, MostCharacters)] : _last;
+        call.Report(report);
+    }
+
+    private async Task WatchAsync(CancellationTokenSource finish, CancellationToken ended)
+    {
+        while (!ended.IsCancellationRequested)
+        {
+            try
+            {
+                _stopper ??= await handle.FindStopperAsync(ended);
+                var isDue = _last != handle.Job.Last || time.GetUtcNow() - handle.Job.Seen >= WriteEvery;
+                if ((isDue && !await WriteAsync(JobStates.Running, ended)) || _stopper is not null)
+                {
+                    await finish.CancelAsync();
+                }
+            }
+            catch (Exception exception) when (exception is MoveException or OperationCanceledException)
+            {
+                // The job ends by itself if Consul stays away, because it then loses its lock.
+            }
+
+            await Task.Delay(LookEvery, time, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task TryWriteAsync(string state, CancellationToken stop)
+    {
+        try
+        {
+            await WriteAsync(state, stop);
+        }
+        catch (MoveException exception)
+        {
+            await call.Notes.WriteLineAsync($"The end of job {handle.Job.Id} was not recorded: {exception.Message}");
+        }
+    }
+
+    private Task<bool> WriteAsync(string state, CancellationToken stop) => handle.WriteAsync(
+        handle.Job with
+        {
+            State = state,
+            Node = call.Cluster.Settings.Own.Node,
+            Seen = time.GetUtcNow(),
+            Last = state == JobStates.Stopped ? $"Stopped by {_stopper}. {_last}" : _last,
+        },
+        stop);
+}
