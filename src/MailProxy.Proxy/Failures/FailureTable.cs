@@ -3,7 +3,7 @@ using static MailProxy.Proxy.Failures.ProxyFailure;
 
 namespace MailProxy.Proxy.Failures;
 
-/// <summary>The replies to clients, the log level and the metric for each failure. A test checks that docs/telemetry.md lists all rows.</summary>
+/// <summary>The replies to clients, the log level and the metric for each failure. docs/telemetry-reference.md is generated from it.</summary>
 internal static class FailureTable
 {
     private const string Unavailable = "[UNAVAILABLE]";

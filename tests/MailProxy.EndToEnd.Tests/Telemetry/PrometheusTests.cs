@@ -41,8 +41,9 @@ public sealed partial class PrometheusTests(DevClusterFixture cluster)
 
         Assert.DoesNotContain(user, text, StringComparison.Ordinal);
 
-        // docs/telemetry.md must list each metric, under the name that it has in the code.
-        var documented = MetricName().Matches(ShippedFile.Read("docs", "telemetry.md")).Select(name => name.Groups[1].Value.Replace('.', '_')).ToList();
+        // docs/telemetry-reference.md must list each metric, under the name that it has in the code.
+        var page = ShippedFile.Read("docs", "telemetry-reference.md");
+        var documented = MetricName().Matches(page).Select(name => name.Groups[1].Value.Replace('.', '_')).ToList();
         Assert.All(OwnMetric().Matches(text), metric => Assert.Contains(documented, name => metric.Groups[1].Value.StartsWith(name, StringComparison.Ordinal)));
     }
 }

@@ -10,10 +10,14 @@ using Xunit;
 
 namespace MailProxy.Proxy.Tests.Failures;
 
-/// <summary>Checks that docs/telemetry.md lists every failure, phase and metric.</summary>
+/// <summary>Checks that docs/telemetry.md and its reference list every failure, phase and metric.</summary>
 public sealed class TelemetryDocsTests
 {
-    private static readonly string[] Lines = File.ReadAllLines(Path.Combine(FindRoot(), "docs", "telemetry.md"));
+    private static readonly string[] Lines =
+    [
+        .. File.ReadAllLines(Path.Combine(FindRoot(), "docs", "telemetry.md")),
+        .. File.ReadAllLines(Path.Combine(FindRoot(), "docs", "telemetry-reference.md")),
+    ];
 
     public static TheoryData<ProxyFailure> Failures => [.. Enum.GetValues<ProxyFailure>()];
 
@@ -33,7 +37,8 @@ public sealed class TelemetryDocsTests
     public void Every_failure_is_listed_with_its_texts_for_clients(ProxyFailure failure)
     {
         var row = FailureTable.Of(failure);
-        Assert.Contains($"| `{row.Metric}` | {Code(row.Imap)} | {Code(row.Pop3)} | {Code(row.SmtpAuth)} | {Code(row.SmtpRecipient)} | {row.Text} |", Lines);
+        Assert.Contains(
+            $"| `{row.Metric}` | {Code(row.Imap)} | {Code(row.Pop3)} | {Code(row.SmtpAuth)} | {Code(row.SmtpRecipient)} | {row.Text} | {row.Level} |", Lines);
     }
 
     [Theory]
