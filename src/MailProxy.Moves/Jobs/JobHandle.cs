@@ -17,7 +17,7 @@ internal sealed class JobHandle(RetryingConsul consul, JobRecord job, ConsulLeas
             new() { Verb = "check-session", Key = key, Session = lease.Id },
             new() { Verb = "lock", Key = key, Value = JobLedger.Write(changed), Session = lease.Id },
         ];
-        var isWritten = (await consul.RunAsync(() => consul.Client.Txn.ApplyAsync(steps, stop), stop)).Errors is null;
+        var isWritten = (await consul.RunAsync(() => consul.Client.Txn.ApplyAsync(steps, stop), stop)).Errors is null or { Count: 0 };
         Job = changed;
         return isWritten;
     }

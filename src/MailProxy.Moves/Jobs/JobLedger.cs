@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace MailProxy.Moves.Jobs;
 
 /// <summary>Keeps the records of jobs in Consul. Every member throws <see cref="MoveException"/> if Consul refuses or does not answer.</summary>
@@ -68,7 +66,7 @@ internal sealed class JobLedger(RetryingConsul consul) : IDisposable
         {
             TxnKvOperation take = new() { Verb = "lock", Key = consul.Keys.Job(job.Id), Value = Write(job), Session = lease.Id };
             var answer = await consul.RunAsync(() => consul.Client.Txn.ApplyAsync([.. checks, take], stop), stop);
-            return answer.Errors is null ? new JobHandle(consul, job, lease) : null;
+            return answer.Errors is null or { Count: 0 } ? new JobHandle(consul, job, lease) : null;
         },
         stop);
 

@@ -134,7 +134,8 @@ public sealed class ProxyConfig : INodeConfig
             errors.Add($"{nameof(Transport)}: {problem}");
         }
 
-        if (Listeners.Count == 0)
+        // A node with an operator's token may serve only the admin API.
+        if (Listeners.Count == 0 && !(Admin.IsOn && Admin.ConsulTokenFile.Length > 0))
         {
             errors.Add($"{nameof(Listeners)}: add at least one listener; without one no client can connect.");
         }

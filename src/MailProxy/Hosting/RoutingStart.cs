@@ -29,7 +29,7 @@ internal static class RoutingStart
     public static ProxyRegistration? Register(
         ProxyConfig config, IPEndPoint? health, IEnumerable<(ListenerOptions Listener, EndPoint Bound)> listeners, ILoggerFactory loggers, TimeProvider time)
     {
-        if (health is null || config.Routing.Mode != RoutingMode.Consul)
+        if (health is null || config.Routing.Mode != RoutingMode.Consul || config.Listeners.Count == 0)
         {
             return null;
         }
@@ -41,7 +41,7 @@ internal static class RoutingStart
             {
                 NodeId = config.Node.Name,
                 Address = config.Node.ReachableAddress,
-                Port = ports.Count == 0 ? 0 : ports[0].Port,
+                Port = ports[0].Port,
                 Readiness = new UriBuilder("http", ProxyAddresses.HostOf(health, config.Node), health.Port, "/readyz").Uri,
                 Meta = ports.DistinctBy(port => port.Name).ToDictionary(port => port.Name, port => port.Port.ToString(CultureInfo.InvariantCulture)),
             },
