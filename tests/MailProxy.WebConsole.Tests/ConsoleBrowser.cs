@@ -13,17 +13,6 @@ namespace MailProxy.WebConsole.Tests;
 /// <summary>Debian's Chromium, which all tests share, and servers with the console.</summary>
 public sealed class ConsoleBrowser : IAsyncLifetime
 {
-    // The headless shell is Chromium without its user interface, and needs less CPU time. The variable CONSOLE_BROWSER can name another program.
-    private static readonly string[] Browsers = Environment.GetEnvironmentVariable("CONSOLE_BROWSER") is { Length: > 0 } name
-        ? [name] : ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
-
-    private static readonly string? Chromium = Browsers
-        .SelectMany(name => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Select(folder => Path.Combine(folder, name)))
-        .FirstOrDefault(File.Exists);
-
-    // This timeout is reached only if a page hangs, or on a very busy machine.
-    private const int PatienceMilliseconds = 120_000;
-
     private IPlaywright? _playwright;
     private IBrowser? _browser;
 
@@ -32,15 +21,11 @@ public sealed class ConsoleBrowser : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (Chromium is not null)
+        if (Chromium.Program is not null)
         {
-            Assertions.SetDefaultExpectTimeout(PatienceMilliseconds);
+            Assertions.SetDefaultExpectTimeout(Chromium.PatienceMilliseconds);
             _playwright = await Playwright.CreateAsync();
-            _browser = await _playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions
-            {
-                ExecutablePath = Chromium,
-                Args = ["--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run", "--disable-quic"],
-            });
+            _browser = await Chromium.LaunchAsync(_playwright);
         }
     }
 
@@ -63,7 +48,7 @@ public sealed class ConsoleBrowser : IAsyncLifetime
             ReducedMotion = ReducedMotion.Reduce,
             ColorScheme = isDark ? ColorScheme.Dark : ColorScheme.Light,
         });
-        page.SetDefaultTimeout(PatienceMilliseconds);
+        page.SetDefaultTimeout(Chromium.PatienceMilliseconds);
         return new ConsolePage(server, url, page);
     }
 

@@ -16,7 +16,7 @@ internal static partial class TelemetryPage
 
     public static string Write(string source)
     {
-        var files = Directory.EnumerateFiles(source, "*.cs", SearchOption.AllDirectories)
+        var files = System.IO.Directory.EnumerateFiles(source, "*.cs", SearchOption.AllDirectories)
             .Select(file => (File: file, Folders: Path.GetRelativePath(source, file).Split(Path.DirectorySeparatorChar)))
             .Where(file => file.Folders[0] != "MailProxy.Dev" && !file.Folders.Any(folder => folder is "obj" or "bin"))
             .ToLookup(file => file.Folders[0] == "MailProxy.Store", file => File.ReadAllText(file.File));

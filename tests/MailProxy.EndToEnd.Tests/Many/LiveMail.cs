@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Many;
@@ -11,20 +12,20 @@ internal sealed class LiveMail
     // Without a pause, the senders would use all CPU time, and the moves would have to copy more and more mail.
     private const int PauseMilliseconds = 100;
 
-    private readonly ManyCluster _cluster;
+    private readonly IMailCluster _cluster;
     private readonly ConcurrentDictionary<string, ConcurrentBag<string>> _taken = new();
     private readonly Task _sending;
     private int _next;
     private volatile bool _isEnough;
 
-    private LiveMail(ManyCluster cluster, IReadOnlyList<string> users)
+    private LiveMail(IMailCluster cluster, IReadOnlyList<string> users)
     {
         _cluster = cluster;
         _sending = Task.WhenAll(Enumerable.Range(0, Senders).Select(_ => Task.Run(() => SendAsync(users))));
     }
 
     /// <summary>Delivers one message to each user, and then starts the continuous deliveries.</summary>
-    public static async Task<LiveMail> StartWithOneEachAsync(ManyCluster cluster, IReadOnlyList<string> users)
+    public static async Task<LiveMail> StartWithOneEachAsync(IMailCluster cluster, IReadOnlyList<string> users)
     {
         await Parallel.ForEachAsync(
             users, new ParallelOptions { MaxDegreeOfParallelism = Senders }, async (user, _) => await cluster.DeliverAsync(user, "first"));

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MailProxy.EndToEnd.Tests.Rig;
@@ -12,14 +11,14 @@ namespace MailProxy.EndToEnd.Tests.Many;
 /// <summary>One <c>mailproxy dev</c> process with three stores, for a test that empties or fills whole stores.</summary>
 internal sealed class ManyCluster : IMailCluster, IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(180);
-
     private readonly TempDirectory _folder = new();
     private readonly HttpClient _http = new();
     private MailProxyProcess _process = null!;
     private int _base;
 
     public string Authority => Path.Combine(Data, "tls", "ca.pem");
+
+    public int ProcessId => _process.Id;
 
     private string Data => _folder.File("data");
 
@@ -61,28 +60,6 @@ internal sealed class ManyCluster : IMailCluster, IAsyncDisposable
     /// <summary>Runs a command with <c>--json</c>, and returns the last JSON line of its output.</summary>
     public async Task<JsonNode> AskAsync(int exit, params string[] arguments) =>
         JsonNode.Parse((await RunAsync(exit, [.. arguments, "--json"])).Split('\n').Last(line => line.StartsWith('{')))!;
-
-    /// <summary>Delivers one message. Retries after a temporary failure, as a mail server does.</summary>
-    public async Task DeliverAsync(string user, string id)
-    {
-        await Eventually.TrueAsync(
-            async () =>
-            {
-                await using var sender = await MailSender.ConnectAsync(Port(25));
-                var answer = await sender.DeliverAsync("me@example.net", [user], Messages.Make(id));
-                Assert.Matches("^[24]", answer);
-                return answer.StartsWith('2');
-            },
-            everyMilliseconds: 50,
-            within: Patience);
-    }
-
-    /// <summary>Returns the sorted ids of the messages in a user's INBOX, including duplicates.</summary>
-    public async Task<List<string>> IdsAsync(string user) =>
-    [
-        .. (await MailClients.ReadInboxAsync(this, user)).Select(message => Encoding.Latin1.GetString(message).Split("Message-ID: <")[1].Split('@')[0])
-            .Order(StringComparer.Ordinal),
-    ];
 
     /// <summary>Writes a Consul key under <c>mailproxy/</c>. A null value deletes the key.</summary>
     public async Task PutAsync(string key, string? value)

@@ -15,6 +15,7 @@ public sealed class ConfigExamplesTests
     [InlineData("proxy.json", "proxy")]
     [InlineData("proxy-dovecot.json", "proxy")]
     [InlineData("proxy-single.json", "proxy")]
+    [InlineData("proxy-operations.json", "proxy")]
     [InlineData("store.json", "store")]
     public async Task Every_example_passes_the_check_once_the_files_it_names_exist(string example, string kind)
     {

@@ -21,6 +21,7 @@ internal static class ExampleFiles
             ("server.pem", "tls.crt"), ("server.key", "tls.key"), ("ca.pem", "stores-ca.pem"), ("ca.pem", "proxies-ca.pem"),
             ("proxy-1.pem", "proxy-client.crt"), ("proxy-1.key", "proxy-client.key"),
             ("proxy-1.pem", "store-client.crt"), ("proxy-1.key", "store-client.key"),
+            ("server.pem", "admin.crt"), ("server.key", "admin.key"), ("ca.pem", "admin-ca.pem"),
         })
         {
             File.Copy(folder.File("authority", source), folder.File(name));
@@ -29,6 +30,8 @@ internal static class ExampleFiles
         File.Copy(Path.Combine(Source, "users.example.json"), folder.File("users.json"));
         File.WriteAllText(folder.File("master.password"), "a long and random one\n");
         File.WriteAllText(folder.File("admin.token"), "anotherLongAndRandomOne\n");
+        File.WriteAllText(folder.File("consul.token"), $"{Guid.NewGuid()}\n");
+        File.WriteAllText(folder.File("operator.token"), $"{Guid.NewGuid()}\n");
     }
 
     private static string Find()

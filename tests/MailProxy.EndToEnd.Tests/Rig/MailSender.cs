@@ -69,7 +69,7 @@ internal sealed class MailSender : IAsyncDisposable
         _client.Dispose();
     }
 
-    private async Task<string> CommandAsync(string command)
+    public async Task<string> CommandAsync(string command)
     {
         await _stream.WriteAsync(Encoding.Latin1.GetBytes(command + "\r\n"));
         return await ReadReplyAsync();

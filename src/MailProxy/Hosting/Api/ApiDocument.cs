@@ -36,7 +36,7 @@ internal static class ApiDocument
 
     private static OpenApiOperation Describe(Operation operation, ApiRoute route, ApiSchemas schemas)
     {
-        IReadOnlyList<Type> results = route.IsLive ? [] : route.Returns.Count > 0 ? route.Returns : [Answer.BodyTypeOf(operation.AnswerType)];
+        var results = route.IsLive ? [] : route.Returns.Count > 0 ? route.Returns : [Answer.BodyTypeOf(operation.AnswerType)];
         var content = new Dictionary<string, OpenApiMediaType>();
         if (!route.IsLive)
         {
@@ -48,11 +48,12 @@ internal static class ApiDocument
             content[EventStream.ContentType] = new() { Schema = new OpenApiSchema { Type = JsonSchemaType.String } };
         }
 
-        var reports = string.Join(", ", route.Reports.Concat(results).Select(type => schemas.NameOf(type, operation.Json)));
+        var reports = string.Join(", ", route.Reports.Concat(operation.TellsProgress ? results : []).Select(type => schemas.NameOf(type, operation.Json)));
         var events = $"events. Each event \"out\" has a report ({reports}), each event \"error\" has a text, and the event \"exit\" has the exit code.";
         return new OpenApiOperation
         {
-            OperationId = $"{route.Method.ToLowerInvariant()}{string.Concat(route.Path.Split('/', '{', '}').Where(part => part.Length > 0).Select(part => char.ToUpperInvariant(part[0]) + part[1..]))}",
+            OperationId = route.Method.ToLowerInvariant()
+                + string.Concat(route.Path.Split('/', '{', '}').Where(part => part.Length > 0).Select(part => char.ToUpperInvariant(part[0]) + part[1..])),
             Summary = route.Summary,
             Description = $"The same as `mailproxy {operation.Command}{(route.Flag is null ? "" : $" --{route.Flag}")}`.",
             Parameters =

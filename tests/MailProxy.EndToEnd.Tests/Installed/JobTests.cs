@@ -1,0 +1,40 @@
+using MailProxy.EndToEnd.Tests.Many;
+using MailProxy.EndToEnd.Tests.Rig;
+using Xunit;
+using static MailProxy.EndToEnd.Tests.Installed.InstalledCluster;
+
+namespace MailProxy.EndToEnd.Tests.Installed;
+
+/// <summary>Jobs whose client or node goes away.</summary>
+public sealed class JobTests
+{
+    [Fact]
+    public async Task A_stopped_job_leaves_nobody_on_hold_and_a_move_is_taken_up_when_its_node_dies()
+    {
+        await using var cluster = await StartAsync(users: 4);
+        var mail = await LiveMail.StartWithOneEachAsync(cluster, cluster.Users);
+        var user = cluster.Users[0];
+        await using (var stuck = await StuckDelivery.BeginAsync(cluster, user))
+        {
+            await using var terminal = cluster.StartAt(First, "user", "move", user, "store-2");
+            await stuck.HeldAsync();
+            await terminal.KillAsync();
+            var id = (string)(await cluster.JobAsync("running"))["id"]!;
+            Assert.Contains($"Job {id} at {First}: stopped.", await cluster.RunAsOperatorAsync(0, "jobs", "stop", id), StringComparison.Ordinal);
+            Assert.Empty(await cluster.Consul.KeysAsync("users") + await cluster.Consul.KeysAsync("moves"));
+            await cluster.RunAsync(1, "jobs", "follow", id);
+        }
+
+        await using (var stuck = await StuckDelivery.BeginAsync(cluster, user))
+        {
+            await using var terminal = cluster.StartAt(First, "user", "move", user, "store-2");
+            await stuck.HeldAsync();
+            await cluster.Nodes[First].KillAsync();
+            Assert.Equal(1, await terminal.ExitAsync());
+        }
+
+        Assert.Equal(Second, (string?)(await cluster.JobAsync("done"))["node"]);
+        Assert.Equal("store-2", await cluster.StoreOfAsync(user));
+        await mail.EndAsync();
+    }
+}
