@@ -50,7 +50,8 @@ public sealed class HttpOptions
 
     /// <summary>
     /// Path prefixes whose requests the proxy forwards to users' stores. The prefix / matches all paths. If empty, the proxy forwards only /v1/, the API of the
-    /// reference store.
+    /// reference store. Other paths get 404. If this is set, /.well-known/caldav, /.well-known/carddav, /.well-known/jmap and /Microsoft-Server-ActiveSync are
+    /// forwarded too.
     /// </summary>
     /// <remarks>This list starts empty, and not with the default /v1/. Otherwise .NET would keep /v1/ and append the configured paths.</remarks>
     public List<string> Paths { get; set; } = [];
@@ -59,7 +60,8 @@ public sealed class HttpOptions
     public List<string> Hosts { get; set; } = [];
 
     /// <summary>
-    /// Additional header in which stores get the user's name, e.g. X-Remote-User. Stores always get the name in X-MailProxy-User. Empty: no additional header.
+    /// Additional header in which stores get the user's name, e.g. X-Remote-User. Stores always get the name in X-MailProxy-User. A value that the client sends
+    /// in this header is removed. Empty: no additional header.
     /// </summary>
     public string UserHeader { get; set; } = "";
 

@@ -22,12 +22,15 @@ public sealed class AcmeOptions
     /// <summary>Mail address at which the CA can reach you. Empty: none.</summary>
     public string Email { get; set; } = "";
 
-    /// <summary>Host names in the certificate. Wildcards need dns-01. Empty: Node:HostName. Proxies with the same names share one certificate.</summary>
+    /// <summary>
+    /// Host names in the certificate. Wildcards need dns-01. Empty: Node:HostName. Proxies with the same names share one certificate. After a change, the old
+    /// certificate stays in use until the new one has arrived.
+    /// </summary>
     public List<string> Names { get; set; } = [];
 
     /// <summary>
     /// How the CA checks that the names are yours. http-01: it connects to port 80. tls-alpn-01: it connects to port 443. dns-01: it reads a TXT record that
-    /// DnsCommand adds.
+    /// DnsCommand adds. If Http:Listen uses port 443, do not use tls-alpn-01.
     /// </summary>
     [AllowedValues(ByHttp, ByTls, ByDns)]
     public string Challenge { get; set; } = ByHttp;
@@ -48,7 +51,10 @@ public sealed class AcmeOptions
     /// <summary>File with the HMAC key of ExternalAccount, in base64url.</summary>
     public string ExternalAccountKeyFile { get; set; } = "";
 
-    /// <summary>Keep the certificate's key at each renewal, so that TLSA records (DANE) stay right.</summary>
+    /// <summary>
+    /// Keep the certificate's key at each renewal, so that TLSA records (DANE) stay right. The key also stays when Names changes. The first order takes the key
+    /// of the file that the proxy serves for the name, if its type is KeyType.
+    /// </summary>
     public bool KeepKey { get; set; }
 
     /// <summary>Type of the certificate's key. All mail programs support rsa. With ecdsa, a handshake costs the proxy less CPU time.</summary>

@@ -22,7 +22,7 @@ public sealed class RedisOptions
 
     /// <summary>
     /// File whose first line is a secret of at least 32 characters (openssl rand -base64 32). All proxies must have the same secret. The server gets names,
-    /// addresses and passwords only as hashes that are made with this secret.
+    /// addresses and passwords only as hashes that are made with this secret. A new secret resets the counts.
     /// </summary>
     public string KeyFile { get; set; } = "";
 

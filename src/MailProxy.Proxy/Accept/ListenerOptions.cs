@@ -8,7 +8,9 @@ public sealed class ListenerOptions
     [Required]
     public MailProtocol? Protocol { get; set; }
 
-    /// <summary>IP address to listen on. Use 0.0.0.0 for all IPv4 addresses, :: for all addresses.</summary>
+    /// <summary>
+    /// IP address to listen on. Use 0.0.0.0 for all IPv4 addresses, :: for all addresses. If another listener uses the port for IPv4, :: serves only IPv6.
+    /// </summary>
     public string Address { get; set; } = "0.0.0.0";
 
     /// <summary>TCP port. 0: any free port.</summary>

@@ -16,7 +16,7 @@ public sealed class MilterServerOptions
 
     /// <summary>
     /// What happens to a message when the milter cannot be asked. tempfail: the sender gets 451 and tries again. accept: the message goes on without this
-    /// milter.
+    /// milter. Do not use accept for milters that sign messages.
     /// </summary>
     /// <remarks>The default is the same as for Postfix's milter_default_action.</remarks>
     public MilterFailure OnFailure { get; set; } = MilterFailure.TempFail;

@@ -22,7 +22,8 @@ public sealed class RelayOptions
 
     /// <summary>
     /// On MX listeners, accept only one recipient in each transaction. Other recipients get 452. This prevents duplicates at stores that do not recognise a
-    /// repeated message. The drawback: Postfix sends to the next recipient only minutes later.
+    /// repeated message. The drawback: Postfix sends to the next recipient only minutes later. It waits at least 5 minutes for each, whereas Exim sends at
+    /// once.
     /// </summary>
     /// <remarks>
     /// With one recipient in each transaction, the sender repeats a message only for recipients who did not get it. This works even if the repeated message
@@ -41,7 +42,10 @@ public sealed class RelayOptions
     /// </remarks>
     public bool OfferDsn { get; set; }
 
-    /// <summary>Offer SMTPUTF8 (RFC 6531), which allows addresses and headers that are not ASCII. Switch it off if no store supports it.</summary>
+    /// <summary>
+    /// Offer SMTPUTF8 (RFC 6531), which allows addresses and headers that are not ASCII. Switch it off if no store supports it. Other servers then send
+    /// messages with an ASCII header if they can.
+    /// </summary>
     /// <remarks>
     /// SMTPUTF8 is offered even if some stores do not support it, so that the other stores can get such mail. A store without SMTPUTF8 refuses mail that needs
     /// it.
@@ -55,7 +59,10 @@ public sealed class RelayOptions
     /// </remarks>
     public bool OfferBinaryMime { get; set; }
 
-    /// <summary>Name of a Consul service whose instances take mail for other domains, e.g. mail-relay. Use it instead of Smarthost. Empty: none.</summary>
+    /// <summary>
+    /// Name of a Consul service whose instances take mail for other domains, e.g. mail-relay. Use it instead of Smarthost. Mail is distributed by weight, and
+    /// relays that do not answer are skipped. While Consul does not answer, the known relays stay in use. Empty: none.
+    /// </summary>
     [RestartOnly]
     public string PoolService { get; set; } = "";
 
@@ -71,7 +78,10 @@ public sealed class RelayOptions
     /// <summary>File with the password of User on its first line.</summary>
     public string PasswordFile { get; set; } = "";
 
-    /// <summary>Tell the smarthosts the client's IP address and user name by XCLIENT, if they offer XCLIENT. This happens only over TLS.</summary>
+    /// <summary>
+    /// Tell the smarthosts the client's IP address and user name by XCLIENT, if they offer XCLIENT. This happens only over TLS. Postfix logs the user as
+    /// sasl_username.
+    /// </summary>
     /// <remarks>A server offers XCLIENT only to addresses that it trusts (in Postfix: smtpd_authorized_xclient_hosts).</remarks>
     public bool TellClient { get; set; }
 

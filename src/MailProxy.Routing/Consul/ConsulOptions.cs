@@ -5,7 +5,7 @@ public sealed class ConsulOptions
 {
     /// <summary>
     /// Address of the Consul agent: host:port, http://host:port, https://host:port or unix:///path. If empty, the value of CONSUL_HTTP_ADDR is used. If that is
-    /// not set either, the address is 127.0.0.1:8500.
+    /// not set either, the address is 127.0.0.1:8500. CONSUL_HTTP_SSL=true selects HTTPS. CONSUL_HTTP_SSL_VERIFY is ignored: certificates are always verified.
     /// </summary>
     public string Address { get; set; } = "";
 

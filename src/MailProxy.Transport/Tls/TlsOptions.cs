@@ -12,13 +12,15 @@ public sealed class TlsOptions
     public string? Key { get; set; }
 
     /// <summary>
-    /// Further certificates, chosen by the host name that the client asks for (SNI). A name can have an RSA certificate and an ECDSA certificate.
+    /// Further certificates, chosen by the host name that the client asks for (SNI). A name can have an RSA certificate and an ECDSA certificate. Each client
+    /// gets a kind that it supports. The HTTP listener and the portable transport use only the first of the two.
     /// </summary>
     public List<CertificateFiles> Additional { get; } = [];
 
     /// <summary>
     /// Folder with further certificates, chosen by the host names in them. A certificate is a file NAME.crt or NAME.pem, with its key in NAME.key. Subfolders
-    /// as certbot creates them work too. New, changed and deleted files are noticed within 30 s.
+    /// as certbot creates them work too. So do subfolders with tls.crt and tls.key, as Kubernetes mounts them. New, changed and deleted files are noticed
+    /// within 30 s.
     /// </summary>
     public string? Folder { get; set; }
 

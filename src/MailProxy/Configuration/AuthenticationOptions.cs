@@ -25,7 +25,7 @@ public sealed class AuthenticationOptions
 
     /// <summary>
     /// For the mechanism EXTERNAL: the part of a client certificate that has the user's name. email: the e-mail address. cn: the common name. upn: the user
-    /// principal name of Active Directory.
+    /// principal name of Active Directory. If the certificate has several names, the client must send the one that it wants.
     /// </summary>
     public CertificateNameRule CertificateName { get; set; } = CertificateNameRule.Email;
 
@@ -34,13 +34,15 @@ public sealed class AuthenticationOptions
 
     /// <summary>
     /// Character by which users can log in as others. With *, the name alice@example.org*admin opens alice's mailbox with admin's password. The directory says
-    /// who may do that (mayActAs). Empty: off.
+    /// who may do that (mayActAs). A name that exists in the directory is not split. Leave this empty with an auth_http service, which can split names itself.
+    /// Empty: off.
     /// </summary>
     public string MasterSeparator { get; set; } = "";
 
     /// <summary>
     /// Capabilities that IMAP clients are told before login, separated by spaces, e.g. ID ENABLE IDLE SORT. After login, clients get the capabilities of their
-    /// store. The proxy itself adds or removes IMAP4rev1, SASL-IR, LITERAL+, STARTTLS, LOGINDISABLED and AUTH=.
+    /// store. The proxy itself adds or removes IMAP4rev1, SASL-IR, LITERAL+, STARTTLS, LOGINDISABLED and AUTH=. Some programs read the capabilities only before
+    /// login. For them, copy the list of your old server.
     /// </summary>
     /// <remarks>Some clients ask for capabilities only before login. List the store's capabilities here, so that these clients can use them too.</remarks>
     public string ImapCapabilities { get; set; } = "ID ENABLE";

@@ -5,7 +5,8 @@ namespace MailProxy.Configuration;
 public sealed class KerberosOptions
 {
     /// <summary>
-    /// Keytab with the keys of imap/HOST, pop/HOST, smtp/HOST and sieve/HOST, and no others. HOST is the name to which mail programs connect.
+    /// Keytab with the keys of imap/HOST, pop/HOST, smtp/HOST and sieve/HOST, and no others. HOST is the name to which mail programs connect. A changed file is
+    /// read at the next login.
     /// </summary>
     public string KeytabFile { get; set; } = "";
 

@@ -5,7 +5,7 @@ public sealed class DirectoryCacheOptions
 {
     /// <summary>
     /// How long a correct password is accepted again without asking the directory. During this time, disabled users can still log in, and old passwords still
-    /// work. 0: ask at each login.
+    /// work. With the provider file, changes apply at once. 0: ask at each login.
     /// </summary>
     /// <remarks>
     /// With the default, a disabled user can log in for one more minute. This matters little, because sessions last for hours anyway. In return, the directory
@@ -14,12 +14,18 @@ public sealed class DirectoryCacheOptions
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00")]
     public TimeSpan Positive { get; set; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>How long the same wrong password is refused again without asking the directory. 0: ask each time.</summary>
+    /// <summary>
+    /// How long the same wrong password is refused again without asking the directory. Use 10m for an auth_http service that asks an LDAP server which locks
+    /// accounts. 0: ask each time.
+    /// </summary>
     /// <remarks>The cache refuses only a repeated wrong password. If the user enters another password, the directory is asked at once.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "00:10:00")]
     public TimeSpan Negative { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long an expired answer is still used while the directory cannot be reached. 0: never.</summary>
+    /// <summary>
+    /// How long an expired answer is still used while the directory cannot be reached. Users then log in with the password that last worked at this node,
+    /// unless the directory last reported them as disabled or unknown. 0: never.
+    /// </summary>
     /// <remarks>
     /// With the default of twelve hours, mail goes on even if the directory is down for a night. Users who have not logged in recently must wait until the
     /// directory works again.

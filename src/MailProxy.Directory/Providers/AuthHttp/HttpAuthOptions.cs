@@ -66,7 +66,7 @@ public sealed class HttpAuthOptions
     /// <summary>
     /// Facts about the connection that can change the service's answer: clientAddress, listener, serverName, attempt, tls, or none. A cached answer is used
     /// again only if these facts are the same. The user name, the password, the protocol and the use of TLS must always be the same too. Empty: all facts that
-    /// the proxy sends to the service.
+    /// the proxy sends to the service. The answer must not depend on Client-Port or Session-Id, which the cache ignores.
     /// </summary>
     public List<string> DecidesBy { get; set; } = [];
 

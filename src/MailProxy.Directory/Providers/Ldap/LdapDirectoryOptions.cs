@@ -33,7 +33,10 @@ public sealed class LdapDirectoryOptions
     /// <summary>Domain that is added to user names without a domain. Empty: such names are searched as they are.</summary>
     public string DefaultDomain { get; set; } = "";
 
-    /// <summary>Filter that finds the user who logs in. {user}, {local} and {domain} stand for the whole name and its parts, escaped.</summary>
+    /// <summary>
+    /// Filter that finds the user who logs in. {user}, {local} and {domain} stand for the whole name and its parts, escaped. If it finds several entries, the
+    /// login fails temporarily.
+    /// </summary>
     public string UserFilter { get; set; } = "(mail={user})";
 
     /// <summary>Filter that finds the user or alias of a mail address. Placeholders as in UserFilter.</summary>
@@ -45,7 +48,9 @@ public sealed class LdapDirectoryOptions
     /// <summary>DN below which domains are searched. Empty: Base.</summary>
     public string DomainBase { get; set; } = "";
 
-    /// <summary>Filter that finds a local domain, with the placeholder {domain}. It is used for domains that are not listed in Domains.</summary>
+    /// <summary>
+    /// Filter that finds a local domain, with the placeholder {domain}. It is used for domains that are not listed in Domains. Example: (dc={domain}).
+    /// </summary>
     public string DomainFilter { get; set; } = "";
 
     /// <summary>Attribute with the user's name. If it has several values, the first in alphabetical order is used.</summary>
@@ -77,10 +82,16 @@ public sealed class LdapDirectoryOptions
     /// <summary>Attribute with the user's quota. Empty: none.</summary>
     public string Quota { get; set; } = "";
 
-    /// <summary>For mode hash: attributes with password hashes. One matching hash is enough. Empty: userPassword.</summary>
+    /// <summary>
+    /// For mode hash: attributes with password hashes. One matching hash is enough. A value without a scheme counts as clear text. A user can have up to 16
+    /// passwords, including AppPasswords. Empty: userPassword.
+    /// </summary>
     public List<string> Passwords { get; set; } = [];
 
-    /// <summary>For mode hash: attribute with application passwords, each as label:protocols:{SCHEME}hash. Empty: none.</summary>
+    /// <summary>
+    /// For mode hash: attribute with application passwords, each as label:protocols:{SCHEME}hash. Protocols are separated by commas, and an empty list allows
+    /// all. These passwords still work when the main password has expired. Empty: none.
+    /// </summary>
     public string AppPasswords { get; set; } = "";
 
     /// <summary>Attribute with the names of the users on whose behalf this user may log in. Empty: none.</summary>
@@ -139,7 +150,8 @@ public sealed class LdapDirectoryOptions
     public TimeSpan LongestPause { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Maximum number of members of one alias, including the members of nested aliases. The same limit applies to the values of one attribute.
+    /// Maximum number of members of one alias, including the members of nested aliases. The same limit applies to the values of one attribute. Mail for a
+    /// larger alias is deferred.
     /// </summary>
     /// <remarks>Each member costs one search of the directory. 5,000 searches take a second or two, which is within the setting Budget.</remarks>
     [Range(1, 100_000)]
@@ -147,7 +159,8 @@ public sealed class LdapDirectoryOptions
 
     /// <summary>
     /// For mode bind: if a user repeats the same wrong password, the proxy waits up to this long before it asks the LDAP server again. Without this pause, the
-    /// server would lock the account after a few repetitions. If the user's entry changes, the server is asked at once. 0: ask each time.
+    /// server would lock the account after a few repetitions. If the user's entry changes, the server is asked at once. The first pause is ten minutes, and it
+    /// grows while the password is still wrong. 0: ask each time.
     /// </summary>
     /// <remarks>The pause after the first wrong password is 10 min. Each later pause is six times as long as the pause before it, up to this setting.</remarks>
     [Range(typeof(TimeSpan), "00:00:00", "7.00:00:00")]

@@ -9,7 +9,10 @@ public sealed class OAuthOptions
     /// <summary>Issuer whose tokens are accepted, written exactly as in the iss claim of the tokens. It may be empty only if Introspection is used.</summary>
     public string Issuer { get; set; } = "";
 
-    /// <summary>For Entra ID, if Issuer contains {tenantid}: ids of the tenants whose users may log in.</summary>
+    /// <summary>
+    /// For Entra ID, if Issuer contains {tenantid}: ids of the tenants whose users may log in. They must trust each other. Otherwise give each tenant its own
+    /// entry in Directory:Chain.
+    /// </summary>
     /// <remarks>The accepted tenants must be listed, because anybody can create a tenant.</remarks>
     public List<string> Tenants { get; set; } = [];
 
@@ -54,7 +57,9 @@ public sealed class OAuthOptions
     [Range(typeof(TimeSpan), "00:00:00", "00:05:00")]
     public TimeSpan ClockSkew { get; set; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>Claim with the user's name: email, preferred_username, upn, username, sub or another.</summary>
+    /// <summary>
+    /// Claim with the user's name: email, preferred_username, upn, username, sub or another. The claim email is not accepted if email_verified is false.
+    /// </summary>
     public string UserClaim { get; set; } = "email";
 
     /// <summary>Domain that is added if the user name in a token has no domain. Empty: such tokens are refused.</summary>

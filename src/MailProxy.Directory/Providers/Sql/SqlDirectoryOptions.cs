@@ -5,7 +5,8 @@ public sealed class SqlDirectoryOptions
 {
     /// <summary>
     /// PostgreSQL and MySQL: connection string as Npgsql or MySqlConnector reads it, e.g. Host=db1,db2;Database=mail;Username=mailproxy;SSL Mode=VerifyFull.
-    /// Hosts are tried in this order. Keep the password in PasswordFile, or in an environment variable as ${NAME}.
+    /// Hosts are tried in this order. Keep the password in PasswordFile, or in an environment variable as ${NAME}. With MySQL, the proxy returns to an earlier
+    /// host when it answers again.
     /// </summary>
     public string ConnectionString { get; set; } = "";
 
@@ -47,8 +48,8 @@ public sealed class SqlDirectoryOptions
     public string Schema { get; set; } = SqlSchema.Own;
 
     /// <summary>
-    /// Query that finds the user who logs in. The login name is in @user. The query may also use @local, @domain, @protocol, @client and @password. If empty,
-    /// the proxy uses its built-in query for Schema.
+    /// Query that finds the user who logs in. The login name is in @user. The query may also use @local, @domain, @protocol, @client and @password. @user is
+    /// local@domain, in lower case. In PostgreSQL, write @client::inet. If empty, the proxy uses its built-in query for Schema.
     /// </summary>
     public string UserQuery { get; set; } = "";
 
@@ -57,7 +58,10 @@ public sealed class SqlDirectoryOptions
     /// </summary>
     public string AddressQuery { get; set; } = "";
 
-    /// <summary>Query that tells whether @domain is a local domain. If empty, the proxy uses its built-in query for Schema.</summary>
+    /// <summary>
+    /// Query that tells whether @domain is a local domain. A row means yes, unless its value is false, 0, 'n' or NULL. If empty, the proxy uses its built-in
+    /// query for Schema.
+    /// </summary>
     public string DomainQuery { get; set; } = "";
 
     internal IEnumerable<string> Validate(string path, SqlDialect dialect) =>

@@ -17,7 +17,7 @@ public sealed class ServerOptions
 
     /// <summary>
     /// Maximum number of places that move to another server per second. A place is a group of users, and each store has 4096 places. Places move when a server
-    /// is drained, added, or put back into use.
+    /// is drained, added, or put back into use. Places without sessions move first. With 80, a server that has a third of the places is empty after about 20 s.
     /// </summary>
     /// <remarks>At 80 places (groups of users) a second, it takes 52 s to empty a server that has all 4,096 places.</remarks>
     [Range(1, 4096)]

@@ -4,8 +4,8 @@ namespace MailProxy.Routing.Consul.Snapshot;
 public sealed class RoutingSnapshotOptions
 {
     /// <summary>
-    /// File in which the proxy saves the last routing data from Consul, so that it can start while Consul is down. The file contains user names. If empty,
-    /// nothing is saved.
+    /// File in which the proxy saves the last routing data from Consul, so that it can start while Consul is down. The file contains user names. The file takes
+    /// about 3 MB for 50,000 pins, and only its owner can read it. If empty, nothing is saved.
     /// </summary>
     public string File { get; set; } = "";
 
