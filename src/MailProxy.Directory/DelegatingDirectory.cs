@@ -33,7 +33,8 @@ public abstract class DelegatingDirectory(IDirectoryProvider inner) : IDirectory
 
     public virtual ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken) => Inner.LookUpAsync(address, cancellationToken);
 
-    public ValueTask<LookupResult> LookUpAfreshAsync(string address, CancellationToken cancellationToken) => Inner.LookUpAfreshAsync(address, cancellationToken);
+    public ValueTask<LookupResult> LookUpAfreshAsync(string address, CancellationToken cancellationToken) =>
+        Inner.LookUpAfreshAsync(address, cancellationToken);
 
     public virtual ValueTask<AuthenticationResult> InspectAsync(string user, string protocol, CancellationToken cancellationToken) =>
         Inner.InspectAsync(user, protocol, cancellationToken);

@@ -26,6 +26,6 @@ public interface IDirectoryProvider : IUserDirectory, IAsyncDisposable
     /// </summary>
     long Version => 0;
 
-    /// <summary>Looks up an address without using cached answers. Operators' commands need this: a cached home may name a store that the user has left.</summary>
+    /// <summary>Looks up an address without cached answers. Operators' commands need this: a cached home may name a store that the user has left.</summary>
     ValueTask<LookupResult> LookUpAfreshAsync(string address, CancellationToken cancellationToken) => LookUpAsync(address, cancellationToken);
 }

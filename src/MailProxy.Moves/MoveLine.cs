@@ -27,7 +27,8 @@ public sealed record BulkMoveTarget(string Store, int Users, long Octets, int Sl
 
 public sealed record UnmovedUser(string User, string? Reason);
 
-public sealed record BulkMoveProgress(int Moved, int Left, int Failed, long Octets, long OctetsInAll, double UsersPerMinute, double Seconds, double? SecondsLeft)
+public sealed record BulkMoveProgress(
+    int Moved, int Left, int Failed, long Octets, long OctetsInAll, double UsersPerMinute, double Seconds, double? SecondsLeft)
     : MoveLine;
 
 /// <param name="Failed">The user whose move has failed.</param>

@@ -15,15 +15,6 @@ internal sealed record JobRecord(
     public string Driver() => $"{Operator} (job {Id})";
 }
 
-internal static class JobStates
-{
-    public const string Running = "running";
-    public const string Done = "done";
-    public const string Failed = "failed";
-    public const string Stopped = "stopped";
-    public const string NeedsOperator = "needs-operator";
-}
-
 /// <param name="IsDriven">True if a node runs the job. After that node has died, this stays true for up to 30 s.</param>
 internal sealed record JobListing(JobRecord Job, bool IsDriven, ulong Index)
 {

@@ -65,11 +65,13 @@ internal sealed class JobRemains(MoveContext context, PlanListing? plan, IReadOn
         var moving = (await context.Moves.ListAsync(stop)).Select(listing => listing.Move.User).ToHashSet(StringComparer.Ordinal);
         var residents = new ResidentList(context, null);
         bool IsOfPlan(StoreNode node) => Plan is not { From: { } from } drain || node.Id == from || drain.Weights.ContainsKey(node.Id);
-        foreach (var store in context.Router.Stores.Where(node => node.State != StoreState.Offline && node.Ports.ContainsKey(StoreService.Http) && IsOfPlan(node)))
+        var stores = context.Router.Stores.Where(node => node.State != StoreState.Offline && node.Ports.ContainsKey(StoreService.Http) && IsOfPlan(node));
+        foreach (var store in stores)
         {
             foreach (var resident in await residents.ReadAsync(store.Id, withSizes: false, stop))
             {
-                if (resident.Decision.StoreId != store.Id && !moving.Contains(resident.User) && (await context.LookUpAsync(resident.User, stop)).Users.Count > 0)
+                if (resident.Decision.StoreId != store.Id && !moving.Contains(resident.User)
+                    && (await context.LookUpAsync(resident.User, stop)).Users.Count > 0)
                 {
                     return $"{store.Id} serves {resident.User}, but the routes name {resident.Decision.StoreId ?? "no store"}.";
                 }

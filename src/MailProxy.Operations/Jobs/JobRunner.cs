@@ -69,7 +69,8 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
 
         var isLeft = answer.ExitCode != 0 && _stopper is null && finish.IsCancellationRequested;
         await TryWriteAsync(
-            answer.ExitCode == 0 ? JobStates.Done : isLeft ? JobStates.Running : _stopper is null ? JobStates.Failed : JobStates.Stopped, CancellationToken.None);
+            answer.ExitCode == 0 ? JobStates.Done : isLeft ? JobStates.Running : _stopper is null ? JobStates.Failed : JobStates.Stopped,
+            CancellationToken.None);
         return answer;
     }
 

@@ -56,7 +56,7 @@ internal sealed class Parameter
     public string? Set(Request request, IReadOnlyList<string> texts)
     {
         var text = texts.Count == 0 ? "" : texts[^1];
-        object? value = IsList ? Split(texts)
+        var value = IsList ? Split(texts)
             : Type == typeof(bool) ? Flag(text)
             : Type == typeof(int) ? Number(text)
             : Type.IsEnum ? Values.Contains(text.ToLowerInvariant()) ? Enum.Parse(Type, text, ignoreCase: true) : null

@@ -19,15 +19,3 @@ internal abstract class ParameterAttribute(string description) : Attribute
     /// <summary>True if clients of the admin API may not use it, because it names a file or program of the node's machine, or another machine.</summary>
     public bool IsLocal { get; set; }
 }
-
-/// <summary>A parameter that a command takes by its position. It may be left out, unless the property is <c>required</c>.</summary>
-[AttributeUsage(AttributeTargets.Property)]
-internal sealed class ArgumentAttribute(string placeholder, string description) : ParameterAttribute(description)
-{
-    /// <summary>The argument's name in the command's help, such as <c>USER</c>.</summary>
-    public string Placeholder { get; } = placeholder;
-}
-
-/// <summary>A parameter that a command takes as <c>--name</c>.</summary>
-[AttributeUsage(AttributeTargets.Property)]
-internal sealed class OptionAttribute(string description) : ParameterAttribute(description);

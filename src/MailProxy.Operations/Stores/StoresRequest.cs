@@ -2,29 +2,6 @@ namespace MailProxy.Operations.Stores;
 
 public sealed record StoresRequest : Request<StoresAnswer>;
 
-public sealed record StoresAnswer(IReadOnlyList<StoreAnswer> Stores, IReadOnlyList<UnansweredProxy> Unanswered) : Answer
-{
-    internal override IReadOnlyList<UnansweredProxy> Silent => Unanswered;
-
-    internal override string ToText()
-    {
-        var table = new TextTable("STORE", "ADDRESS", "PORTS", "HEALTH", "OPERATOR", "SESSIONS", "DETAIL");
-        foreach (var store in Stores)
-        {
-            table.Add(
-                store.Id,
-                store.Address,
-                string.Join(' ', store.Ports.Select(port => $"{port.Key}:{port.Value.ToString(CultureInfo.InvariantCulture)}")),
-                store.Health.ToString().ToLowerInvariant(),
-                store.Operator?.ToString().ToLowerInvariant(),
-                store.Sessions.ToString(CultureInfo.InvariantCulture),
-                string.Join("; ", store.Unreachable.Prepend(store.Detail).Where(text => text.Length > 0)));
-        }
-
-        return table.ToString();
-    }
-}
-
 /// <param name="Health">What Consul's checks say.</param>
 /// <param name="Operator">The state that an operator has set; null if none is set.</param>
 /// <param name="Unreachable">Which proxies cannot connect to which address of the store, and why.</param>

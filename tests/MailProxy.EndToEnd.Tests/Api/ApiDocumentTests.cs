@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using MailProxy.EndToEnd.Tests.Moves;
 using MailProxy.EndToEnd.Tests.Rig;
 using Microsoft.CodeAnalysis;
@@ -85,9 +84,7 @@ public sealed class ApiDocumentTests(DevClusterFixture cluster)
             var described = document.Paths[path.Split('?')[0]][method].Responses[answer.IsSuccessStatusCode ? "200" : "default"];
             var errors = described.Content[answer.Content.Headers.ContentType!.MediaType!].Schema.ActualSchema.Validate(text, NJsonSchema.SchemaType.OpenApi3);
             Assert.True(errors.Count == 0, $"{method} {path}: {string.Join('\n', errors)}\n{text}");
-
-            // Only the cluster's stores have one server each.
-            Assert.True(answer.IsSuccessStatusCode || path.Contains("/servers", StringComparison.Ordinal), $"{method} {path}: {JsonNode.Parse(text)!["detail"]}");
+            Assert.True(answer.IsSuccessStatusCode, $"{method} {path}: {text}");
         }
     }
 

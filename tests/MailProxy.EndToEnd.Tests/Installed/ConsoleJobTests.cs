@@ -30,10 +30,8 @@ public sealed class ConsoleJobTests
         Assert.Equal((Second, "stores drain store-1", "Ann (web console)"), ((string?)job["node"], (string?)job["command"], (string?)job["operator"]));
         await mail.EndAsync();
         Assert.All(await Task.WhenAll(cluster.Users.Select(cluster.StoreOfAsync)), store => Assert.Equal("store-2", store));
-        foreach (var folder in new[] { "users", "moves", "plans" })
-        {
-            Assert.Empty(await cluster.Consul.KeysAsync(folder));
-        }
+        Assert.Empty(await cluster.Consul.KeysAsync("moves") + await cluster.Consul.KeysAsync("plans"));
+        Assert.All(await Task.WhenAll(cluster.Users.Select(user => cluster.Consul.ReadAsync($"users/{user}"))), pin => Assert.DoesNotMatch("held|moving", pin));
     }
 
     private static async Task DrainInTheConsoleAsync(InstalledCluster cluster)

@@ -166,8 +166,8 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
     {
         var config = JsonNode.Parse(ShippedFile.Read("config", example), documentOptions: new() { CommentHandling = JsonCommentHandling.Skip })!;
         config["Node"] = new JsonObject { ["Name"] = name, ["HostName"] = "localhost", ["Address"] = "127.0.0.1" };
-        config["Consul"]!["Address"] = Consul.Address;
-        config["Consul"]!["TokenFile"] = kind == "store" ? "store.token" : "consul.token";
+        config[nameof(Consul)]!["Address"] = Consul.Address;
+        config[nameof(Consul)]!["TokenFile"] = kind == "store" ? "store.token" : "consul.token";
         foreach (var listener in config["Listeners"]?.AsArray() ?? [])
         {
             listener!["Address"] = "127.0.0.1";

@@ -87,7 +87,8 @@ internal static class ApiDocument
         var parameter = operation.Parameters.Single(parameter => parameter.Name == name);
         var schema = parameter.Type == typeof(int)
             ? new OpenApiSchema { Type = JsonSchemaType.Integer, Format = "int32", Minimum = Text(parameter.Rules.Min), Maximum = Text(parameter.Rules.Max) }
-            : new OpenApiSchema { Type = parameter.Type == typeof(bool) ? JsonSchemaType.Boolean : JsonSchemaType.String, Enum = ApiSchemas.Texts(parameter.Values) };
+            : parameter.Type == typeof(bool) ? new OpenApiSchema { Type = JsonSchemaType.Boolean }
+            : new OpenApiSchema { Type = JsonSchemaType.String, Enum = ApiSchemas.Texts(parameter.Values) };
         return new() { Name = name, In = place, Required = isRequired, Description = parameter.Rules.Description, Schema = schema };
 
         static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);

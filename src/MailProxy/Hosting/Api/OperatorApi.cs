@@ -133,7 +133,8 @@ internal sealed class OperatorApi(NodeOperations operations)
             : EventStream.SendAsync(context, isJson, (output, errors) =>
             {
                 var printer = printerFor(output, errors);
-                var caller = new ApiCaller(string.IsNullOrEmpty(sent.Operator) ? Nameless : sent.Operator, context.Connection.RemoteIpAddress, printer.Print, errors)
+                var name = string.IsNullOrEmpty(sent.Operator) ? Nameless : sent.Operator;
+                var caller = new ApiCaller(name, context.Connection.RemoteIpAddress, printer.Print, errors)
                 {
                     Remarks = printer.Remarks,
                     Input = sent.Input ?? "",
@@ -158,7 +159,8 @@ internal sealed class OperatorApi(NodeOperations operations)
         }
         catch (OperationException exception)
         {
-            await RefuseAsync(context, exception.IsUsage ? StatusCodes.Status400BadRequest : StatusCodes.Status409Conflict, exception.Message, exception.ExitCode);
+            var status = exception.IsUsage ? StatusCodes.Status400BadRequest : StatusCodes.Status409Conflict;
+            await RefuseAsync(context, status, exception.Message, exception.ExitCode);
             return;
         }
 

@@ -29,9 +29,11 @@ internal sealed class ChaosOperator(string operatorFile, ChaosJournal journal)
         string problem;
         try
         {
-            await using var cluster = new ClusterView(new(operatorFile, IsNamed: true), () => ClusterConfiguration.Load(operatorFile, []), null, TextWriter.Null);
+            await using var cluster = new ClusterView(
+                new(operatorFile, IsNamed: true), () => ClusterConfiguration.Load(operatorFile, []), null, TextWriter.Null);
             await using var context = cluster.OpenMoves("chaos");
-            var report = new MoveReport(new((_, line) => output.WriteLine(JsonSerializer.Serialize<object>(line, OperationJson.SparseLine)), null, TextWriter.Null));
+            var report = new MoveReport(
+                new((_, line) => output.WriteLine(JsonSerializer.Serialize<object>(line, OperationJson.SparseLine)), null, TextWriter.Null));
             var request = new MoveRequest(user.Name, to, kind, new MoveSettings(null, Purge: false, Hold, server));
             await new UserMove(context, report.CopierOutput).RunAsync(request, report, stop.Token);
             return Judge(user, name, output.ToString());
