@@ -31,6 +31,8 @@ internal sealed class MoveContext(
 
     public string Operator => caller.Name;
 
+    public Jobs.JobRights? Unattended => caller.Unattended;
+
     public IRouter Router => _routing.Router;
 
     /// <exception cref="MoveException">The routes could not be loaded from Consul.</exception>
@@ -108,4 +110,5 @@ internal sealed record StoreReach(X509Certificate2? ClientCertificate, X509Certi
 
 /// <param name="Name">The operator's name, which is written into the locks and records of moves.</param>
 /// <param name="Notes">Receives the reason for a long wait.</param>
-internal sealed record MoveCaller(string Name, TextWriter Notes);
+/// <param name="Unattended">Not null if each recorded move must be compared with the stores before it is resumed.</param>
+internal sealed record MoveCaller(string Name, TextWriter Notes, Jobs.JobRights? Unattended = null);

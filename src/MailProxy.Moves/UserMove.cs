@@ -70,6 +70,16 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         // Undoing a move copies nothing, so the command may then be empty.
         var stores = MoverFor(unfinished.Via is null ? null : settings.Via ?? "", unfinished.Server, settings.SkipDamaged, unfinished.Purge);
         await using var handle = await context.Moves.TakeOverAsync(unfinished.Id, context.Operator, stop);
+        if (context.Unattended is { } rights)
+        {
+            var fault = (handle.Move.Via, handle.Move.Server) != (unfinished.Via, unfinished.Server) ? $"The record of the move of {unfinished.User} has changed."
+                : await Jobs.JobRemains.CompareAsync(context, handle.Move, rights, stop);
+            if (fault is not null)
+            {
+                throw new MoveException(fault);
+            }
+        }
+
         if (unfinished.Via is not null)
         {
             await GuardedCopy.EndLeftoversAsync(handle.Move, context.Time);

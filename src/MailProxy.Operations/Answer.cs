@@ -40,4 +40,10 @@ public sealed record Ended(bool IsDone) : Answer
     internal override string? ToText() => null;
 }
 
+/// <summary>A warning, for a caller that has no standard error.</summary>
+public sealed record Note(string Text) : Answer
+{
+    internal override string ToText() => Text;
+}
+
 public sealed record UnansweredProxy(string Node, string Problem);

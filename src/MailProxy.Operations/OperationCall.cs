@@ -20,6 +20,9 @@ internal sealed record OperationCall
     /// <summary>Asks for a password with a prompt, and returns it in UTF-8, or null if none was given.</summary>
     public Func<string, byte[]?> ReadPassword { get; init; } = _ => null;
 
+    /// <summary>Not null while a node continues or cleans up a job by itself.</summary>
+    public Moves.Jobs.JobRights? Unattended { get; init; }
+
     /// <summary>Cancelled by Ctrl-C, or when the client has disconnected.</summary>
     public CancellationToken Stop { get; init; }
 

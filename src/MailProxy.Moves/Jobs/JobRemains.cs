@@ -37,20 +37,23 @@ internal sealed class JobRemains(MoveContext context, PlanListing? plan, IReadOn
         return fault is null ? null : $"The move of {move.User} is recorded at step {MoveText.NameOf(move.Step)}, but {fault}.";
     }
 
-    /// <summary>Compares each move with the user's pin and with both stores. Returns the first difference as a sentence, or null.</summary>
-    /// <param name="mayPurge">True if the job was asked to delete old copies.</param>
-    public async Task<string?> CompareMovesAsync(bool mayPurge, CancellationToken stop)
+    /// <summary>Compares a move with the user's pin and with both stores. Returns the first difference as a sentence, or null.</summary>
+    public static async Task<string?> CompareAsync(MoveContext context, MoveRecord move, JobRights rights, CancellationToken stop)
+    {
+        // A proxy's token may write the records of moves, but not the pins.
+        var (pin, wanted) = (await context.Moves.PinAsync(move.User, stop), MoveMachine.PinOf(move));
+        return move.Via is not null || (move.Purge && !rights.MayPurge) || (pin?.Store, pin?.Moving, pin?.Move) != (wanted.Store, wanted.Moving, wanted.Move)
+            ? $"The record of the move of {move.User} does not fit the job or the user's pin."
+            : move.Server is not null ? null
+            : Compare(move, await StateAsync(context, move.From, move.User, stop), await StateAsync(context, move.To, move.User, stop));
+    }
+
+    /// <summary>Compares each of the job's moves. Returns the first difference as a sentence, or null.</summary>
+    public async Task<string?> CompareMovesAsync(JobRights rights, CancellationToken stop)
     {
         foreach (var move in Moves)
         {
-            // A proxy's token may write the records of moves, but not the pins.
-            var (pin, wanted) = (await context.Moves.PinAsync(move.User, stop), MoveMachine.PinOf(move));
-            if (move.Via is not null || (move.Purge && !mayPurge) || (pin?.Store, pin?.Moving, pin?.Move) != (wanted.Store, wanted.Moving, wanted.Move))
-            {
-                return $"The record of the move of {move.User} does not fit the job or the user's pin.";
-            }
-
-            if (move.Server is null && Compare(move, await StateAsync(move.From, move.User, stop), await StateAsync(move.To, move.User, stop)) is { } fault)
+            if (await CompareAsync(context, move, rights, stop) is { } fault)
             {
                 return fault;
             }
@@ -81,6 +84,10 @@ internal sealed class JobRemains(MoveContext context, PlanListing? plan, IReadOn
         return null;
     }
 
-    private Task<UserMoveState> StateAsync(string store, string user, CancellationToken stop) =>
+    private static Task<UserMoveState> StateAsync(MoveContext context, string store, string user, CancellationToken stop) =>
         context.Clients.AskAsync(context.NodeOf(store) ?? throw new MoveException($"Consul lists no store {store}."), client => client.GetAsync(user, stop));
 }
+
+/// <summary>What a node may do to a recorded move while no operator watches.</summary>
+/// <param name="MayPurge">True if the job was asked to delete old copies.</param>
+internal sealed record JobRights(bool MayPurge);

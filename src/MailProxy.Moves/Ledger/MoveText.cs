@@ -57,6 +57,7 @@ internal static class MoveText
         document.User is not { Length: > 0 and <= MaxUserLength } || document.User.Any(char.IsControl) ? "user is missing, or is not a user name"
         : StoreId.Problem(document.From ?? "") ?? StoreId.Problem(document.To ?? "")
         ?? (document.From == document.To && document.Server is null ? "from and to are the same store" : null)
+        ?? (document.From != document.To && document.Server is not null ? "a move to another store names no server" : null)
         ?? (Enum.GetValues<MoveStep>().Any(step => NameOf(step) == document.Step) ? null : "this version does not know the step")
         ?? (document.Via is { Length: > MaxTextLength } || document.Operator is { Length: > MaxTextLength }
             ? $"a text is longer than {MaxTextLength} characters" : null);

@@ -21,6 +21,9 @@ internal sealed class ClusterView(ConfigurationFile file, Func<ClusterSettings> 
 
     public ProxyNodes Proxies => _proxies ??= new ProxyNodes(Settings, notes);
 
+    /// <summary>False while the proxy's directory is not ready, as in the first seconds after a start.</summary>
+    public bool IsReady => running?.Directory.Unreadiness is null;
+
     /// <summary>The routes, which may still be loading.</summary>
     public IRoutingSource Routing => running?.Routing ?? (_routing ??= StartRouting());
 
@@ -39,8 +42,8 @@ internal sealed class ClusterView(ConfigurationFile file, Func<ClusterSettings> 
 
     /// <summary>Connects to Consul and the stores, for an operation that changes routes.</summary>
     /// <exception cref="MoveException">The configuration has static routes, so no user can be moved.</exception>
-    public MoveContext OpenMoves(string who) => Settings.Routing.Mode == RoutingMode.Consul
-        ? new MoveContext(Settings.Consul, DirectoryAsync, Settings.LoadStoreReach(), new MoveCaller(who, notes), TimeProvider.System)
+    public MoveContext OpenMoves(string who, Moves.Jobs.JobRights? unattended = null) => Settings.Routing.Mode == RoutingMode.Consul
+        ? new MoveContext(Settings.Consul, DirectoryAsync, Settings.LoadStoreReach(), new MoveCaller(who, notes, unattended), TimeProvider.System)
         : throw new MoveException($"{file.Path}: Routing:Mode is static, so users cannot be moved. Moves need routes from Consul.");
 
     /// <summary>If Consul has refused a proxy's own token, adds to an error how to give an operator's token.</summary>

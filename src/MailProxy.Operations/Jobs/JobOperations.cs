@@ -39,13 +39,15 @@ internal static class JobOperations
             var listing = await FindAsync(ledger, request.Job, call.Stop);
             if (!JobAnswer.Of(listing).IsOpen)
             {
-                return JobAnswer.Of(listing);
+                await using var context = call.Cluster.OpenMoves(call.Operator);
+                return (await JobRemains.ReadAsync(context, listing.Job, call.Stop)).Moves.Count == 0
+                    ? JobAnswer.Of(listing) : throw new OperationException(JobAnswer.Of(listing).ToText());
             }
 
             if (!isAsked)
             {
                 await ledger.AskToStopAsync(request.Job, call.Operator, call.Stop);
-                await call.Notes.WriteAsync(listing.IsDriven ? $"Waiting until {listing.Job.Node} has ended the moves that have begun.\n" : "");
+                await call.Notes.WriteAsync("Waiting until the moves that have begun are finished or undone.\n");
             }
 
             await using var handle = listing.IsDriven ? null : await ledger.TakeAsync(listing, call.Stop);
@@ -58,14 +60,8 @@ internal static class JobOperations
         }
     }
 
-    // No node runs this job, and its records may be from a restored Consul. So its moves are only named.
-    private static async Task CloseAsync(OperationCall call, JobHandle handle)
-    {
-        await using var context = call.Cluster.OpenMoves(call.Operator);
-        var left = (await JobRemains.ReadAsync(context, handle.Job, call.Stop)).Moves.Select(
-            move => $"\nThe move of {move.User} is half done{(MoveMachine.IsHeld(move.Step) ? ", and logins wait" : "")}. {MoveReport.HowToContinue(move)}");
-        await handle.WriteAsync(handle.Job with { State = JobStates.Stopped, Last = $"Stopped by {call.Operator}.{string.Concat(left)}" }, call.Stop);
-    }
+    private static async Task CloseAsync(OperationCall call, JobHandle handle) => await handle.WriteAsync(
+        handle.Job with { State = JobStates.Stopped, Last = $"Stopped by {call.Operator}.{await JobRecovery.SettleAsync(handle.Job, call)}" }, call.Stop);
 
     private static JobLedger Open(OperationCall call) => call.Cluster.Settings.Routing.Mode == RoutingMode.Consul
         ? new(call.Cluster.Settings.Consul, TimeProvider.System)

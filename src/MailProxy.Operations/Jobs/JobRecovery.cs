@@ -9,11 +9,11 @@ internal static class JobRecovery
     // A record that no node has written for so long is from a restored Consul, or the operator has had time for other plans.
     private static readonly TimeSpan GreatestAge = TimeSpan.FromHours(1);
 
-    private const string Advice = "Was Consul restored? Compare routes and stores, then repeat the command or stop the job.";
+    private const string Advice = "Was Consul restored? Compare routes and stores, then stop the job and repeat the command.";
 
-    /// <summary>Returns the job as it is afterwards, or null if it cannot be taken up yet.</summary>
+    /// <summary>Returns the job as it is afterwards, or null if a lock of its last node has not ended yet.</summary>
     /// <param name="onResume">Called before the job's work goes on.</param>
-    /// <exception cref="MoveException">Consul, the directory or a store did not answer. The job stays interrupted.</exception>
+    /// <exception cref="MoveException">Consul did not answer. The job stays interrupted.</exception>
     public static async Task<JobRecord?> TakeUpAsync(JobLedger ledger, JobListing listing, OperationCall call, Action onResume, TimeProvider time)
     {
         var job = listing.Job;
@@ -26,70 +26,86 @@ internal static class JobRecovery
         async Task<JobRecord?> EndAsync(string state, string reason) =>
             await handle.WriteAsync(job with { State = state, Last = reason }, call.Stop) ? handle.Job : null;
 
-        if (OperationTable.All.FirstOrDefault(known => known.Command == job.Command && known.IsJob) is not { } operation
-            || operation.Bind(job.Parameters) is not { } request)
+        if (RequestOf(job) is not { } request)
         {
             return await EndAsync(JobStates.NeedsOperator, $"{call.Cluster.Settings.Own.Node} cannot run this job. Was it recorded by a newer version, or by hand?");
         }
 
-        var own = call with { Operator = job.Driver() };
-        await using var context = own.Cluster.OpenMoves(own.Operator);
-        await context.StartAsync(call.Stop);
-        var remains = await JobRemains.ReadAsync(context, job, call.Stop);
-        if (remains.IsDriven)
+        var own = call with { Unattended = RightsOf(request) };
+        var isOld = time.GetUtcNow() - job.Seen > GreatestAge;
+        JobRemains remains;
+        try
         {
-            return null;
-        }
+            await using var context = call.Cluster.OpenMoves(job.Driver());
+            await context.StartAsync(call.Stop);
+            remains = await JobRemains.ReadAsync(context, job, call.Stop);
+            if (remains.IsDriven)
+            {
+                return null;
+            }
 
-        if (request is BulkRequest ? remains.Plan is null : remains.Moves.Count == 0)
-        {
-            return await EndAsync(
-                JobStates.Stopped,
-                $"{job.Node} has died or stopped, and no work of this job is left in Consul: it was finished, never began, or was continued by a command.");
-        }
+            // A job that has reported nothing was still listing its users.
+            if (remains is { Plan: null, Moves.Count: 0 } && !(request is BulkRequest && job.Last.Length == 0))
+            {
+                return await EndAsync(
+                    JobStates.Stopped,
+                    $"{job.Node} has died or stopped, and no work of this job is left in Consul: it was finished, never began, or was continued by a command.");
+            }
 
-        // With --resume, the move itself says whether it purges.
-        var mayPurge = request is BulkRequest { Purge: true } or MoveUserRequest { Purge: true } or MoveUserRequest { Store: null };
-        if (await remains.CompareMovesAsync(mayPurge, call.Stop) is { } fault)
-        {
-            return await EndAsync(JobStates.NeedsOperator, $"{fault} {Advice}");
-        }
+            if (await remains.CompareMovesAsync(own.Unattended, call.Stop) is { } fault)
+            {
+                return await EndAsync(JobStates.NeedsOperator, $"{fault} {Advice}");
+            }
 
-        if (request is BulkRequest && await DoubtAsync(context, remains, job, time, call.Stop) is { } doubt)
+            if ((isOld ? $"No node has run this job for more than an hour. {Advice}" : await DoubtAsync(context, remains, request, call.Stop)) is { } doubt)
+            {
+                // The moves agree with both their stores, so their users need not wait for the operator.
+                return await EndAsync(JobStates.NeedsOperator, doubt + await SettleAsync(job, call));
+            }
+        }
+        catch (MoveException exception)
         {
-            // The moves agree with both their stores, so their users need not wait for the operator.
-            await SettleAsync(job, request, own);
-            return await EndAsync(JobStates.NeedsOperator, doubt);
+            return await EndAsync(isOld ? JobStates.NeedsOperator : JobStates.Running, exception.Message + await SettleAsync(job, call, onlyHeld: true));
         }
 
         onResume();
         await handle.WriteAsync(job with { Node = call.Cluster.Settings.Own.Node, Seen = time.GetUtcNow() }, call.Stop);
-        var again = request is MoveUserRequest one ? Again(one, one.User, one.Abort) : (Request)((BulkRequest)request with { Resume = true });
-        await new JobRunner(handle, call, time).RunAsync(request, running => operation.RunAsync(running, again));
+        var again = request is MoveUserRequest one
+            ? Again(one, one.User, one.Abort) : (Request)((BulkRequest)request with { Resume = remains.Plan is not null });
+        await new JobRunner(handle, own, time).RunAsync(running => OperationTable.For(request).RunAsync(running, again));
         return handle.Job;
     }
 
-    /// <summary>Undoes the moves that the job has left half done, or finishes them if it is too late, so that nobody stays on hold.</summary>
-    public static async Task SettleAsync(JobRecord job, Request request, OperationCall call)
+    /// <summary>
+    /// Undoes the moves that the job has left half done, or finishes them if it is too late, so that nobody stays on hold. Each is first compared with its
+    /// stores. Returns a line for each move that is still there, each after a line break.
+    /// </summary>
+    public static async Task<string> SettleAsync(JobRecord job, OperationCall call, bool onlyHeld = false)
     {
-        IReadOnlyList<MoveRecord> moves;
-        await using (var context = call.Cluster.OpenMoves(call.Operator))
+        var request = RequestOf(job);
+        var own = call with { Operator = job.Driver(), Unattended = RightsOf(request), Report = _ => { } };
+        await using var context = call.Cluster.OpenMoves(job.Driver());
+        foreach (var move in (await JobRemains.ReadAsync(context, job, call.Stop)).Moves.Where(move => !onlyHeld || MoveMachine.IsHeld(move.Step)))
         {
-            moves = (await JobRemains.ReadAsync(context, job, call.Stop)).Moves;
+            await MoveOperations.MoveUserAsync(own, Again(request as MoveUserRequest, move.User, MoveMachine.MayUndo(move.Step)));
         }
 
-        foreach (var move in moves)
-        {
-            await MoveOperations.MoveUserAsync(call, Again(request as MoveUserRequest, move.User, MoveMachine.MayUndo(move.Step)));
-        }
+        return string.Concat((await JobRemains.ReadAsync(context, job, call.Stop)).Moves.Select(
+            move => $"\nThe move of {move.User} is half done{(MoveMachine.IsHeld(move.Step) ? ", and logins wait" : "")}. {MoveReport.HowToContinue(move)}"));
     }
+
+    private static Request? RequestOf(JobRecord job) => OperationTable.All.FirstOrDefault(known => known.Command == job.Command && known.IsJob)?.Bind(job.Parameters);
+
+    // With --resume, the move itself says whether it purges.
+    private static JobRights RightsOf(Request? request) =>
+        new(request is BulkRequest { Purge: true } or MoveUserRequest { Purge: true } or MoveUserRequest { Store: null });
 
     private static MoveUserRequest Again(MoveUserRequest? first, string user, bool undoes) =>
         (first ?? new() { User = user }) with { User = user, Store = null, Server = null, Purge = false, Abort = undoes, Resume = !undoes };
 
-    private static async Task<string?> DoubtAsync(MoveContext context, JobRemains remains, JobRecord job, TimeProvider time, CancellationToken stop) =>
-        await remains.CompareRoutesAsync(stop) is { } fault ? $"{fault} {Advice}"
-        : time.GetUtcNow() - job.Seen > GreatestAge ? $"No node has run this job for more than an hour. {Advice}"
-        : remains.Plan?.From is { } from && context.NodeOf(from)?.State == StoreState.Online ? $"{from} is online, not draining. Repeat the command, or stop the job."
+    private static async Task<string?> DoubtAsync(MoveContext context, JobRemains remains, Request request, CancellationToken stop) =>
+        request is not BulkRequest ? null
+        : await remains.CompareRoutesAsync(stop) is { } fault ? $"{fault} {Advice}"
+        : remains.Plan?.From is { } from && context.NodeOf(from)?.State == StoreState.Online ? $"{from} is online, not draining. {Advice}"
         : null;
 }

@@ -37,11 +37,11 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
         var job = new JobRecord(id, operation.Command, operation.TextsOf(request), call.Operator, now, JobStates.Running, settings.Own.Node, now, "");
         await using var handle = await ledger.BeginAsync(job, call.Stop);
         await call.Notes.WriteLineAsync($"This is job {id}, which goes on if you leave. To stop it: mailproxy jobs stop {id}");
-        return await new JobRunner(handle, call, time).RunAsync(request, running => operation.RunAsync(running, request));
+        return await new JobRunner(handle, call, time).RunAsync(running => operation.RunAsync(running, request));
     }
 
     /// <summary>Does the job's work, and records how it has ended.</summary>
-    public async Task<Answer> RunAsync(Request request, Func<OperationCall, Task<Answer>> work)
+    public async Task<Answer> RunAsync(Func<OperationCall, Task<Answer>> work)
     {
         using var finish = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, handle.Lost);
         using var ended = new CancellationTokenSource();
@@ -51,10 +51,6 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
         try
         {
             answer = await work(own with { Stop = finish.Token });
-            if (_stopper is not null && answer.ExitCode != 0)
-            {
-                await JobRecovery.SettleAsync(handle.Job, request, own);
-            }
         }
         catch (Exception exception) when (exception is OperationException or MoveException)
         {
@@ -67,10 +63,8 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
             await watching;
         }
 
-        var isLeft = answer.ExitCode != 0 && _stopper is null && finish.IsCancellationRequested;
-        await TryWriteAsync(
-            answer.ExitCode == 0 ? JobStates.Done : isLeft ? JobStates.Running : _stopper is null ? JobStates.Failed : JobStates.Stopped,
-            CancellationToken.None);
+        var isLeft = _stopper is null && finish.IsCancellationRequested;
+        await TryEndAsync(answer.ExitCode == 0 ? JobStates.Done : isLeft ? JobStates.Running : _stopper is null ? JobStates.Failed : JobStates.Stopped);
         return answer;
     }
 
@@ -102,13 +96,16 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
         }
     }
 
-    private async Task TryWriteAsync(string state, CancellationToken stop)
+    // A job that has failed with moves half done stays open, so that a node tries again.
+    private async Task TryEndAsync(string state)
     {
         try
         {
-            await WriteAsync(state, stop);
+            var left = state is JobStates.Failed or JobStates.Stopped ? await JobRecovery.SettleAsync(handle.Job, call with { Stop = handle.Lost }) : "";
+            _last += left[..Math.Min(left.Length, MostCharacters)];
+            await WriteAsync(left.Length > 0 && state == JobStates.Failed ? JobStates.Running : state, CancellationToken.None);
         }
-        catch (MoveException exception)
+        catch (Exception exception) when (exception is MoveException or OperationCanceledException)
         {
             await call.Notes.WriteLineAsync($"The end of job {handle.Job.Id} was not recorded: {exception.Message}");
         }

@@ -51,7 +51,7 @@ internal static class MoveOperations
     {
         try
         {
-            await using var context = call.Cluster.OpenMoves(call.Operator);
+            await using var context = call.Cluster.OpenMoves(call.Operator, call.Unattended);
             return new(await run(context) == 0);
         }
         catch (Exception exception) when (exception is OperationException or CertificateFileException or ConsulException or MoveException)

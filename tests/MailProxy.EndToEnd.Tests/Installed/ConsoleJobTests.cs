@@ -47,6 +47,6 @@ public sealed class ConsoleJobTests
         await page.Locator("main[aria-busy=false]").WaitForAsync();
         await page.Locator("section.card", new() { HasText = "store-1" }).GetByRole(AriaRole.Button, new() { Name = "Move all users away" }).ClickAsync();
         await page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Move them" }).ClickAsync();
-        await cluster.JobAsync("running");
+        await page.GetByText("which goes on if you leave").WaitForAsync();
     }
 }

@@ -37,4 +37,22 @@ public sealed class JobTests
         Assert.Equal("store-2", await cluster.StoreOfAsync(user));
         await mail.EndAsync();
     }
+
+    [Fact]
+    public async Task Stopping_a_job_that_no_node_runs_ends_its_hold()
+    {
+        await using var cluster = await StartAsync(users: 1);
+        var user = cluster.Users[0];
+        await cluster.DeliverAsync(user, "before");
+        await using (var stuck = await StuckDelivery.BeginAsync(cluster, user))
+        {
+            await using var terminal = cluster.StartAt(First, "user", "move", user, "store-2");
+            await stuck.HeldAsync();
+            await Task.WhenAll(cluster.Nodes[First].KillAsync(), cluster.Nodes[Second].KillAsync());
+        }
+
+        await cluster.RunAsOperatorAsync(0, "jobs", "stop", (string)(await cluster.JobAsync("interrupted"))["id"]!);
+        Assert.Empty(await cluster.Consul.KeysAsync("users") + await cluster.Consul.KeysAsync("moves"));
+        Assert.Equal(["before"], await cluster.IdsAsync(user));
+    }
 }

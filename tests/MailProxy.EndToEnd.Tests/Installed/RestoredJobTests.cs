@@ -26,7 +26,7 @@ public sealed class RestoredJobTests
 
         var job = await cluster.JobAsync("needs-operator");
         Assert.Matches("is recorded at step .*Was Consul restored", (string?)job["last"]);
-        Assert.Contains("stopped", await cluster.RunAtAsync(Second, 0, "jobs", "stop", (string)job["id"]!), StringComparison.Ordinal);
+        Assert.Contains("is half done, and logins wait", await cluster.RunAtAsync(Second, 1, "jobs", "stop", (string)job["id"]!), StringComparison.Ordinal);
 
         // The operator finishes the revived moves, and sends the users to the store that has their mail.
         await cluster.RunAtAsync(Second, 0, "stores", "drain", "store-1", "--resume");

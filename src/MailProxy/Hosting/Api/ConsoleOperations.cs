@@ -10,7 +10,7 @@ internal sealed class ConsoleOperations(NodeOperations operations, ConsoleSignIn
     {
         var refusal = signIn.RoleOf(who) is { } role
             ? request.Problem() ?? NodeOperations.Refusal(request, role) : "Your sign-in has ended. Load the page again to sign in.";
-        var caller = new ApiCaller($"{who.Identity?.Name} (web console)", ConsoleSignIn.AddressOf(who), report, TextWriter.Null);
+        var caller = new ApiCaller($"{who.Identity?.Name} (web console)", ConsoleSignIn.AddressOf(who), report, new EventWriter(line => report(new Note(line))));
         return refusal is null ? operations.RunAsync(request, caller, cancellationToken) : Task.FromException<Answer>(new OperationException(refusal));
     }
 }

@@ -36,8 +36,8 @@ internal static class EventStream
     private static async Task RunAsync(Func<TextWriter, TextWriter, Task<int>> run, ChannelWriter<(string, string)> events)
     {
         var exit = 1;
-        await using var output = new EventWriter(AdminCommandEvents.Out, events);
-        await using var errors = new EventWriter(AdminCommandEvents.Error, events);
+        await using var output = new EventWriter(text => events.TryWrite((AdminCommandEvents.Out, text)));
+        await using var errors = new EventWriter(text => events.TryWrite((AdminCommandEvents.Error, text)));
         try
         {
             exit = await run(output, errors);

@@ -1,9 +1,7 @@
-using System.Threading.Channels;
-
 namespace MailProxy.Hosting.Api;
 
 /// <summary>The standard output or error of a command that runs for a client. Each line becomes an event of the answer.</summary>
-internal sealed class EventWriter(string name, ChannelWriter<(string Name, string Text)> events) : TextWriter(CultureInfo.InvariantCulture)
+internal sealed class EventWriter(Action<string> send) : TextWriter(CultureInfo.InvariantCulture)
 {
     private readonly Lock _gate = new();
     private readonly StringBuilder _line = new();
@@ -30,7 +28,7 @@ internal sealed class EventWriter(string name, ChannelWriter<(string Name, strin
         {
             if (_line.Length > 0)
             {
-                events.TryWrite((name, _line.ToString()));
+                send(_line.ToString());
                 _line.Clear();
             }
         }
