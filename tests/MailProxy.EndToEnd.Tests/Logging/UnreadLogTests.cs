@@ -57,12 +57,14 @@ public sealed class UnreadLogTests : IDisposable
         await using var store = new GreetingStore();
         using var taken = new TcpListener(IPAddress.Loopback, 0);
         taken.Start();
-        var configuration = await SmallProxy.ConfigureAsync(_folder, "auto", store.Port);
+        var configuration = await SmallProxy.ConfigureAsync(_folder, "portable", store.Port);
+        await File.WriteAllBytesAsync(_folder.File("ticket.key"), new byte[80], TestContext.Current.CancellationToken);
         await using var node = MailProxyProcess.Start(
-            "proxy", "--config", configuration, "--set", $"Listeners:0:Port={((IPEndPoint)taken.LocalEndpoint).Port}", "--set", "Log:Level=debug");
+            "proxy", "--config", configuration, "--set", $"Listeners:0:Port={((IPEndPoint)taken.LocalEndpoint).Port}", "--set",
+            $"Tls:TicketKeys={_folder.File("ticket.key")}");
         Assert.Equal(1, await node.ExitAsync());
         Assert.Contains("another program uses this port", node.Output, StringComparison.Ordinal);
-        Assert.Contains("Proxy small stops", node.Output, StringComparison.Ordinal);
+        Assert.Contains("Tls:TicketKeys is not used", node.Output, StringComparison.Ordinal);
     }
 
     // Unless the command redirects standard output, the output goes into a pipe that this test never reads.
