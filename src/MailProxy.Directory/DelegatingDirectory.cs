@@ -39,6 +39,8 @@ public abstract class DelegatingDirectory(IDirectoryProvider inner) : IDirectory
     public virtual ValueTask<AuthenticationResult> InspectAsync(string user, string protocol, CancellationToken cancellationToken) =>
         Inner.InspectAsync(user, protocol, cancellationToken);
 
+    public IEnumerable<string>? ListUsers() => Inner.ListUsers();
+
     public virtual int Forget(string user) => Inner.Forget(user);
 
     public virtual IReadOnlyList<HeldBack> HeldBack(Func<string, bool> isMeant) => Inner.HeldBack(isMeant);

@@ -26,6 +26,9 @@ public interface IDirectoryProvider : IUserDirectory, IAsyncDisposable
     /// </summary>
     long Version => 0;
 
+    /// <summary>The names of all users, or null if this directory cannot list them.</summary>
+    IEnumerable<string>? ListUsers() => null;
+
     /// <summary>Looks up an address without cached answers. Operators' commands need this: a cached home may name a store that the user has left.</summary>
     ValueTask<LookupResult> LookUpAfreshAsync(string address, CancellationToken cancellationToken) => LookUpAsync(address, cancellationToken);
 }

@@ -34,6 +34,8 @@ public sealed class StoreCandidate
     /// <summary>An explanation from the address's checks in Consul, or an empty text.</summary>
     public string Detail { get; }
 
+    public StoreUpkeep Upkeep { get; init; } = StoreUpkeep.None;
+
     internal IEnumerable<EndpointHealth> Endpoints => _endpoints.OfType<EndpointHealth>();
 
     /// <summary>The health of the port for a service, or null if the address does not offer the service.</summary>
@@ -53,12 +55,14 @@ public sealed class StoreCandidate
     /// Returns this address, marked as usable even if its checks in Consul are critical. The users who are assigned to this server still need the address. No
     /// other server is allowed to serve them until the proxies have reassigned them.
     /// </summary>
-    internal StoreCandidate Usable(StoreHealth health) => IsOut ? new StoreCandidate(Address, Ports, health, Weight, isOut: false, Detail, Server) : this;
+    internal StoreCandidate Usable(StoreHealth health) =>
+        IsOut ? new StoreCandidate(Address, Ports, health, Weight, isOut: false, Detail, Server) { Upkeep = Upkeep } : this;
 
     internal bool IsSameMachine(StoreCandidate other) =>
         Address == other.Address && Ports.Any(port => other.Ports.TryGetValue(port.Key, out var known) && known == port.Value);
 
     internal static bool Same(StoreCandidate left, StoreCandidate right) =>
         left.Address == right.Address && left.Server == right.Server && left.Weight == right.Weight && left.IsOut == right.IsOut && left.Detail == right.Detail
-        && left.Ports.Count == right.Ports.Count && left.Ports.All(p => right.Ports.TryGetValue(p.Key, out var port) && port == p.Value);
+        && left.Upkeep == right.Upkeep && left.Ports.Count == right.Ports.Count
+        && left.Ports.All(p => right.Ports.TryGetValue(p.Key, out var port) && port == p.Value);
 }

@@ -19,6 +19,12 @@ internal sealed record ConsulKeys(string Prefix)
 
     public string Acks(string id) => $"{Moves}{id}/acks/";
 
+    public string LastPass(string id) => $"{Moves}{id}/last-pass";
+
+    public string Rooms => $"{Prefix}/room/";
+
+    public string Domains => $"{Prefix}/domains/";
+
     public string Ack(string id, string proxy) => Acks(id) + proxy;
 
     public string Proxy(string node) => Proxies + node;

@@ -36,6 +36,9 @@ public interface IUserMail
     /// <summary>Like <see cref="OpenAsync"/>, but does not read the list of messages. The caller must not use <see cref="IMailbox.Snapshot"/>.</summary>
     IMailbox? OpenForAppend(string name);
 
+    /// <summary>Null unless the user came from another server. This method may wait for the disk.</summary>
+    KeptUidls? ReadUidls() => null;
+
     /// <summary>The user's Sieve scripts. This method may wait for the disk.</summary>
     UserScripts ReadScripts();
 

@@ -13,6 +13,8 @@ internal sealed class UserMail(StoreParts parts, string user) : IUserMail
 
     public string User => user;
 
+    public KeptUidls? ReadUidls() => parts.Filters.ReadUidls(user);
+
     public UserScripts ReadScripts() => parts.Filters.ReadScripts(user) ?? UserScripts.None;
 
     public Task ChangeScriptsAsync(Func<UserScripts, UserScripts?> change) => parts.FilterChanges.ChangeScriptsAsync(user, change);

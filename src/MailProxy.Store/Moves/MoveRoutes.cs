@@ -41,6 +41,11 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         routes.MapGet("/moves/users", Guard(ListUsersAsync, isOfUser: false));
         routes.MapPut("/moves/newcomers", Guard(CloseToNewcomersAsync, isOfUser: false));
         routes.MapDelete("/moves/newcomers", Guard(OpenToNewcomersAsync, isOfUser: false));
+        routes.MapGet(User + "/push/{mailbox}", Guard(PushAsync));
+        routes.MapPost(User + "/push/{mailbox}", Guard(PushAsync));
+        routes.MapPost(User + "/push", Guard(EndPushAsync));
+        routes.MapGet(
+            "/moves/room", Guard(async (_, _, stop) => Results.Json(await moves.Census.ReadAsync(stop), MoveJson.Default.StoreTotals), isOfUser: false));
         var exports = new ExportRoutes(moves);
         routes.MapGet(User + "/export", Guard((context, user, _) => exports.Head(context, user, MoveOf(context)), isExport: true));
         routes.MapGet(User + "/export/taken", Guard((context, user, _) => exports.Deliveries(context, user), isExport: true));
@@ -113,7 +118,7 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         {
             return await step(context, user, context.RequestAborted);
         }
-        catch (Exception exception) when (exception is BadHttpRequestException or JsonException)
+        catch (Exception exception) when (exception is BadHttpRequestException or JsonException or PullFailedException or EndOfStreamException)
         {
             return Problem(400, "Bad request", exception.Message);
         }
@@ -173,6 +178,36 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
 
         var progress = await moves.PullAsync(user, Checked(request.Move), from, cancellationToken, request.SkipDamaged);
         return Results.Json(progress, MoveJson.Default.PullProgress, statusCode: StatusCodes.Status202Accepted);
+    }
+
+    private async Task<IResult> PushAsync(HttpContext context, string user, CancellationToken cancellationToken)
+    {
+        var (mailbox, validity) = (Number(context.Request.RouteValues["mailbox"] as string, 0UL), Number(context.Request.Query["uidValidity"], 0U));
+        if (mailbox == 0 || validity == 0)
+        {
+            return Problem(400, "Bad mailbox", "Give the mailbox's number and uidValidity, both above 0.");
+        }
+
+        using var push = await moves.OpenPushAsync(user, MoveOf(context), cancellationToken);
+        if (HttpMethods.IsGet(context.Request.Method))
+        {
+            return Results.Json(await push.ListAsync(mailbox, validity, cancellationToken), MoveJson.Default.PushedMailbox);
+        }
+
+        // The body comes as fast as the other server sends it.
+        context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = null;
+        context.Features.Get<Microsoft.AspNetCore.Server.Kestrel.Core.Features.IHttpMinRequestBodyDataRateFeature>()?.MinDataRate = null;
+        await push.AddAsync(mailbox, validity, context.Request.Body, cancellationToken);
+        return State(moves.Get(user));
+    }
+
+    private async Task<IResult> EndPushAsync(HttpContext context, string user, CancellationToken cancellationToken)
+    {
+        context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = PullSource.MaxAnswerOctets;
+        var end = await ReadAsync(context, MoveJson.Default.PushEnd, cancellationToken);
+        using var push = await moves.OpenPushAsync(user, MoveOf(context), cancellationToken);
+        await push.EndAsync(user, end, cancellationToken);
+        return State(moves.Get(user));
     }
 
     private async Task<IResult> GetPullAsync(HttpContext context, string user, CancellationToken cancellationToken)

@@ -52,8 +52,9 @@ internal sealed class StagedSweep(StoreEngine engine, MoveOptions options, Func<
     {
         if (stage.Source is null)
         {
-            // The source store was never reached, so the copy is empty and cannot become the user's mail.
-            return true;
+            // The source store was never reached, so the copy is empty and cannot become the user's mail. Or the copy was pushed: its source has no fence, and
+            // only a complete copy may be waiting for its activation.
+            return stage.Hold is null;
         }
 
         var head = await new PullSource(client, new Uri(stage.From), user, stage.Move).HeadAsync(cancellationToken);

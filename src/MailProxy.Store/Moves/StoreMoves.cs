@@ -29,6 +29,12 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
 
     internal string StoreId => storeId;
 
+    internal StoreCensus Census => LazyInitializer.EnsureInitialized(ref field, () => new(engine, time, _stop.Token));
+
+    /// <summary>Begins or continues a copy that the moving command sends. The copy counts as incomplete until the command ends its pass.</summary>
+    internal async Task<UserPush> OpenPushAsync(string user, string move, CancellationToken cancellationToken) =>
+        new(engine, await engine.Moves.BeginStageAsync(user, move, UserPush.Source, cancellationToken));
+
     /// <summary>Starts an hourly search for copied mail that no move needs. Call this method once.</summary>
     public void Start() => _timer = time.CreateTimer(static self => ((StoreMoves)self!).Sweep(), this, StagedSweep.Interval, StagedSweep.Interval);
 
@@ -181,6 +187,7 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
         await (_timer?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _stop.CancelAsync();
         await Task.WhenAll([.. Jobs().Select(job => job.Done), _sweeping]);
+        await Census.Idle.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     public async ValueTask DisposeAsync()

@@ -74,13 +74,14 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
         var hold = head.Hold is not null && head.Hold == after.Hold && !_hasChanged ? head.Hold : null;
         var names = new StagedNames(
             [.. head.Names.Select(name => new StagedName(name.Name, (SpecialUse)name.SpecialUse, name.Mailbox))], head.Subscriptions, head.LastUidValidity,
-            head.Scripts, head.Answered);
+            head.Scripts, head.Answered, head.Uidls);
         await staged.FinishAsync(ends, names, deliveries, hold, cancellationToken);
         counts.Removed += ends.Sum(end => end.Removed.Count);
         return hold;
     }
 
-    private static void Check(ExportHead head)
+    /// <exception cref="PullFailedException">The store cannot keep this.</exception>
+    internal static void Check(ExportHead head)
     {
         if (head.Store.Length is 0 or > MaxStoreId)
         {
@@ -96,6 +97,11 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
         if (head.Scripts is { IsValid: false } || !AnsweredSenders.IsValid(head.Answered ?? []))
         {
             throw new PullFailedException("The source's Sieve scripts are not valid. Check its version and its log.");
+        }
+
+        if (head.Uidls is { IsValid: false })
+        {
+            throw new PullFailedException("The source has POP3 ids that RFC 1939 does not allow.");
         }
 
         foreach (var name in head.Names.Select(name => name.Name).Concat(head.Subscriptions))

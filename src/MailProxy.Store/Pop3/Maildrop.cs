@@ -7,6 +7,7 @@ internal sealed class Maildrop : IAsyncDisposable
     private readonly string _user;
     private readonly IUserMail _mail;
     private readonly MailboxSnapshot _snapshot;
+    private readonly Lazy<KeptUidls?> _kept;
     private readonly HashSet<int> _deleted = [];
     private readonly HashSet<int> _retrieved = [];
 
@@ -18,6 +19,7 @@ internal sealed class Maildrop : IAsyncDisposable
     private Maildrop(MaildropLocks locks, IUserMail mail, IMailbox? inbox, MailboxSnapshot snapshot)
     {
         (_locks, _user, _mail, _inbox, _snapshot) = (locks, mail.User, mail, inbox, snapshot);
+        _kept = new(mail.ReadUidls);
         Reset();
     }
 
@@ -70,10 +72,15 @@ internal sealed class Maildrop : IAsyncDisposable
     /// <summary>Returns a message's exact size in octets, before dot-stuffing (RFC 1939 5).</summary>
     public long SizeOf(int number) => _snapshot.Messages[number - 1].Size;
 
-    /// <summary>Returns the message's id for UIDL (RFC 1939 7). The id consists of UIDVALIDITY and UID, so it never changes and is never reused.</summary>
-    public string UniqueIdOf(int number, UidlFormat format = UidlFormat.Own) => format == UidlFormat.Dovecot
-        ? string.Create(CultureInfo.InvariantCulture, $"{_snapshot.Messages[number - 1].Uid:x8}{_snapshot.UidValidity:x8}")
-        : string.Create(CultureInfo.InvariantCulture, $"{_snapshot.UidValidity:x}.{_snapshot.Messages[number - 1].Uid:x}");
+    /// <summary>
+    /// Returns the message's id for UIDL (RFC 1939 7). The id consists of UIDVALIDITY and UID, so it never changes and is never reused. A message that came
+    /// from another server keeps its id.
+    /// </summary>
+    public string UniqueIdOf(int number, UidlFormat format = UidlFormat.Own)
+    {
+        var (validity, uid) = (_snapshot.UidValidity, _snapshot.Messages[number - 1].Uid);
+        return _kept.Value?.Of(validity, uid) ?? KeptUidls.Compute(format == UidlFormat.Dovecot ? "dovecot" : "own", validity, uid);
+    }
 
     /// <summary>Opens a message's content. Returns null if another session has expunged the message by IMAP.</summary>
     public async ValueTask<Stream?> OpenContentAsync(int number, CancellationToken cancellationToken) =>

@@ -88,6 +88,9 @@ public sealed class FileUserDirectory : IDirectoryProvider
         ValueTask.FromResult(_current.Table?.LookUp(address)
             ?? new LookupResult(LookupOutcome.TemporarilyUnavailable, [], _current.Problem ?? ""));
 
+    public IEnumerable<string>? ListUsers() =>
+        _current.Table is { } table ? Enumerable.Range(0, table.UserCount).Select(user => table.UserOf(user).Name) : null;
+
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, 1) == 1)

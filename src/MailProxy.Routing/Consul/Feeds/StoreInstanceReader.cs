@@ -38,6 +38,7 @@ internal static class StoreInstanceReader
         return new StoreInstance(id, instance.Node.Node, address, ports, Tls(meta)!.Value, login, weight, isOut, detail, isSilent)
         {
             Term = ulong.TryParse(meta.GetValueOrDefault(StoreMeta.Term), NumberStyles.None, CultureInfo.InvariantCulture, out var term) ? term : 0,
+            Upkeep = StoreUpkeep.Read(meta, wrong => problems.Add($"store {id}: {wrong}")),
             IsSpreadFree = spread == "free",
             ProxyHeader = proxy == "v2" ? StoreProxyHeader.V2 : StoreProxyHeader.None,
         };

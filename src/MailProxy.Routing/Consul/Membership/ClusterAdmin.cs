@@ -49,7 +49,7 @@ public sealed class ClusterAdmin : IDisposable
         {
             var node = StoreMerge.Of([.. group.OrderBy(instance => instance.Node, StringComparer.Ordinal)], new StoreHealth(), problems);
             var addresses = string.Join(", ", node.Candidates.Select(candidate => candidate.Address));
-            listings[node.Id] = new StoreListing(node.Id, addresses, node.Ports, node.State, node.StateDetail, null);
+            listings[node.Id] = new StoreListing(node.Id, addresses, node.Ports, node.State, node.StateDetail, null) { Node = node };
         }
 
         foreach (var pair in words.Value)
@@ -95,4 +95,8 @@ public sealed class ClusterAdmin : IDisposable
 /// </param>
 /// <param name="Operator">The state that the operator has set for the store, or null if the operator has set no state.</param>
 public sealed record StoreListing(
-    string Id, string? Address, IReadOnlyDictionary<StoreService, int> Ports, StoreState Health, string Detail, StoreState? Operator);
+    string Id, string? Address, IReadOnlyDictionary<StoreService, int> Ports, StoreState Health, string Detail, StoreState? Operator)
+{
+    /// <summary>Null if the store is not registered in Consul.</summary>
+    public StoreNode? Node { get; init; }
+}

@@ -44,6 +44,9 @@ internal sealed class DiskRoom
 
     private string Reserve => Path.Combine(_folders.Database, "reserve");
 
+    /// <summary>The octets that new mail may still take.</summary>
+    public long Free => Math.Max(0, _messages.AvailableFreeSpace - _least);
+
     public bool IsNearlyFull
     {
         get

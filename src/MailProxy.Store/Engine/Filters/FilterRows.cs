@@ -2,12 +2,13 @@ using System.Collections.Concurrent;
 
 namespace MailProxy.Store.Engine.Filters;
 
-/// <summary>The table <c>sieve</c>: each user's scripts, and the senders who got a vacation reply.</summary>
+/// <summary>The table <c>sieve</c>: each user's scripts, the senders who got a vacation reply, and POP3 ids from another server.</summary>
 internal sealed class FilterRows(StoreDatabase database)
 {
     private const byte ActiveKind = (byte)'A';
     private const byte ScriptsKind = (byte)'S';
     private const byte AnsweredKind = (byte)'V';
+    private const byte UidlsKind = (byte)'P';
 
     // The users who may have an active script. Removing a script does not take the user out of this set, because the script stays active if the database write
     // fails. So the set only grows until the store stops.
@@ -27,6 +28,12 @@ internal sealed class FilterRows(StoreDatabase database)
     public byte[]? ReadAnswered(string user) => database.Get(StoreTable.Sieve, Key(AnsweredKind, user));
 
     public static void WriteAnswered(CommitGroup group, string user, byte[]? answered) => group.SetRow(StoreTable.Sieve, Key(AnsweredKind, user), answered);
+
+    public KeptUidls? ReadUidls(string user) =>
+        database.Get(StoreTable.Sieve, Key(UidlsKind, user)) is { } value ? JsonSerializer.Deserialize(value, FilterJson.Default.KeptUidls) : null;
+
+    public static void WriteUidls(CommitGroup group, string user, KeptUidls? uidls) =>
+        group.SetRow(StoreTable.Sieve, Key(UidlsKind, user), uidls is null ? null : JsonSerializer.SerializeToUtf8Bytes(uidls, FilterJson.Default.KeptUidls));
 
     public void WriteScripts(CommitGroup group, string user, UserScripts? scripts)
     {

@@ -107,6 +107,7 @@ internal static class ChangeMoves
         group.SetMove(user.Name, group.MoveOf(user.Name) with { Fence = fence with { IsPurged = true } });
         group.Filters.WriteScripts(group, user.Name, null);
         FilterRows.WriteAnswered(group, user.Name, null);
+        FilterRows.WriteUidls(group, user.Name, null);
         return Empty(group, user);
     }
 
@@ -217,6 +218,7 @@ internal static class ChangeMoves
         staged.ClearPending();
         group.Filters.WriteScripts(group, user.Name, names.Scripts);
         FilterRows.WriteAnswered(group, user.Name, names.Answered);
+        FilterRows.WriteUidls(group, user.Name, names.Uidls);
         group.RaiseUidValidity(names.LastUidValidity);
         group.SetStagedNames(user.Name, null);
         group.SetMove(user.Name, new(null, null, move));

@@ -8,6 +8,9 @@ namespace MailProxy.Store.Engine.Moves;
 /// </summary>
 internal sealed class EngineMoves(StoreParts parts)
 {
+    /// <summary>Null if the mail is on another machine's disk.</summary>
+    public long? FreeOctets => parts.Options.Engine == EngineKind.Database ? null : parts.Room.Free;
+
     public UserMoveState Get(string user, string store)
     {
         // A resumed move takes this state as the answer to its last step.

@@ -105,6 +105,10 @@ internal sealed class StagedCopy : IDisposable
         }
     }
 
+    public IEnumerable<MessageEntry> Entries(MailboxState mailbox) => _parts.Database.ReadMessages(mailbox.Id).Select(message => message.Entry);
+
+    public StoredMessage? Find(MailboxState mailbox, uint uid) => mailbox.Find(uid, _parts.Database);
+
     public IReadOnlyList<uint> Uids(MailboxState mailbox) =>
         _parts.Database.ReadAll(StoreTable.Messages, StoreKeys.Number(mailbox.Id), (key, _) => StoreKeys.UidOf(key));
 

@@ -43,4 +43,5 @@ internal sealed record StageRecord(string Move, string From, string? Hold, strin
 /// <param name="Scripts">The user's Sieve scripts, or null if there are none.</param>
 /// <param name="Answered">The senders who got a vacation reply (format: docs/store-layout.md), or null if there are none.</param>
 internal sealed record StagedNames(
-    IReadOnlyList<StagedName> Names, IReadOnlyList<string> Subscriptions, uint LastUidValidity, UserScripts? Scripts = null, byte[]? Answered = null);
+    IReadOnlyList<StagedName> Names, IReadOnlyList<string> Subscriptions, uint LastUidValidity, UserScripts? Scripts = null, byte[]? Answered = null,
+    KeptUidls? Uidls = null);

@@ -24,7 +24,8 @@ internal sealed class UserExport(StoreParts parts, string user)
             [.. state.Mailboxes.Select(pair => Describe(pair.Key, pair.Value))],
             [.. state.Subscriptions],
             parts.Filters.ReadScripts(user),
-            parts.Filters.ReadAnswered(user)));
+            parts.Filters.ReadAnswered(user),
+            parts.Filters.ReadUidls(user)));
     }
 
     /// <summary>Reads a page of a mailbox's changed messages. Returns null if the mailbox does not exist.</summary>

@@ -89,6 +89,7 @@ internal sealed class MailExport(StoreParts parts)
             {
                 Time = parts.Time.GetUtcNow(),
                 HighestModSeq = snapshot.HighestModSeq,
+                Uidls = name == MailboxName.Inbox && first == 0 ? parts.Filters.ReadUidls(user) : null,
             };
             foreach (var message in snapshot.Messages.Where(message => message.Uid >= first))
             {

@@ -118,6 +118,11 @@ internal sealed class MailImport(StoreEngine engine, TransferCounts counts)
             (group, user) =>
             {
                 TakeUidValidity(group, user, name, source.UidValidity);
+                if (source.Uidls is not null && _parts.Filters.ReadUidls(source.User) is null)
+                {
+                    Filters.FilterRows.WriteUidls(group, source.User, source.Uidls);
+                }
+
                 return SkipNumbers(group, user.PendingMailboxes.GetValueOrDefault(name)?.Mailbox, source, (uint)floor, Setback.ModSeqAt(now));
             },
             stop);

@@ -39,7 +39,7 @@ public abstract record MailItem
     /// <summary>False if the item's JSON lacked a member, or had a value that no store writes.</summary>
     internal bool IsWhole() => this switch
     {
-        MailboxItem item => item is { User: not null, Name: not null } && Enum.IsDefined(item.SpecialUse),
+        MailboxItem item => item is { User: not null, Name: not null } && Enum.IsDefined(item.SpecialUse) && item.Uidls is not { IsValid: false },
         MessageItem item => AreFlags(item.Flags, item.Keywords),
         SubscriptionsItem item => item is { User: not null, Names: not null } && item.Names.All(name => name is not null),
         ScriptsItem item => item is { User: not null, Scripts: not null },
@@ -61,6 +61,9 @@ public sealed record MailboxItem(string User, string Name, SpecialUse SpecialUse
     public DateTimeOffset? Time { get; init; }
 
     public ulong? HighestModSeq { get; init; }
+
+    /// <summary>For an INBOX that came from another server.</summary>
+    public KeptUidls? Uidls { get; init; }
 
     /// <summary>True if a later import may bring more messages with the next UIDs, as the second pass over a Maildir does.</summary>
     public bool? MayGrow { get; init; }

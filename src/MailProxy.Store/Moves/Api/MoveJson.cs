@@ -12,4 +12,8 @@ namespace MailProxy.Store.Moves.Api;
 [JsonSerializable(typeof(NewcomersRequest))]
 [JsonSerializable(typeof(NewcomersState))]
 [JsonSerializable(typeof(MoveProblem))]
+[JsonSerializable(typeof(PushedMailbox))]
+[JsonSerializable(typeof(PushEnd))]
+[JsonSerializable(typeof(StoreTotals))]
+[JsonSerializable(typeof(ExportHead))]
 public sealed partial class MoveJson : JsonSerializerContext;

@@ -84,6 +84,26 @@ public sealed class StoreMoveClient(HttpClient http)
     public Task<NewcomersState> OpenToNewcomersAsync(string move, CancellationToken cancellationToken) =>
         SendAsync<NewcomersState>(HttpMethod.Delete, $"{Newcomers}?move={Uri.EscapeDataString(move)}", null, cancellationToken);
 
+    /// <summary>Returns the names and counters of the user's mailboxes, also while the store refuses the user.</summary>
+    public Task<ExportHead> HeadAsync(string user, string move, CancellationToken cancellationToken) =>
+        SendAsync<ExportHead>(HttpMethod.Get, Path(user, "/export", move), null, cancellationToken);
+
+    /// <summary>Lists the copy of a mailbox from any IMAP server. If there is none, begins it.</summary>
+    public Task<PushedMailbox> ListPushedAsync(string user, string move, ulong mailbox, uint uidValidity, CancellationToken cancellationToken) =>
+        SendAsync<PushedMailbox>(HttpMethod.Get, PushPath(user, move, mailbox, uidValidity), null, cancellationToken);
+
+    /// <param name="messages">In the form that <see cref="PushedMessage"/> describes.</param>
+    public Task<UserMoveState> PushAsync(string user, string move, ulong mailbox, uint uidValidity, HttpContent messages, CancellationToken stop) =>
+        SendAsync<UserMoveState>(HttpMethod.Post, PushPath(user, move, mailbox, uidValidity), messages, stop);
+
+    public Task<UserMoveState> EndPushAsync(string user, string move, PushEnd end, CancellationToken cancellationToken) =>
+        SendAsync<UserMoveState>(HttpMethod.Post, Path(user, "/push", move), end, cancellationToken);
+
+    public Task<StoreTotals> TotalsAsync(CancellationToken cancellationToken) => SendAsync<StoreTotals>(HttpMethod.Get, "/moves/room", null, cancellationToken);
+
+    private static string PushPath(string user, string move, ulong mailbox, uint uidValidity) =>
+        Path(user, string.Create(CultureInfo.InvariantCulture, $"/push/{mailbox}"), move) + string.Create(CultureInfo.InvariantCulture, $"&uidValidity={uidValidity}");
+
     private static string Path(string user, string rest, string? move = null) =>
         $"/moves/users/{Uri.EscapeDataString(user)}{rest}{(move is null ? "" : "?move=" + Uri.EscapeDataString(move))}";
 
@@ -91,7 +111,7 @@ public sealed class StoreMoveClient(HttpClient http)
     {
         using var request = new HttpRequestMessage(method, path)
         {
-            Content = body is null ? null : JsonContent.Create(body, MoveJson.Default.GetTypeInfo(body.GetType())!),
+            Content = body is null or HttpContent ? (HttpContent?)body : JsonContent.Create(body, MoveJson.Default.GetTypeInfo(body.GetType())!),
         };
         try
         {

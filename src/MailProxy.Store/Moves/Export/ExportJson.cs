@@ -21,7 +21,7 @@ internal sealed partial class ExportJson : JsonSerializerContext;
 /// <param name="Answered">The senders who got a vacation reply (format: docs/store-layout.md), or null if there are none.</param>
 public sealed record ExportHead(
     string User, string Store, string? Hold, uint LastUidValidity, IReadOnlyList<ExportedName> Names, IReadOnlyList<string> Subscriptions,
-    UserScripts? Scripts = null, byte[]? Answered = null);
+    UserScripts? Scripts = null, byte[]? Answered = null, KeptUidls? Uidls = null);
 
 /// <summary>A mailbox name of an exported user.</summary>
 /// <param name="Name">The full name in UTF-8, with <c>/</c> between levels.</param>

@@ -1,0 +1,24 @@
+namespace MailProxy.Routing.Consul.Feeds;
+
+/// <summary>An instance of the store service in Consul, which is one address of a store.</summary>
+/// <param name="Login">The method with which proxies log in at the store, or null if each proxy's own setting decides.</param>
+/// <param name="IsOut">True if the address must not be used, because Consul reports a critical check or maintenance mode for it.</param>
+/// <param name="IsSilent">True if the Consul agent on the node does not answer, so that the results of the checks are old.</param>
+internal sealed record StoreInstance(
+    string Id, string Node, string Address, FrozenDictionary<StoreService, int> Ports, StoreTlsMode Tls, string? Login, int Weight, bool IsOut, string Detail,
+    bool IsSilent = false)
+{
+    /// <summary>True if the operator allows a user to be on several servers of the store at the same time.</summary>
+    public bool IsSpreadFree { get; init; }
+
+    /// <summary>
+    /// For a node of an active/standby pair: a number above 0 that grows with each takeover. The node with the highest term became active last. 0 for other
+    /// stores.
+    /// </summary>
+    public ulong Term { get; init; }
+
+    public StoreUpkeep Upkeep { get; init; } = StoreUpkeep.None;
+
+    /// <summary>The kind of PROXY header at the start of connections to the store (meta key <c>proxy</c>).</summary>
+    public StoreProxyHeader ProxyHeader { get; init; }
+}
