@@ -1,7 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.Directory;
 using MailProxy.Moves.Copying;
-using MailProxy.Moves.Stores;
 using MailProxy.Routing;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -28,6 +27,8 @@ internal sealed class MoveContext(
     public StoreApiClients Clients { get; } = new(stores.ClientCertificate, stores.Authorities);
 
     public CopyTools Copying => stores.Copying;
+
+    public IForeignStores Foreign => stores.Foreign;
 
     public string Operator => caller.Name;
 
@@ -70,6 +71,16 @@ internal sealed class MoveContext(
     /// <summary>Returns the store, or null if Consul does not list it.</summary>
     public StoreNode? NodeOf(string store) => Router.Stores.FirstOrDefault(node => node.Id == store);
 
+    /// <summary>Returns the store at the user's server. On shared storage, only one server of a store may open the user's mail.</summary>
+    public StoreNode ServerOf(string store, string user, string? pinned)
+    {
+        var node = NodeOf(store) ?? throw new MoveException($"Consul lists no store {store}");
+        return node.Placement?.Decide(user, pinned, RouteReason.Pin, "").Store ?? node;
+    }
+
+    /// <summary>Returns the names of all users, or null if the directory cannot list them.</summary>
+    public async Task<IEnumerable<string>?> ListDirectoryAsync(CancellationToken stop) => (await directory(stop)).ListUsers();
+
     /// <exception cref="MoveException">Consul does not list the store, or it is offline.</exception>
     public StoreNode RequireStore(string store)
     {
@@ -106,7 +117,7 @@ internal sealed class MoveContext(
 /// <summary>What a move needs to reach the stores.</summary>
 /// <param name="ClientCertificate">The certificate that MailProxy presents to the stores, or null if the settings name none.</param>
 /// <param name="Authorities">The certificate authorities to trust for the stores' certificates, or null to trust the system's list.</param>
-internal sealed record StoreReach(X509Certificate2? ClientCertificate, X509Certificate2Collection? Authorities, CopyTools Copying);
+internal sealed record StoreReach(X509Certificate2? ClientCertificate, X509Certificate2Collection? Authorities, CopyTools Copying, IForeignStores Foreign);
 
 /// <param name="Name">The operator's name, which is written into the locks and records of moves.</param>
 /// <param name="Notes">Receives the reason for a long wait.</param>

@@ -1,5 +1,3 @@
-using MailProxy.Moves.Stores;
-
 namespace MailProxy.Moves;
 
 /// <summary>
@@ -122,7 +120,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
             }
             catch (MoveException e) when (actions[next] == MoveAction.Purge)
             {
-                Report($"the old copy at {handle.Move.From} was not deleted: {e.Message}");
+                progress(new(handle.Move.Step, Elapsed, $"the old copy at {handle.Move.From} was not deleted: {e.Message}") { IsRemark = true });
             }
             catch (MoveException e) when (actions[next] != MoveAction.Forget && time.GetElapsedTime(began) < times.Hold)
             {
@@ -145,8 +143,8 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
     {
         var step = handle.Move.Step;
 
-        // Nothing deletes what a copy command has written.
-        _isCopyLeft = handle.Move.Via is not null && step >= MoveStep.Freezing;
+        // Nothing deletes what a copy command or a Dovecot has written.
+        _isCopyLeft = (handle.Move.Via is not null && step >= MoveStep.Freezing) || handle.Move.ToKind == StoreKind.Dovecot;
         foreach (var action in MoveMachine.UndoActions(step))
         {
             try
@@ -195,12 +193,16 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
                 await CopyRestAsync(cancellationToken);
                 break;
             case MoveAction.FenceSource:
-                Report(move.Via is null ? $"{move.From} refers {move.User} to {move.To} from now on" : "the copy command has succeeded");
+                Report(move.HasFence ? $"{move.From} refers {move.User} to {move.To} from now on"
+                    : move.Via is null ? "both stores have the same mail" : "the copy command has succeeded");
                 await stores.FenceSourceAsync(move, cancellationToken);
                 break;
             case MoveAction.Activate:
                 Report(move.Via is null ? $"the copy becomes the mail of {move.User} at {move.To}" : "the route changes");
                 await stores.ActivateAsync(move, cancellationToken);
+                break;
+            case MoveAction.TakeLateMail when await stores.TakeLateMailAsync(move, cancellationToken) is { } said:
+                progress(new(move.Step, Elapsed, said) { IsRemark = true });
                 break;
             case MoveAction.Purge when move is { Purge: true, Via: not null }:
                 Report($"the old copy stays at {move.From}: with --via, --purge deletes nothing");
@@ -354,7 +356,11 @@ internal enum MoveOutcome
 /// <summary>A line of output that shows the progress of the move.</summary>
 /// <param name="Elapsed">The time since the command began.</param>
 /// <param name="Copied">The amount of mail that the current copy has fetched, or null if this line is not about copying.</param>
-internal sealed record MoveProgress(MoveStep Step, TimeSpan Elapsed, string Text, CopyProgress? Copied = null);
+internal sealed record MoveProgress(MoveStep Step, TimeSpan Elapsed, string Text, CopyProgress? Copied = null)
+{
+    /// <summary>True if a bulk move prints this too.</summary>
+    public bool IsRemark { get; init; }
+}
 
 /// <summary>The amount of mail that the current copy has fetched.</summary>
 internal readonly record struct CopyProgress(long Messages, long Octets);

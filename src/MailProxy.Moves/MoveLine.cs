@@ -13,6 +13,10 @@ public sealed record MoveStepLine(string Step, double Seconds, string? Text, lon
 /// <param name="Store">Where the user lives now.</param>
 public sealed record MoveEnd(bool Done, string User, string Store, string? Reason, double HeldSeconds, long Messages, long Octets) : MoveLine;
 
+/// <summary>What the move of one user is going to do. The sizes are null if the old store does not tell them.</summary>
+/// <param name="Notes">What will not be kept, and what the user will notice.</param>
+public sealed record MovePreview(string User, string From, string To, long? Messages, long? Octets, IReadOnlyList<string> Notes) : MoveLine;
+
 /// <summary>How far the move of a user is. The other fields are null unless <paramref name="Moving"/> is true.</summary>
 public sealed record MoveStatus(
     string User, bool Moving, string? Id = null, string? From = null, string? To = null, string? Step = null, bool? Undo = null, DateTimeOffset? Started = null,
@@ -21,7 +25,11 @@ public sealed record MoveStatus(
 /// <summary>What a command that moves many users is going to do.</summary>
 public sealed record BulkMovePlan(
     string Plan, int Users, long Messages, long Octets, int Slots, double? SecondsAtLeast, IReadOnlyList<BulkMoveTarget> Targets,
-    IReadOnlyList<UnmovedUser> Refused) : MoveLine;
+    IReadOnlyList<UnmovedUser> Refused) : MoveLine
+{
+    /// <summary>In a dry run: what will not be kept, and what users will notice. Null if there is nothing to say.</summary>
+    public IReadOnlyList<string>? Notes { get; init; }
+}
 
 public sealed record BulkMoveTarget(string Store, int Users, long Octets, int Slots, string Ranges);
 

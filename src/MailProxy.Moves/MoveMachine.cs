@@ -15,7 +15,7 @@ internal static class MoveMachine
         MoveStep.Freezing => [MoveAction.HoldSource, MoveAction.CopyRest],
         MoveStep.Fencing => [MoveAction.FenceSource],
         MoveStep.Activating => [MoveAction.Activate],
-        MoveStep.Finishing => [MoveAction.Purge, MoveAction.Forget],
+        MoveStep.Finishing => [MoveAction.TakeLateMail, MoveAction.Purge, MoveAction.Forget],
         _ => throw new ArgumentOutOfRangeException(nameof(step)),
     };
 
@@ -75,10 +75,10 @@ internal static class MoveMachine
     };
 
     /// <summary>
-    /// True if a failure or a timeout in the move's current step undoes the move. From the fence on, the step is retried instead. A move with a copy command
-    /// sets no fence, and may run the command again at <see cref="MoveStep.Fencing"/>.
+    /// True if a failure or a timeout in the move's current step undoes the move. From the fence on, the step is retried instead. A move without a fence may
+    /// copy again at <see cref="MoveStep.Fencing"/>.
     /// </summary>
-    public static bool IsUndoneOnFailure(MoveRecord move) => move.Step < (move.Via is null ? MoveStep.Fencing : MoveStep.Activating);
+    public static bool IsUndoneOnFailure(MoveRecord move) => move.Step < (move.HasFence ? MoveStep.Fencing : MoveStep.Activating);
 
     public static bool IsHeld(MoveStep step) => step is > MoveStep.Copying and < MoveStep.Finishing;
 }
@@ -104,6 +104,7 @@ internal enum MoveAction
     CopyRest, // The new store copies the mail that has changed since the last copy.
     FenceSource, // The old store refuses the user for good and names the new store.
     Activate, // The copy becomes the user's mail at the new store.
+    TakeLateMail, // Mail that reached an old store without a fence after the last copy is appended at the new store.
     Purge, // The old store deletes its copy of the mail, if --purge was given.
     Forget, // Delete the move's record and the proxies' confirmations.
     DropCopy, // The new store deletes its copy, which it has not used yet.

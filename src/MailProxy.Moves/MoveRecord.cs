@@ -18,6 +18,16 @@ internal sealed record MoveRecord(string Id, string User, string From, string To
     /// </summary>
     public string? Via { get; init; }
 
+    /// <summary>The kind that the old store had when the move began. It is not recorded for a move with a copy command, or within one store.</summary>
+    public StoreKind FromKind { get; init; }
+
+    public StoreKind ToKind { get; init; }
+
+    public bool IsForeign => FromKind != StoreKind.Reference || ToKind != StoreKind.Reference;
+
+    /// <summary>True if the old store can refuse the user for good.</summary>
+    public bool HasFence => Via is null && FromKind == StoreKind.Reference;
+
     /// <summary>
     /// True if the user had a pin (per-user route) before the move. If there was no pin, undoing the move deletes the pin that the move wrote.
     /// </summary>

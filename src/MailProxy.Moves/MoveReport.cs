@@ -50,6 +50,12 @@ internal sealed class MoveReport(MoveOutput output) : CommandReport(output)
                 _copied.Octets));
     }
 
+    public void Preview(MovePreview move) => Tell(
+        string.Join("\n  ", [
+            $"{move.User} can move from {move.From} to {move.To}{(move.Octets is { } octets ? $": {move.Messages} messages, {Bulk.BulkMoveReport.Size(octets)}" : "")}. No mail was copied.",
+            .. move.Notes]),
+        move);
+
     public void Status(MoveListing? listing, string user)
     {
         if (listing is not { Move: var move })

@@ -11,6 +11,7 @@ internal enum MoveRequestKind
     Resume,
     Abort,
     Status,
+    DryRun,
 }
 
 /// <param name="Via">The command that copies the mail, or null if the stores copy it themselves.</param>
@@ -18,4 +19,8 @@ internal enum MoveRequestKind
 /// <param name="Hold">The longest time that the move is allowed to make the user's logins wait. If the move needs longer, it is undone.</param>
 /// <param name="Server">The user's new server, if the user moves between two servers of one store. Null if the user moves to another store.</param>
 /// <param name="SkipDamaged">True to leave behind the messages that are damaged at the old store. Otherwise they make the move fail.</param>
-internal sealed record MoveSettings(string? Via, bool Purge, TimeSpan Hold, string? Server = null, bool SkipDamaged = false);
+internal sealed record MoveSettings(string? Via, bool Purge, TimeSpan Hold, string? Server = null, bool SkipDamaged = false)
+{
+    /// <summary>True if the operator accepts that POP3 ids change.</summary>
+    public bool AcceptsNewUidls { get; init; }
+}

@@ -1,6 +1,5 @@
 using MailProxy.Directory;
 using MailProxy.Moves.Copying;
-using MailProxy.Moves.Stores;
 
 namespace MailProxy.Moves;
 
@@ -24,7 +23,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
             case MoveRequestKind.Status:
                 report.Status(unfinished, user.Name);
                 return 0;
-            case MoveRequestKind.Begin:
+            case MoveRequestKind.Begin or MoveRequestKind.DryRun:
                 return await BeginCommandAsync(request, user, unfinished, report, stop);
             default:
                 return await ResumeCommandAsync(request, unfinished ?? throw new MoveException($"{user.Name} is not being moved."), report, stop);
@@ -40,18 +39,19 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
     public async Task<MoveResult> BeginAsync(
         string user, string from, string to, bool isPinned, bool isPlanned, MoveSettings settings, Action<MoveProgress> progress, CancellationToken stop)
     {
-        var move = new MoveRecord(Guid.NewGuid().ToString("N"), user, from, to, MoveStep.Copying, context.Time.GetUtcNow(), context.Operator)
-        {
-            Via = settings.Via,
-            Pinned = isPinned,
-            Planned = isPlanned,
-            Purge = settings.Purge,
-            Server = settings.Server,
-        };
-        var stores = MoverFor(settings.Via, settings.Server, settings.SkipDamaged, settings.Purge);
+        var move = Describe(user, from, to, settings) with { Pinned = isPinned, Planned = isPlanned };
+        var stores = MoverFor(move, settings.Via, settings);
         await stores.CheckAsync(move, stop);
         await using var handle = await context.Moves.BeginAsync(move, stop);
         return await DriveAsync(handle, stores, settings, progress, stop);
+    }
+
+    /// <summary>Says what a move would do.</summary>
+    /// <exception cref="MoveException">The move could not begin.</exception>
+    public Task<MovePreview> PreviewAsync(string user, string from, string to, MoveSettings settings, CancellationToken stop)
+    {
+        var move = Describe(user, from, to, settings);
+        return MoverFor(move, settings.Via, settings).PreviewAsync(move, stop);
     }
 
     /// <summary>Takes over a move that an earlier command did not finish.</summary>
@@ -68,11 +68,12 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         }
 
         // Undoing a move copies nothing, so the command may then be empty.
-        var stores = MoverFor(unfinished.Via is null ? null : settings.Via ?? "", unfinished.Server, settings.SkipDamaged, unfinished.Purge);
+        var stores = MoverFor(unfinished, unfinished.Via is null ? null : settings.Via ?? "", settings);
         await using var handle = await context.Moves.TakeOverAsync(unfinished.Id, context.Operator, stop);
         if (context.Unattended is { } rights)
         {
-            var fault = (handle.Move.Via, handle.Move.Server) != (unfinished.Via, unfinished.Server) ? $"The record of the move of {unfinished.User} has changed."
+            var fault = (handle.Move.Via, handle.Move.Server, handle.Move.IsForeign) != (unfinished.Via, unfinished.Server, unfinished.IsForeign)
+                ? $"The record of the move of {unfinished.User} has changed."
                 : await Jobs.JobRemains.CompareAsync(context, handle.Move, rights, stop);
             if (fault is not null)
             {
@@ -131,6 +132,12 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         var from = route.StoreId ?? throw new MoveException($"{user.Name} has no store to move from: {route.Detail}.");
         var to = context.RequireTarget(request.To!).Id;
         context.RequireStore(from);
+        if (request.Kind == MoveRequestKind.DryRun)
+        {
+            report.Preview(await PreviewAsync(user.Name, from, to, request.Settings, stop));
+            return 0;
+        }
+
         var result = await BeginAsync(
             user.Name, from, to, isPinned: pin is not null, isPlanned: false, request.Settings, ProgressOf(request.Settings.Server, report), stop);
         report.End(user.Name, from, request.Settings.Server is { } chosen ? $"{chosen} of {to}" : to, result);
@@ -188,12 +195,27 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
     private Task<MoveResult> DriveAsync(IMoveHandle handle, IStoreMover stores, MoveSettings settings, Action<MoveProgress> progress, CancellationToken stop) =>
         new MoveDriver(handle, stores, new MoveTimes { Hold = settings.Hold }, context.Time, progress).RunAsync(stop);
 
-    private IStoreMover MoverFor(string? via, string? server, bool skipsDamaged, bool purges) =>
-        skipsDamaged && (purges || via is not null)
+    private MoveRecord Describe(string user, string from, string to, MoveSettings settings)
+    {
+        var isBuiltIn = settings is { Via: null, Server: null };
+        return new(Guid.NewGuid().ToString("N"), user, from, to, MoveStep.Copying, context.Time.GetUtcNow(), context.Operator)
+        {
+            Via = settings.Via,
+            Purge = settings.Purge,
+            Server = settings.Server,
+            ToKind = isBuiltIn ? StoreKinds.OfTarget(context.ServerOf(to, user, null)) : default,
+            FromKind = isBuiltIn ? StoreKinds.Of(context.ServerOf(from, user, null)) : default,
+        };
+    }
+
+    private IStoreMover MoverFor(MoveRecord move, string? via, MoveSettings settings) =>
+        settings.SkipDamaged && (move.Purge || via is not null)
             ? throw new MoveException("--skip-damaged goes neither with --via, nor with --purge, which would delete what is left of the damaged messages.")
-        : server is not null ? new NoMover()
-        : via is null ? new StoreApiMover(context.Clients, context.NodeOf, skipsDamaged, copierOutput)
-        : new CommandMover(via, context, copierOutput);
+        : settings.SkipDamaged && move.IsForeign ? throw new MoveException("--skip-damaged works only between two reference stores.")
+        : move.Server is not null ? new NoMover()
+        : via is not null ? new CommandMover(via, context, copierOutput)
+        : move.IsForeign ? context.Foreign.MoverFor(context, settings, copierOutput)
+        : new StoreApiMover(context.Clients, context.NodeOf, settings.SkipDamaged, copierOutput);
 
     // The user's pin (per-user route) normally contains the id of the move. If somebody has changed the pin, the move is looked up in the list of all moves.
     private async Task<MoveListing?> FindMoveAsync(string user, CancellationToken stop)

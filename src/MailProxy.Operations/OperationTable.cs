@@ -32,8 +32,10 @@ internal static class OperationTable
         Moving(Interruption.StopsMove, Operation.Of<MoveUserRequest, Ended>(
             "user move", "Move a user and their mail to another store. May be interrupted at any time.", Effect.Changes, MoveOperations.MoveUserAsync,
             new ApiRoute("GET", "/users/{user}/move", "Show how far a move is.") { Flag = "status", Returns = [typeof(MoveStatus)], Reports = [typeof(MoveProblem)] },
-            OneMove("/users/{user}/move", "Move a user and their mail to another store.", "server", "timeout") with { Needs = ["store"] },
-            OneMove("/users/{user}/move/resume", "Continue a move that was interrupted.") with { Flag = "resume" },
+            OneMove("/users/{user}/move", "Move a user and their mail to another store.", "server", "timeout", "accept-new-uidls") with { Needs = ["store"] },
+            new ApiRoute("GET", "/users/{user}/move/preview", "Say what a move would copy, and what it would not keep.")
+            { Needs = ["store"], Flag = "dry-run", Returns = [typeof(MovePreview)], Reports = [typeof(MoveProblem)] },
+            OneMove("/users/{user}/move/resume", "Continue a move that was interrupted.", "accept-new-uidls") with { Flag = "resume" },
             OneMove("/users/{user}/move/abort", "Undo a move that was interrupted.") with { Flag = "abort" })),
         Operation.Of<HoldUserRequest, HoldAnswer>(
             "user hold", "Let a user's new logins and mail wait until 'user release', for work on the mailbox. Open sessions go on.",
@@ -89,6 +91,12 @@ internal static class OperationTable
         Operation.Of<StoresRequest, StoresAnswer>(
             "stores", "List the stores, or set one online, offline or drained.", Effect.Looks, StoreOperations.ListAsync,
             new ApiRoute("GET", "/stores", "List the stores.")),
+        Operation.Of<MeasureRequest, MeasureAnswer>(
+            "stores measure", "Count the users and the mail of stores that cannot tell themselves. This opens every mailbox of a Dovecot.", Effect.Changes,
+            RoomOperations.MeasureAsync, new ApiRoute("POST", "/stores/measure", "Count the users and the mail of stores that cannot tell themselves.", "store")),
+        Operation.Of<SuggestRequest, SuggestAnswer>(
+            "stores suggest", "Name a store for a new user, chosen at random by free space.", Effect.Looks, RoomOperations.SuggestAsync,
+            new ApiRoute("GET", "/stores/suggest", "Name a store for a new user.")),
         Operation.Of<StoreOnlineRequest, StoreStateAnswer>(
             "stores online", "Let proxies use a store again, if it is healthy.", Effect.Changes, StoreOperations.SetStateAsync,
             new ApiRoute("POST", "/stores/{store}/online", "Let users use a store.")),
@@ -98,7 +106,7 @@ internal static class OperationTable
             new ApiRoute("POST", "/stores/{store}/offline", "Let nobody use a store.")),
         Moving(Interruption.FinishesMoves, Operation.Of<DrainStoreRequest, Ended>(
             "stores drain", "Move every user away from a store. May be interrupted at any time; a second run continues.", Effect.Changes, MoveOperations.DrainStoreAsync,
-            ManyMoves("/stores/{store}/drain", "Move every user away from a store.", "to", "weights"))),
+            ManyMoves("/stores/{store}/drain", "Move every user away from a store.", "to", "weights", "by"))),
 
         Operation.Of<ServersRequest, ServersAnswer>(
             "servers", "List the servers of stores that share their mailboxes, or take one out of use.", Effect.Looks, ServerOperations.ListAsync,
@@ -107,6 +115,9 @@ internal static class OperationTable
             "servers drain", "Move a server's users to the other servers of the store. If this command is interrupted, the proxies go on.",
             Effect.Changes, ServerOperations.SetStateAsync,
             new ApiRoute("POST", "/servers/{store}/{server}/drain", "Give the users of a server to the others.") { Reports = [typeof(DrainingServer)] })),
+        Operation.Of<ServerUsersRequest, ServerUsersAnswer>(
+            "servers users", "List the users whom one server of a store serves now.", Effect.Looks, ServerOperations.ListUsersAsync,
+            new ApiRoute("GET", "/servers/{store}/{server}/users", "List the users whom one server of a store serves now.")),
         Operation.Of<ServerOnlineRequest, ServerStateAnswer>(
             "servers online", "Let a drained server have users again.", Effect.Changes, ServerOperations.SetStateAsync,
             new ApiRoute("POST", "/servers/{store}/{server}/online", "Give users to a server again.")) with { Json = OperationJson.Line },
@@ -117,10 +128,15 @@ internal static class OperationTable
         Moving(Interruption.FinishesMoves, Operation.Of<RebalanceRequest, Ended>(
             "slots rebalance", "Spread the slots over the stores by weight, with their users. As few slots as possible move. May be interrupted at any time.",
             Effect.Changes, MoveOperations.RebalanceAsync,
-            ManyMoves("/slots/rebalance", "Share the slots out among the stores.", "add", "weights"))),
+            ManyMoves("/slots/rebalance", "Share the slots out among the stores.", "add", "weights", "by", "budget", "window"))),
         Moving(Interruption.FinishesMoves, Operation.Of<AssignSlotsRequest, Ended>(
             "slots assign", "Move a range of slots to a store, with their users.", Effect.Changes, MoveOperations.AssignSlotsAsync,
             ManyMoves("/slots/assign", "Move a range of slots to a store, with their users.") with { Needs = ["range", "store"] })),
+
+        Moving(Interruption.FinishesMoves, Operation.Of<MoveDomainRequest, Ended>(
+            "domain move", "Move the users of a domain to a store, and then change the domain's key. May be interrupted at any time.", Effect.Changes,
+            MoveOperations.MoveDomainAsync,
+            ManyMoves("/domains/{domain}/move", "Move the users of a domain to a store, and then change the domain's key.") with { Needs = ["store"] })),
 
         Operation.Of<JobsRequest, JobsAnswer>(
             "jobs", "List the moves, drains and rebalances that nodes run for the admin API, or follow or stop one.", Effect.Looks, JobOperations.ListAsync,
@@ -145,5 +161,6 @@ internal static class OperationTable
 
     // With dry-run, the last report is the plan.
     private static ApiRoute ManyMoves(string path, string summary, params string[] options) =>
-        new("POST", path, summary, [.. options, "parallel", "rate", "timeout", "dry-run"]) { Returns = [typeof(BulkMoveEnd), typeof(BulkMovePlan)], Reports = BulkReports };
+        new("POST", path, summary, [.. options, "parallel", "rate", "timeout", "dry-run", "accept-new-uidls"])
+        { Returns = [typeof(BulkMoveEnd), typeof(BulkMovePlan)], Reports = BulkReports };
 }

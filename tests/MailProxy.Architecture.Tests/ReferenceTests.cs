@@ -21,13 +21,14 @@ public sealed class ReferenceTests
         ["MailProxy.Proxy"] = ["MailProxy.Runtime", "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
         ["MailProxy.Http"] = ["MailProxy.Runtime", "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
         ["MailProxy.Operations"] = ["MailProxy.Runtime", "MailProxy.Http", "MailProxy.Moves", "MailProxy.Proxy"],
+        ["MailProxy.ForeignStores"] = ["MailProxy.Moves", "MailProxy.Proxy"],
         ["MailProxy.WebConsole"] = ["MailProxy.Http", "MailProxy.Operations"],
         ["MailProxy.Store"] = ["MailProxy.Runtime", "MailProxy.Protocols", "MailProxy.Transport"],
         ["MailProxy"] =
         [
             "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing", "MailProxy.Proxy", "MailProxy.Http",
             "MailProxy.WebConsole", "MailProxy.Store", "MailProxy.Moves", "MailProxy.Operations", "MailProxy.Dev", "MailProxy.Runtime", "MailProxy.Logging",
-            "MailProxy.Certificates",
+            "MailProxy.Certificates", "MailProxy.ForeignStores",
         ],
     };
 

@@ -1,3 +1,6 @@
+using System.Collections.Concurrent;
+using MailProxy.Moves.Room;
+
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>Moves the users of a plan. The commands that drain a store or move slots (groups of users) use this class.</summary>
@@ -7,21 +10,55 @@ internal sealed class BulkMove : IDisposable
     private const int BatchUsers = 500;
 
     private readonly MoveContext _context;
+    private readonly BulkMoveRequest _request;
     private readonly BulkMoveReport _report;
     private readonly SlotShift _shift;
     private readonly HashSet<string> _checkedPins = new(StringComparer.Ordinal);
 
     public BulkMove(MoveContext context, BulkMoveRequest request, BulkMoveReport report)
     {
-        (_context, _report) = (context, report);
+        (_context, _request, _report) = (context, request, report);
+        Room = new RoomGuard(context, report.Say);
         Residents = new ResidentList(context, request.Users);
-        Queue = new RelocationQueue(context, request, report, Residents.MaxPullsAsync);
+        Queue = new RelocationQueue(context, request, report, Residents, Room);
         _shift = new SlotShift(context, Residents);
     }
 
     public ResidentList Residents { get; }
 
     public RelocationQueue Queue { get; }
+
+    public RoomGuard Room { get; }
+
+    /// <summary>Checks that mail can go from and to the plan's stores, measures their room, and prints the plan. A dry run also looks at each user.</summary>
+    /// <exception cref="MoveException">No user could be moved from or to one of the stores.</exception>
+    public async Task ShowAsync(BulkPlan plan, CancellationToken stop)
+    {
+        var users = plan.Users();
+        var foreign = users.Select(user => (user.From, user.To)).Distinct().Where(IsForeign).ToHashSet();
+        var notes = new List<string>();
+        foreach (var taker in users.GroupBy(user => user.To))
+        {
+            if (await Room.MeasureAsync(taker.Key, stop) is { FreeOctets: { } free } && taker.Sum(user => user.Octets) > free)
+            {
+                notes.Add($"{taker.Key} has room for only {BulkMoveReport.Size(free)}. Users who do not fit stay where they are.");
+            }
+        }
+
+        var previewed = users.Where(
+            user => _request.Kind == BulkMoveRequestKind.DryRun && user.UnfinishedMove is null && foreign.Contains((user.From, user.To)));
+        var found = new ConcurrentBag<(string User, string Note)>();
+        var parallel = new ParallelOptions { MaxDegreeOfParallelism = _request.Parallel, CancellationToken = stop };
+        await Parallel.ForEachAsync(previewed, parallel, async (user, cancel) =>
+        {
+            foreach (var note in await NotesAsync(user, cancel))
+            {
+                found.Add((user.User, note));
+            }
+        });
+        var alike = found.GroupBy(one => one.Note, one => one.User).Select(same => $"{(same.Count() == 1 ? same.First() : $"{same.Count()} users")}: {same.Key}");
+        plan.Show(_report, _request.Rate, [.. notes, .. alike.Order(StringComparer.Ordinal)]);
+    }
 
     /// <summary>Writes the plan to Consul and locks it against other commands.</summary>
     /// <exception cref="MoveException">Another bulk move is running.</exception>
@@ -90,6 +127,31 @@ internal sealed class BulkMove : IDisposable
         [.. residents.ExceptBy(Queue.Done.Select(user => user.User), resident => resident.User, StringComparer.Ordinal)];
 
     public void Dispose() => Queue.Dispose();
+
+    private bool IsForeign((string From, string To) stores)
+    {
+        if (_request.Settings.Via is not null || _context.NodeOf(stores.From) is not { } from || _context.NodeOf(stores.To) is not { } to
+            || (StoreKinds.OfTarget(to), StoreKinds.Of(from)) == (StoreKind.Reference, StoreKind.Reference))
+        {
+            return false;
+        }
+
+        _context.Foreign.RequireAccess(_context, from, isTarget: false);
+        _context.Foreign.RequireAccess(_context, to, isTarget: true);
+        return true;
+    }
+
+    private async Task<IReadOnlyList<string>> NotesAsync(Relocation user, CancellationToken stop)
+    {
+        try
+        {
+            return (await new UserMove(_context, TextWriter.Null).PreviewAsync(user.User, user.From, user.To, _request.Settings, stop)).Notes;
+        }
+        catch (MoveException exception)
+        {
+            return [$"cannot be moved: {exception.Message}"];
+        }
+    }
 
     private async Task ShiftAsync(BulkPlan plan, CancellationToken finish, CancellationToken stop)
     {

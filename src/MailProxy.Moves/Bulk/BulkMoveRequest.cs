@@ -23,6 +23,17 @@ internal sealed record BulkMoveRequest
     /// <summary>A file with one user on each line, for a store that cannot list its users itself. Null if the store lists its users.</summary>
     public string? Users { get; init; }
 
+    /// <summary>True to take the weights from the stores' room.</summary>
+    public bool ByFree { get; init; }
+
+    /// <summary>True to choose slots by the size of their mail.</summary>
+    public bool BySize { get; init; }
+
+    /// <summary>With <see cref="BySize"/>: the most octets to move.</summary>
+    public long Budget { get; init; } = long.MaxValue;
+
+    public TimeWindow? Window { get; init; }
+
     public required MoveSettings Settings { get; init; }
 
     /// <summary>What the command's last lines must say about options that did nothing.</summary>

@@ -33,7 +33,7 @@ internal sealed record BulkPlan(string Title)
         return [.. Interrupted, .. SlotResidents.Select(resident => resident.MoveWithSlot(targets, SlotCount)).OfType<Relocation>(), .. Others];
     }
 
-    public void Show(BulkMoveReport report, int rate)
+    public void Show(BulkMoveReport report, int rate, IReadOnlyList<string> notes)
     {
         var users = Users();
         var stores = Slots.Select(move => move.To).Concat(users.Select(user => user.To)).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)
@@ -61,13 +61,15 @@ internal sealed record BulkPlan(string Title)
             lines.Add($"  and {Refused.Count - RefusedLines} more, which --json lists");
         }
 
+        lines.AddRange(notes.Select(note => $"  {note}"));
         report.Tell(string.Join('\n', lines), new BulkMovePlan(
             Title, users.Count, users.Sum(user => user.Messages), users.Sum(user => user.Octets), Slots.Count, least?.TotalSeconds,
             [
                 .. stores.Select(
                     store => new BulkMoveTarget(store.Store, store.Users.Count, store.Users.Sum(user => user.Octets), store.Slots.Count, Ranges(store.Slots))),
             ],
-            [.. Refused.Select(resident => new UnmovedUser(resident.User, resident.Problem))]));
+            [.. Refused.Select(resident => new UnmovedUser(resident.User, resident.Problem))])
+        { Notes = notes.Count == 0 ? null : notes });
     }
 
     // Writes slot numbers as ranges, for example "0-99, 200".

@@ -20,10 +20,11 @@ internal sealed class ClosedStores : IAsyncDisposable
 
     private ClosedStores(MoveContext context, IReadOnlyList<string> stores) => (_context, _stores) = (context, stores);
 
-    /// <summary>Closes the stores to new users, so that the list of each store's users stays complete.</summary>
+    /// <summary>Closes the stores to new users, so that the list of each store's users stays complete. Only reference stores can be closed.</summary>
     public static async Task<ClosedStores> CloseAsync(MoveContext context, IReadOnlyList<string> stores, CancellationToken stop)
     {
-        var closed = new ClosedStores(context, stores);
+        var closed = new ClosedStores(
+            context, [.. stores.Where(store => context.NodeOf(store) is not { } node || StoreKinds.Of(node) == StoreKind.Reference)]);
         try
         {
             await closed.CloseAllAsync(stop);

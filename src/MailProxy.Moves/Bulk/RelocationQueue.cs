@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
+using MailProxy.Moves.Room;
 
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>Moves many users at the same time, within two limits: the operator's limit, and the limit of each store that receives users.</summary>
-/// <param name="maxPulls">Asks a store for the maximum number of users whose mail it can fetch at the same time.</param>
-internal sealed class RelocationQueue(
-    MoveContext context, BulkMoveRequest request, BulkMoveReport report, Func<string, CancellationToken, Task<int>> maxPulls) : IDisposable
+internal sealed class RelocationQueue(MoveContext context, BulkMoveRequest request, BulkMoveReport report, ResidentList residents, RoomGuard room)
+    : IDisposable
 {
     private readonly UserMove _move = new(context, report.CopierOutput);
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _targets = new(StringComparer.Ordinal);
@@ -21,7 +21,8 @@ internal sealed class RelocationQueue(
     {
         foreach (var store in users.Select(user => user.To).Distinct(StringComparer.Ordinal).Where(store => !_targets.ContainsKey(store)))
         {
-            _targets[store] = new SemaphoreSlim(request.Settings.Via is null ? Math.Max(1, await maxPulls(store, stop)) : request.Parallel);
+            await room.MeasureAsync(store, stop);
+            _targets[store] = new SemaphoreSlim(request.Settings.Via is null ? Math.Max(1, await residents.MaxPullsAsync(store, stop)) : request.Parallel);
         }
 
         using var reporting = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -65,6 +66,15 @@ internal sealed class RelocationQueue(
         .OrderBy(pair => pair.place)
         .Select(pair => pair.user);
 
+    // Of a move's steps, only what happened to late mail and to the old copy is of interest among many.
+    private void Tell(Relocation user, MoveProgress progress)
+    {
+        if (progress.IsRemark)
+        {
+            report.CopierOutput.WriteLine($"{user.User}: {progress.Text}");
+        }
+    }
+
     private async Task WaitAndMoveAsync(Relocation user, CancellationToken finish, CancellationToken stop)
     {
         if (!await _pace.NextAsync(finish, stop))
@@ -96,6 +106,7 @@ internal sealed class RelocationQueue(
             if (result.Outcome == MoveOutcome.Moved)
             {
                 _done.Add(user);
+                residents.NoteMoved(user.User);
                 _failed.TryRemove(user.User, out _);
                 report.Moved(user, result.Held);
                 return;
@@ -118,14 +129,21 @@ internal sealed class RelocationQueue(
         var pin = await context.Moves.PinAsync(user.User, stop);
         if ((pin?.Move ?? user.UnfinishedMove) is { } id && await context.Moves.FindAsync(id, stop) is { } unfinished)
         {
-            return await _move.ResumeAsync(unfinished.Move, isAbort: false, request.Settings, _ => { }, stop);
+            return await _move.ResumeAsync(unfinished.Move, isAbort: false, request.Settings, progress => Tell(user, progress), stop);
         }
 
         // An earlier command may have moved the user already.
-        return pin is { State: PinState.Active } && pin.Store == user.To
-            ? new MoveResult(MoveOutcome.Moved, "", TimeSpan.Zero)
-            : await _move.BeginAsync(
-                user.User, user.From, user.To, isPinned: pin is not null, isPlanned: pin is { State: PinState.Active, Moving: not null, Move: null },
-                request.Settings, _ => { }, stop);
+        if (pin is { State: PinState.Active } && pin.Store == user.To)
+        {
+            return new MoveResult(MoveOutcome.Moved, "", TimeSpan.Zero);
+        }
+
+        // Only reference stores and doveadm list their users with sizes.
+        var isUnsized = user.Octets == 0 && request.Settings.Via is null && room.Knows(user.To)
+            && context.NodeOf(user.From) is { } from && StoreKinds.Of(from) == StoreKind.Imap;
+        room.Take(user.To, user.User, isUnsized ? (await _move.PreviewAsync(user.User, user.From, user.To, request.Settings, stop)).Octets ?? 0 : user.Octets);
+        return await _move.BeginAsync(
+            user.User, user.From, user.To, isPinned: pin is not null, isPlanned: pin is { State: PinState.Active, Moving: not null, Move: null },
+            request.Settings, progress => Tell(user, progress), stop);
     }
 }

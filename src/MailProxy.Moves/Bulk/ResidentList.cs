@@ -4,8 +4,8 @@ using MailProxy.Directory;
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>
-/// Lists the users whose mail is at a store. MailProxy's own reference store lists its users itself. For any other store, the operator gives a file with the
-/// users.
+/// Lists the users whose mail is at a store. A reference store knows them. For any other store, the names come from the operator's file, from doveadm, or from
+/// the directory, and the routes say who of them lives there.
 /// </summary>
 internal sealed class ResidentList(MoveContext context, string? file)
 {
@@ -17,25 +17,52 @@ internal sealed class ResidentList(MoveContext context, string? file)
     // The directory's answers are cached, because a command lists the same users many times.
     private readonly ConcurrentDictionary<string, (string? Home, string? Problem)> _known = new(StringComparer.Ordinal);
 
+    // The names that each Dovecot had when this command first asked.
+    private readonly ConcurrentDictionary<string, HashSet<string>> _first = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _moved = new(StringComparer.Ordinal);
+
     /// <summary>True if the stores list their users, false if the operator gave a file.</summary>
     public bool AsksStores => file is null;
 
     /// <summary>Lists every user at one store.</summary>
-    public async Task<IReadOnlyList<Resident>> ReadAsync(string store, bool withSizes, CancellationToken stop)
+    /// <param name="isWanted">Null for all users.</param>
+    public async Task<IReadOnlyList<Resident>> ReadAsync(string store, bool withSizes, CancellationToken stop, Func<string, bool>? isWanted = null)
     {
-        var users = file is null ? await ListAsync(store, withSizes, stop) : await ReadFileAsync(file, stop);
+        var node = NodeOf(store);
+        if (file is null && StoreKinds.Of(node) == StoreKind.Reference)
+        {
+            return await DescribeAsync((await ListAsync(store, withSizes, stop)).FindAll(user => isWanted?.Invoke(user.User) != false), store, stop);
+        }
+
+        var homes = file is null ? await context.Foreign.ListUsersAsync(context, node, stop) : null;
+        var names = homes ?? (file is not null ? await ReadFileAsync(file, stop) : await context.ListDirectoryAsync(stop) ?? throw new MoveException(
+            $"Neither {store} nor the directory can list users. Give --users FILE, or for a Dovecot set up doveadm (docs/dovecot.md). Nothing was changed."));
+        var first = homes is null ? null : _first.GetOrAdd(store, _ => [.. homes]);
+        var all = await DescribeAsync([.. names.Where(name => isWanted?.Invoke(name) != false).Select(name => new StoreUser(name, 0, 0))], store, stop);
+
+        // Users who live elsewhere are left out, unless they got their first mail here while this command ran. This command's own routes may lag behind.
+        var residents = all.Where(one => !_moved.ContainsKey(one.User) && (one.Decision.StoreId == store || first?.Contains(one.User) == false)).ToList();
+        var weighed = withSizes ? await context.Foreign.WeighAsync(context, node, [.. residents.Select(one => one.User)], stop) : null;
+        var sizes = (weighed ?? []).ToDictionary(user => user.User);
+        return [.. residents.Select(one => sizes.GetValueOrDefault(one.User) is { } size ? one with { Messages = size.Messages, Octets = size.Octets } : one)];
+    }
+
+    public void NoteMoved(string user) => _moved[user] = true;
+
+    /// <summary>Asks a store for the maximum number of users whose mail it can fetch at the same time.</summary>
+    public async Task<int> MaxPullsAsync(string store, CancellationToken stop) =>
+        StoreKinds.Of(NodeOf(store)) == StoreKind.Reference ? (await PageAsync(store, "", 1, withSizes: false, stop)).MaxPulls : int.MaxValue;
+
+    private StoreNode NodeOf(string store) => context.NodeOf(store) ?? throw new MoveException($"Consul lists no store {store} any more.");
+
+    private async Task<List<Resident>> DescribeAsync(List<StoreUser> users, string store, CancellationToken stop)
+    {
         await Parallel.ForEachAsync(
             users.Where(user => !_known.ContainsKey(user.User)),
             new ParallelOptions { MaxDegreeOfParallelism = LookUpsAtOnce, CancellationToken = stop },
             async (user, cancel) => _known[user.User] = Judge(user.User, await context.LookUpAsync(user.User, cancel)));
-        var residents = users.Select(user => Describe(user, store));
-
-        // The operator's file may name users who live at other stores. These users are left out.
-        return [.. file is null ? residents : residents.Where(resident => resident.Decision.StoreId == store)];
+        return [.. users.Select(user => Describe(user, store))];
     }
-
-    /// <summary>Asks a store for the maximum number of users whose mail it can fetch at the same time.</summary>
-    public async Task<int> MaxPullsAsync(string store, CancellationToken stop) => (await PageAsync(store, "", 1, withSizes: false, stop)).MaxPulls;
 
     private static (string? Home, string? Problem) Judge(string user, LookupResult found) => found switch
     {
@@ -75,18 +102,17 @@ internal sealed class ResidentList(MoveContext context, string? file)
 
     private async Task<StoreUserPage> PageAsync(string store, string after, int limit, bool withSizes, CancellationToken stop)
     {
-        var node = context.NodeOf(store) ?? throw new MoveException($"Consul lists no store {store} any more.");
-        return await context.Clients.AskAsync(node, client => client.ListUsersAsync(after, limit, withSizes, stop));
+        return await context.Clients.AskAsync(NodeOf(store), client => client.ListUsersAsync(after, limit, withSizes, stop));
     }
 
-    private static async Task<List<StoreUser>> ReadFileAsync(string file, CancellationToken stop)
+    private static async Task<IEnumerable<string>> ReadFileAsync(string file, CancellationToken stop)
     {
         try
         {
             return
             [
                 .. (await File.ReadAllLinesAsync(file, stop)).Select(line => line.Trim()).Where(line => line.Length > 0 && line[0] != '#')
-                    .Select(line => line.ToLowerInvariant()).Distinct(StringComparer.Ordinal).Select(user => new StoreUser(user, 0, 0)),
+                    .Select(line => line.ToLowerInvariant()).Distinct(StringComparer.Ordinal),
             ];
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

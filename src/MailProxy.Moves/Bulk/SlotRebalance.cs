@@ -1,3 +1,5 @@
+using MailProxy.Moves.Room;
+
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>
@@ -27,9 +29,18 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
             throw new MoveException("No move of slots was interrupted (mailproxy/plans/rebalance): leave --resume out to begin.");
         }
 
+        var open = request.Kind == BulkMoveRequestKind.DryRun ? null : request.Window?.Left(context.Time.GetUtcNow());
+        if (open == TimeSpan.Zero)
+        {
+            report.End(isDone: true, [], ["The time window is closed. Nothing was changed."]);
+            return 0;
+        }
+
+        using var closing = new CancellationTokenSource(open ?? Timeout.InfiniteTimeSpan, context.Time);
+        using var enough = CancellationTokenSource.CreateLinkedTokenSource(finish, closing.Token);
         var (table, index) = await context.Routes.Slots.ReadAsync(stop);
         table ??= await slots.CreateTableAsync(context, index, isDryRun: request.Kind == BulkMoveRequestKind.DryRun, stop);
-        var (moves, weights) = slots.Plan(context, table, unfinished?.Plan.Weights);
+        var (moves, weights) = await PlanAsync(run, table, unfinished, interrupted.Count, stop);
         var givers = moves.Select(move => move.From).OfType<string>().Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToList();
         foreach (var store in givers.Concat(moves.Select(move => move.To).Distinct(StringComparer.Ordinal)))
         {
@@ -55,7 +66,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
             Interrupted = interrupted,
             Refused = [.. residents.Where(resident => resident.Problem is not null)],
         };
-        plan.Show(report, request.Rate);
+        await run.ShowAsync(plan, stop);
         if (request.Kind == BulkMoveRequestKind.DryRun)
         {
             return 0;
@@ -68,8 +79,15 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
         };
         await using var handle = await run.LockAsync(record, stop);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, handle.Lost);
-        await run.RunAsync(plan, finish, either.Token);
-        await run.RetryAsync(finish, either.Token);
+        await run.RunAsync(plan, enough.Token, either.Token);
+        await run.RetryAsync(enough.Token, either.Token);
+        if (closing.IsCancellationRequested && !finish.IsCancellationRequested && run.Queue.Failed.Count == 0)
+        {
+            await handle.ForgetAsync(either.Token);
+            report.End(isDone: true, [], ["The time window has closed. Users who were not moved are served by their old store, until the next run."]);
+            return 0;
+        }
+
         await KeepWeightsAsync(weights, finish, either.Token);
 
         // Every user who is still at an old store is reported, whatever the reason.
@@ -80,6 +98,36 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
         }
 
         return await EndAsync(run.NotMoved(left), handle, finish, either.Token);
+    }
+
+    private async Task<(IReadOnlyList<SlotMove> Moves, IReadOnlyDictionary<string, int>? Weights)> PlanAsync(
+        BulkMove run, SlotTable table, PlanListing? unfinished, int waiting, CancellationToken stop)
+    {
+        var stores = table.Counts().Keys.Union(slots.Add).ToList();
+        if (request.ByFree && unfinished is null)
+        {
+            var takers = stores.Where(store => context.NodeOf(store)?.State != StoreState.Draining);
+            var weights = await run.Room.WeighAsync(takers, room => room.FreeOctets!.Value + (room.Octets ?? 0), stop);
+            return (slots with { Weights = weights }).Plan(context, table, null);
+        }
+
+        if (!request.BySize)
+        {
+            return slots.Plan(context, table, unfinished?.Plan.Weights);
+        }
+
+        // Users who still wait for their move use up this run. Their mail would be counted at the wrong store.
+        var loads = new List<StoreLoad>();
+        foreach (var store in waiting > 0 ? [] : stores.Select(context.RequireStore).Where(node => node.State == StoreState.Online).ToList())
+        {
+            var room = await run.Room.RequireAsync(store.Id, stop);
+            var residents = await run.Residents.ReadAsync(store.Id, withSizes: true, stop);
+            var bySlot = residents.Where(resident => resident is { Problem: null, Decision.Reason: RouteReason.Slot })
+                .GroupBy(resident => SlotHash.SlotOf(resident.User, table.Count)).ToDictionary(slot => slot.Key, slot => slot.Sum(user => user.Octets));
+            loads.Add(new(store.Id, residents.Sum(resident => resident.Octets), (room.Octets ?? 0) + room.FreeOctets!.Value, room.FreeOctets.Value, bySlot));
+        }
+
+        return (SizePlanner.Plan(loads, request.Budget), null);
     }
 
     // Writes the stores' new weights to the slot table. This is needed only if no slot had to move, because moving a slot also writes the weights.

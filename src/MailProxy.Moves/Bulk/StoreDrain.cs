@@ -33,9 +33,15 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
         var (table, _) = await context.Routes.Slots.ReadAsync(stop);
         var to = request.To.Count > 0 ? request.To : unfinished?.Plan.To ?? [];
         var weights = WeightsOf(to, table, unfinished?.Plan.Weights);
+        weights = request.ByFree && unfinished is null ? await run.Room.WeighAsync(weights.Keys, room => room.FreeOctets!.Value, stop) : weights;
+        if (!weights.Values.Any(weight => weight > 0))
+        {
+            throw new MoveException($"No store has room for the users of {store}. Nothing was changed.");
+        }
+
         var residents = await run.Residents.ReadAsync(store, withSizes: true, stop);
         var plan = await PlanAsync(run, residents, table, weights, stop);
-        plan.Show(report, request.Rate);
+        await run.ShowAsync(plan, stop);
         if (residents.Any(resident => resident is { Problem: null, Decision.Reason: RouteReason.Domain }))
         {
             report.Say(
@@ -171,7 +177,9 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
     {
         var targets = to.Count > 0
             ? [.. to.Select(id => context.RequireTarget(id).Id)]
-            : context.Router.Stores.Where(node => node.State == StoreState.Online).Select(node => node.Id).Where(id => id != store).ToList();
+            : context.Router.Stores
+                .Where(node => node.State == StoreState.Online && (request.Settings.Via is not null || StoreKinds.Of(node) != StoreKind.Imap))
+                .Select(node => node.Id).Where(id => id != store).ToList();
         if (targets.Contains(store))
         {
             throw new MoveException($"{store} cannot take its own users: leave it out of --to.");

@@ -1,5 +1,3 @@
-using MailProxy.Moves.Stores;
-
 namespace MailProxy.Moves.Copying;
 
 /// <summary>
@@ -71,16 +69,9 @@ internal sealed class CommandMover(string command, MoveContext context, TextWrit
         }
     }
 
-    private StoreNode Source(MoveRecord move) => ServerOf(move.From, move.User, move.FromServer);
+    private StoreNode Source(MoveRecord move) => context.ServerOf(move.From, move.User, move.FromServer);
 
-    private StoreNode Target(MoveRecord move) => ServerOf(move.To, move.User, pinned: null);
-
-    // On shared storage, only one server of a store may open the user's mail.
-    private StoreNode ServerOf(string store, string user, string? pinned)
-    {
-        var node = context.NodeOf(store) ?? throw new MoveException($"Consul lists no store {store}");
-        return node.Placement?.Decide(user, pinned, RouteReason.Pin, "").Store ?? node;
-    }
+    private StoreNode Target(MoveRecord move) => context.ServerOf(move.To, move.User, pinned: null);
 }
 
 /// <summary>What a move with a copy command needs from the program around it.</summary>

@@ -45,6 +45,8 @@ internal sealed class JobRemains(MoveContext context, PlanListing? plan, IReadOn
         return move.Via is not null || (move.Purge && !rights.MayPurge) || (pin?.Store, pin?.Moving, pin?.Move) != (wanted.Store, wanted.Moving, wanted.Move)
             ? $"The record of the move of {move.User} does not fit the job or the user's pin."
             : move.Server is not null ? null
+            : move.IsForeign ? await context.Foreign.MoverFor(context, new(null, false, default), TextWriter.Null).FindDoubtAsync(move, stop) is { } doubt
+                ? $"The move of {move.User} is recorded at step {MoveText.NameOf(move.Step)}, but {doubt}." : null
             : Compare(move, await StateAsync(context, move.From, move.User, stop), await StateAsync(context, move.To, move.User, stop));
     }
 
@@ -68,7 +70,7 @@ internal sealed class JobRemains(MoveContext context, PlanListing? plan, IReadOn
         var moving = (await context.Moves.ListAsync(stop)).Select(listing => listing.Move.User).ToHashSet(StringComparer.Ordinal);
         var residents = new ResidentList(context, null);
         bool IsOfPlan(StoreNode node) => Plan is not { From: { } from } drain || node.Id == from || drain.Weights.ContainsKey(node.Id);
-        var stores = context.Router.Stores.Where(node => node.State != StoreState.Offline && node.Ports.ContainsKey(StoreService.Http) && IsOfPlan(node));
+        var stores = context.Router.Stores.Where(node => node.State != StoreState.Offline && StoreKinds.Of(node) == StoreKind.Reference && IsOfPlan(node));
         foreach (var store in stores)
         {
             foreach (var resident in await residents.ReadAsync(store.Id, withSizes: false, stop))

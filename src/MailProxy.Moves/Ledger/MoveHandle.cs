@@ -106,6 +106,7 @@ internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulL
         }
 
         operations.Add(new() { Verb = "delete-tree", Key = _keys.Acks(Move.Id) });
+        operations.AddRange(Move.IsForeign ? [new() { Verb = "delete", Key = _keys.LastPass(Move.Id) }] : []);
         operations.Add(new() { Verb = "delete", Key = _keys.Move(Move.Id) });
         await ApplyAsync(operations, cancellationToken);
     }

@@ -28,6 +28,13 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
     public async Task<MoveListing?> FindAsync(string id, CancellationToken cancellationToken) =>
         ConsulKeys.IdProblem(id) is null && await consul.GetAsync(_keys.Move(id), cancellationToken) is { } pair ? Listing(pair) : null;
 
+    /// <summary>Records how far the last copy went, for a command that resumes the move.</summary>
+    public Task WriteLastPassAsync(string id, string text, CancellationToken stop) =>
+        consul.RunAsync(() => consul.Client.Kv.PutAsync(_keys.LastPass(id), System.Text.Encoding.UTF8.GetBytes(text), stop), stop);
+
+    public async Task<string?> ReadLastPassAsync(string id, CancellationToken stop) =>
+        await consul.GetAsync(_keys.LastPass(id), stop) is { } pair ? System.Text.Encoding.UTF8.GetString(pair.Value ?? []) : null;
+
     // Lists the moves, except those whose record cannot be read. Sub-keys of a move's key are skipped, because they are the proxies' confirmations.
     public async Task<IReadOnlyList<MoveListing>> ListAsync(CancellationToken cancellationToken) =>
     [

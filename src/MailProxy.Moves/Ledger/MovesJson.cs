@@ -7,6 +7,7 @@ namespace MailProxy.Moves.Ledger;
 [JsonSourceGenerationOptions(
     AllowDuplicateProperties = false, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(MoveDocument))]
+[JsonSerializable(typeof(Room.StoreRoom))]
 [JsonSerializable(typeof(PlanDocument))]
 [JsonSerializable(typeof(JobRecord))]
 internal sealed partial class MovesJson : JsonSerializerContext;

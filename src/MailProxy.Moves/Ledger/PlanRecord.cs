@@ -4,12 +4,15 @@ namespace MailProxy.Moves.Ledger;
 /// The plan of a bulk move, stored in the Consul key <c>mailproxy/plans/ID</c>. The plan needs no list of users: whoever is still at the old store has yet to
 /// be moved. The plan is carried out by the command that holds the lock on this key.
 /// </summary>
-/// <param name="Id">The last part of the plan's key: <c>drain-STORE</c> or <c>rebalance</c>.</param>
+/// <param name="Id">The last part of the plan's key: <c>drain-STORE</c>, <c>rebalance</c> or <c>domain</c>.</param>
 /// <param name="Operator">The person who ran the latest command for this plan, as <c>name@machine</c>.</param>
 internal sealed record PlanRecord(string Id, DateTimeOffset Started, string Operator)
 {
     /// <summary>The plan id for the commands <c>slots rebalance</c> and <c>slots assign</c>.</summary>
     public const string Rebalance = "rebalance";
+
+    /// <summary>The plan id for the command <c>domain move</c>.</summary>
+    public const string Domain = "domain";
 
     /// <summary>The store that is being drained, or null if the plan moves slots.</summary>
     public string? From { get; init; }

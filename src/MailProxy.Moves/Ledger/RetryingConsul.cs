@@ -81,5 +81,19 @@ internal sealed class RetryingConsul(IConsulClient client, string prefix, TimePr
         }
     }
 
+    /// <summary>Finds out whether the token may write a key, by a write with an index that no key has.</summary>
+    /// <exception cref="MoveException">It may not. The message names the rule.</exception>
+    public async Task RequireRightAsync(string folder, string name, CancellationToken stop)
+    {
+        try
+        {
+            await RunAsync(() => client.Txn.ApplyAsync([new() { Verb = "cas", Key = folder + name, Value = [], Index = long.MaxValue }], stop), stop);
+        }
+        catch (MoveException refusal) when (refusal.InnerException is ConsulException { Fault: ConsulFault.Denied } denied)
+        {
+            throw new MoveException($"The Consul token lacks the rule key_prefix \"{folder}\" {{ policy = \"write\" }}. Nothing was changed.", denied);
+        }
+    }
+
     public void Dispose() => client.Dispose();
 }

@@ -21,6 +21,26 @@ internal sealed class RouteLedgers(RetryingConsul consul) : IDisposable
 
     public ServingProxies Proxies { get; } = new(consul);
 
+    public Room.RoomLedger Rooms { get; } = new(consul);
+
+    /// <summary>Returns the index of a domain's key, or 0 if it has none. Throws if the token may not change the key.</summary>
+    public async Task<ulong> ReadDomainAsync(string domain, bool isChanging, CancellationToken stop)
+    {
+        await (isChanging ? consul.RequireRightAsync(consul.Keys.Domains, domain, stop) : Task.CompletedTask);
+        return (await consul.GetAsync(consul.Keys.Domains + domain, stop))?.ModifyIndex ?? 0;
+    }
+
+    /// <param name="index">From <see cref="ReadDomainAsync"/>.</param>
+    public async Task WriteDomainAsync(string domain, string store, ulong index, CancellationToken stop)
+    {
+        var (key, value) = (consul.Keys.Domains + domain, Encoding.UTF8.GetBytes(store));
+        await consul.RunAsync(() => consul.Client.Txn.ApplyAsync([new() { Verb = "cas", Key = key, Value = value, Index = index }], stop), stop);
+        if ((await consul.GetAsync(key, stop))?.Value?.SequenceEqual(value) != true)
+        {
+            throw new MoveException($"Somebody has changed {key} meanwhile, so it was left alone. The users who have moved are pinned to {store}.");
+        }
+    }
+
     /// <summary>Sets the state of a store to <c>drain</c>. A draining store takes no new users, but still serves the users it has.</summary>
     public async Task DrainStoreAsync(string store, CancellationToken cancellationToken)
     {

@@ -9,6 +9,16 @@ internal interface IStoreMover
     /// <summary>Checks that both stores answer and that the user can be moved. Changes nothing.</summary>
     Task CheckAsync(MoveRecord move, CancellationToken cancellationToken);
 
+    /// <summary>The same for a dry run. Returns what the move would copy, and what it would not keep.</summary>
+    async Task<MovePreview> PreviewAsync(MoveRecord move, CancellationToken cancellationToken)
+    {
+        await CheckAsync(move, cancellationToken);
+        return new(move.User, move.From, move.To, null, null, []);
+    }
+
+    /// <summary>Returns why the stores do not fit the move's recorded step, or null.</summary>
+    Task<string?> FindDoubtAsync(MoveRecord move, CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+
     /// <summary>Makes the new store copy the mail that it does not have yet. During the last copy, the old store must not serve the user.</summary>
     Task CopyAsync(MoveRecord move, bool isLast, Action<CopyProgress> progress, CancellationToken cancellationToken);
 
@@ -29,6 +39,9 @@ internal interface IStoreMover
 
     /// <summary>Deletes the copy at the new store, so that the new store can never serve it. Returns false if the new store serves the user already.</summary>
     Task<bool> DropCopyAsync(MoveRecord move, CancellationToken cancellationToken);
+
+    /// <summary>Brings over what reached an old store without a fence after the last copy. Returns a text for the operator, or null.</summary>
+    Task<string?> TakeLateMailAsync(MoveRecord move, CancellationToken cancellationToken) => Task.FromResult<string?>(null);
 
     /// <summary>Deletes the user's mail at the old store. The old store already refuses the user permanently.</summary>
     Task PurgeAsync(MoveRecord move, CancellationToken cancellationToken);

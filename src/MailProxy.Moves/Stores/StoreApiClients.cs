@@ -14,14 +14,14 @@ internal sealed class StoreApiClients(X509Certificate2? certificate, X509Certifi
     // The timeout for a request. A request to put a user on hold takes the longest, because the store waits until the user's last session has ended.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    private readonly Dictionary<Uri, HttpClient> _clients = [];
+    private readonly Dictionary<(Uri, TimeSpan), HttpClient> _clients = [];
 
     /// <exception cref="MoveException">The store refused, or did not answer.</exception>
     public async Task<T> AskAsync<T>(StoreNode node, Func<StoreMoveClient, Task<T>> ask)
     {
         try
         {
-            return await ask(For(node));
+            return await ask(new StoreMoveClient(For(BaseOf(node), Patience)));
         }
         catch (StoreMoveException exception)
         {
@@ -43,21 +43,26 @@ internal sealed class StoreApiClients(X509Certificate2? certificate, X509Certifi
         }
     }
 
-    private StoreMoveClient For(StoreNode node)
+    /// <summary>
+    /// Returns a client without a time limit, and with a new connection for each request: doveadm's process gives up its rights at its first command.
+    /// The header "Connection: close" would do the same, but Dovecot 2.3 then withholds some answers.
+    /// </summary>
+    public HttpClient ForDoveadm(Uri address) => For(address, Timeout.InfiniteTimeSpan);
+
+    private HttpClient For(Uri address, TimeSpan patience)
     {
-        var address = BaseOf(node);
         lock (_clients)
         {
-            if (!_clients.TryGetValue(address, out var http))
+            if (!_clients.TryGetValue((address, patience), out var http))
             {
-                _clients[address] = http = Create(address);
+                _clients[(address, patience)] = http = Create(address, patience);
             }
 
-            return new StoreMoveClient(http);
+            return http;
         }
     }
 
-    private HttpClient Create(Uri address)
+    private HttpClient Create(Uri address, TimeSpan patience)
     {
         var handler = new SocketsHttpHandler
         {
@@ -65,6 +70,7 @@ internal sealed class StoreApiClients(X509Certificate2? certificate, X509Certifi
             UseProxy = false,
             UseCookies = false,
             ConnectTimeout = Connect,
+            PooledConnectionLifetime = patience == Timeout.InfiniteTimeSpan ? TimeSpan.Zero : Timeout.InfiniteTimeSpan,
             SslOptions = new SslClientAuthenticationOptions { TargetHost = address.Host },
         };
         if (certificate is not null)
@@ -79,6 +85,6 @@ internal sealed class StoreApiClients(X509Certificate2? certificate, X509Certifi
             handler.SslOptions.CertificateChainPolicy = policy;
         }
 
-        return new HttpClient(handler) { BaseAddress = address, Timeout = Patience };
+        return new HttpClient(handler) { BaseAddress = address, Timeout = patience };
     }
 }

@@ -7,14 +7,16 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
     // The number of seconds between two progress reports of a store that is copying.
     private const int PollSeconds = 1;
 
+    public static string HasLiveMail(MoveRecord move) =>
+        $"{move.To} has live mail of {move.User} already, which the move would replace. It may have been delivered there while a pin or slot named that store. Move or delete it first.";
+
     public async Task CheckAsync(MoveRecord move, CancellationToken cancellationToken)
     {
         var target = await StateAsync(move.To, move, cancellationToken);
         var source = await StateAsync(move.From, move, cancellationToken);
         if (target is { Serving: UserServing.Serving, HasMail: true })
         {
-            throw new MoveException(
-                $"{move.To} has live mail of {move.User} already, which the move would replace. It may have been delivered there while a pin or slot named that store. Move or delete it first.");
+            throw new MoveException(HasLiveMail(move));
         }
 
         if (source is { Serving: UserServing.Fenced, To: { } elsewhere })
@@ -80,9 +82,12 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
             return;
         }
 
-        var hold = HoldOfCopy(await StateAsync(move.To, move, cancellationToken), move);
-        await AskAsync(move.From, client => client.FenceAsync(move.User, new FenceRequest(move.Id, hold, FenceTargetOf(move.To)), cancellationToken));
+        await FenceAsync(move, HoldOfCopy(await StateAsync(move.To, move, cancellationToken), move), cancellationToken);
     }
+
+    /// <param name="hold">The id of the old store's hold, during which the copy was found to be complete.</param>
+    public Task FenceAsync(MoveRecord move, string hold, CancellationToken cancellationToken) =>
+        AskAsync(move.From, client => client.FenceAsync(move.User, new FenceRequest(move.Id, hold, FenceTargetOf(move.To)), cancellationToken));
 
     public async Task UnfenceAsync(MoveRecord move, CancellationToken cancellationToken)
     {
@@ -127,15 +132,20 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
     public Task PurgeAsync(MoveRecord move, CancellationToken cancellationToken) =>
         AskAsync(move.From, client => client.PurgeLeftBehindAsync(move.User, move.Id, cancellationToken));
 
-    // Removes what earlier moves of this user have left at the stores. This is safe, because a user has only one move at a time.
-    private async Task CleanUpAsync(MoveRecord move, CancellationToken cancellationToken)
+    /// <summary>Deletes a copy that an earlier move has left at the new store.</summary>
+    public async Task DropOtherCopyAsync(MoveRecord move, CancellationToken cancellationToken)
     {
         var target = await StateAsync(move.To, move, cancellationToken);
         if (target.Staged is { } staged && staged.Move != move.Id)
         {
             await AskAsync(move.To, client => client.DropStagedAsync(move.User, staged.Move, cancellationToken));
         }
+    }
 
+    // Removes what earlier moves of this user have left at the stores. This is safe, because a user has only one move at a time.
+    private async Task CleanUpAsync(MoveRecord move, CancellationToken cancellationToken)
+    {
+        await DropOtherCopyAsync(move, cancellationToken);
         var source = await StateAsync(move.From, move, cancellationToken);
         if (source is { Serving: UserServing.Held, Move: { } other } && other != move.Id)
         {
@@ -150,7 +160,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         ? hold
         : throw new MoveException($"{move.To} has no complete copy of {move.User}");
 
-    private async Task<bool> IsFencedAsync(MoveRecord move, CancellationToken cancellationToken)
+    public async Task<bool> IsFencedAsync(MoveRecord move, CancellationToken cancellationToken)
     {
         var source = await StateAsync(move.From, move, cancellationToken);
         return source.Serving == UserServing.Fenced && source.Move == move.Id;

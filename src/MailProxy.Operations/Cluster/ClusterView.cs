@@ -40,6 +40,12 @@ internal sealed class ClusterView(ConfigurationFile file, Func<ClusterSettings> 
         return _directory;
     }
 
+    /// <summary>Returns how full these stores are, as far as that is known.</summary>
+    public async Task<IReadOnlyDictionary<string, Moves.Room.StoreRoom>> RoomsAsync(IReadOnlyList<StoreNode> stores, CancellationToken stop) =>
+        running?.Rooms is { } known
+            ? (await known.ReadAsync()).IntersectBy(stores.Select(store => store.Id), room => room.Key).ToDictionary()
+            : await Stores.RoomOperations.ReadAsync(this, stores, stop);
+
     /// <summary>Connects to Consul and the stores, for an operation that changes routes.</summary>
     /// <exception cref="MoveException">The configuration has static routes, so no user can be moved.</exception>
     public MoveContext OpenMoves(string who, Moves.Jobs.JobRights? unattended = null) => Settings.Routing.Mode == RoutingMode.Consul
@@ -72,4 +78,7 @@ internal sealed class ClusterView(ConfigurationFile file, Func<ClusterSettings> 
 /// <param name="IsNamed">False if the operator named no file, so that this is the default.</param>
 internal sealed record ConfigurationFile(string Path, bool IsNamed);
 
-internal sealed record RunningParts(IDirectoryProvider Directory, IRoutingSource Routing);
+internal sealed record RunningParts(IDirectoryProvider Directory, IRoutingSource Routing)
+{
+    public Stores.KnownRooms? Rooms { get; init; }
+}

@@ -94,7 +94,8 @@ internal static class JobRecovery
             move => $"\nThe move of {move.User} is half done{(MoveMachine.IsHeld(move.Step) ? ", and logins wait" : "")}. {MoveReport.HowToContinue(move)}"));
     }
 
-    private static Request? RequestOf(JobRecord job) => OperationTable.All.FirstOrDefault(known => known.Command == job.Command && known.IsJob)?.Bind(job.Parameters);
+    private static Request? RequestOf(JobRecord job) =>
+        OperationTable.All.FirstOrDefault(known => known.Command == job.Command && known.IsJob)?.Bind(job.Parameters);
 
     // With --resume, the move itself says whether it purges.
     private static JobRights RightsOf(Request? request) =>

@@ -13,10 +13,10 @@ public abstract record BulkRequest : Request<Ended>
     [Option("How many moves may begin in a minute. 0: no limit.", Max = 100_000)]
     public int? Rate { get; init; }
 
-    [Option("For stores without a move API: a command that copies one user's mail. It is run with user, old store and new store. Needs --users.", IsLocal = true)]
+    [Option("For stores without a move API: a command that copies one user's mail. It is run with user, old store and new store.", IsLocal = true)]
     public string? Via { get; init; }
 
-    [Option("For stores without a move API: a file with their users, one on each line.", IsLocal = true)]
+    [Option("For a store that cannot list its users: a file with them, one on each line.", IsLocal = true)]
     public string? Users { get; init; }
 
     [Option("At the end of each move, delete the old copy at the old store. Does nothing with --via.")]
@@ -27,6 +27,9 @@ public abstract record BulkRequest : Request<Ended>
 
     [Option("Seconds that a user may wait on hold before their move is undone.", Min = 1, Max = 3_600)]
     public int Timeout { get; init; } = 60;
+
+    [Option("Move even if POP3 ids change. Mail programs that leave mail on the server then fetch it again. Give it again with --resume.")]
+    public bool AcceptNewUidls { get; init; }
 
     [Option("Show the plan and change nothing.")]
     public bool DryRun { get; init; }
@@ -42,8 +45,7 @@ public abstract record BulkRequest : Request<Ended>
     internal override string? Problem() =>
         new[] { DryRun, Resume, Status }.Count(flag => flag) > 1 ? "Give only one of --dry-run, --resume and --status."
         : SkipDamaged && (Purge || Via is not null) ? "--skip-damaged goes neither with --purge nor with --via."
-        : Via is null != string.IsNullOrEmpty(Users) && !Status
-            ? "Give --via COMMAND and --users FILE together: a store without a move API cannot list its users either." : null;
+        : null;
 
     internal BulkMoveRequest ToMove() => new()
     {
@@ -51,7 +53,7 @@ public abstract record BulkRequest : Request<Ended>
         Parallel = Parallel,
         Rate = Rate ?? 0,
         Users = string.IsNullOrEmpty(Users) ? null : Path.GetFullPath(Users),
-        Settings = new MoveSettings(Via, Purge, TimeSpan.FromSeconds(Timeout), SkipDamaged: SkipDamaged),
+        Settings = new MoveSettings(Via, Purge, TimeSpan.FromSeconds(Timeout), SkipDamaged: SkipDamaged) { AcceptsNewUidls = AcceptNewUidls },
     };
 
     /// <summary>Reads texts such as <c>store-1=2</c>.</summary>
@@ -69,8 +71,9 @@ public abstract record BulkRequest : Request<Ended>
     private protected static string? StoresProblem(string name, IEnumerable<string> stores) =>
         stores.Select(StoreId.Problem).FirstOrDefault(problem => problem is not null) is { } first ? $"{name}: {first}." : null;
 
-    private protected static string? WeightsProblem(IEnumerable<string> texts) =>
-        texts.FirstOrDefault(text => TryWeight(text) is null) is { } wrong ? $"--weights: '{wrong}' is not STORE=0 to {MaxWeight}." : null;
+    private protected static string? WeightsProblem(IReadOnlyList<string> texts, string? by) =>
+        by is not null && texts.Count > 0 ? "Give only one of --by and --weights."
+        : texts.FirstOrDefault(text => TryWeight(text) is null) is { } wrong ? $"--weights: '{wrong}' is not STORE=0 to {MaxWeight}." : null;
 
     private static (string Store, int Weight)? TryWeight(string text) =>
         text.Split('=') is [var store, var number] && StoreId.Problem(store) is null
@@ -90,16 +93,8 @@ public sealed record DrainStoreRequest : BulkRequest
     [Option("How many users each of these stores takes, STORE=WEIGHT separated by commas. Default: the weights in the slot table, or 1.")]
     public IReadOnlyList<string> Weights { get; init; } = [];
 
-    internal override string? Problem() => StoresProblem("--to", To) ?? WeightsProblem(Weights) ?? base.Problem();
-}
+    [Option("free: take the weights from the stores' free space.", Values = ["free"])]
+    public string? By { get; init; }
 
-public sealed record RebalanceRequest : BulkRequest
-{
-    [Option("Stores that have no slots yet and are to get some, separated by commas.")]
-    public IReadOnlyList<string> Add { get; init; } = [];
-
-    [Option("Weights by store, STORE=WEIGHT separated by commas. 0 takes all slots away. The slot table keeps them. Default: the weights in the table, or 1.")]
-    public IReadOnlyList<string> Weights { get; init; } = [];
-
-    internal override string? Problem() => StoresProblem("--add", Add) ?? WeightsProblem(Weights) ?? base.Problem();
+    internal override string? Problem() => StoresProblem("--to", To) ?? WeightsProblem(Weights, By) ?? base.Problem();
 }

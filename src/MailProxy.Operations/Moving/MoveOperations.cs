@@ -14,22 +14,27 @@ internal static class MoveOperations
     }
 
     public static Task<Ended> DrainStoreAsync(OperationCall call, DrainStoreRequest request) => MoveManyAsync(call, (context, report) =>
-        new StoreDrain(context, request.Store, request.ToMove() with { To = request.To, Weights = BulkRequest.WeightsOf(request.Weights) }, report)
+        new StoreDrain(
+            context, request.Store,
+            request.ToMove() with { To = request.To, Weights = BulkRequest.WeightsOf(request.Weights), ByFree = request.By is not null }, report)
             .RunAsync(call.Stop, call.Abandon));
 
+    public static Task<Ended> MoveDomainAsync(OperationCall call, MoveDomainRequest request) => MoveManyAsync(call, (context, report) =>
+        new DomainMove(context, request.Domain.ToLowerInvariant(), request.Store, request.ToMove(), report).RunAsync(call.Stop, call.Abandon));
+
     public static Task<Ended> RebalanceAsync(OperationCall call, RebalanceRequest request) =>
-        MoveSlotsAsync(call, new SlotRequest(BulkRequest.WeightsOf(request.Weights), request.Add, null), request);
+        MoveSlotsAsync(call, new SlotRequest(BulkRequest.WeightsOf(request.Weights), request.Add, null), request.ToRebalance());
 
     public static Task<Ended> AssignSlotsAsync(OperationCall call, AssignSlotsRequest request)
     {
         var (from, to) = AssignSlotsRequest.TryRange(request.Range)!.Value;
-        return MoveSlotsAsync(call, new SlotRequest(new Dictionary<string, int>(), [], (from, to, request.Store)), request);
+        return MoveSlotsAsync(call, new SlotRequest(new Dictionary<string, int>(), [], (from, to, request.Store)), request.ToMove());
     }
 
     private static MoveOutput OutputOf(OperationCall call) => new((text, line) => call.Report(new MoveAnswer(line, text)), call.Remarks, call.Notes);
 
-    private static Task<Ended> MoveSlotsAsync(OperationCall call, SlotRequest slots, BulkRequest request) =>
-        MoveManyAsync(call, (context, report) => new SlotRebalance(context, slots, request.ToMove(), report).RunAsync(call.Stop, call.Abandon));
+    private static Task<Ended> MoveSlotsAsync(OperationCall call, SlotRequest slots, BulkMoveRequest request) =>
+        MoveManyAsync(call, (context, report) => new SlotRebalance(context, slots, request, report).RunAsync(call.Stop, call.Abandon));
 
     private static async Task<Ended> MoveManyAsync(OperationCall call, Func<MoveContext, BulkMoveReport, Task<int>> run)
     {
@@ -78,7 +83,7 @@ internal static class MoveOperations
         }
 
         report.Problem(problem);
-        if (call.Stop.IsCancellationRequested || request.Kind != MoveRequestKind.Begin)
+        if (call.Stop.IsCancellationRequested || request.Kind is not (MoveRequestKind.Begin or MoveRequestKind.DryRun))
         {
             await ExplainAsync(move, request.User, report);
         }

@@ -34,20 +34,29 @@ public sealed record MoveUserRequest : Request<Ended>
     [Option("Leave messages behind that are damaged at the old store, instead of undoing the move.")]
     public bool SkipDamaged { get; init; }
 
-    internal override bool OnlyLooks => Status;
+    [Option("Move even if POP3 ids change. Mail programs that leave mail on the server then fetch it again. Give it again with --resume.")]
+    public bool AcceptNewUidls { get; init; }
+
+    [Option("Say what the move would copy, and what it would not keep. No mail is copied.")]
+    public bool DryRun { get; init; }
+
+    internal override bool OnlyLooks => Status || DryRun;
 
     internal override string? Problem() => new[] { Resume, Abort, Status }.Count(flag => flag) switch
     {
         > 1 => "Give only one of --resume, --abort and --status.",
         0 when Store is null => "Name the STORE to move to, or give --resume, --abort or --status.",
         var kinds when Server is not null && (kinds == 1 || Via is not null || Purge) => "--server copies and deletes nothing, and is given only when a move begins.",
+        1 when DryRun => "--dry-run is about a move that has not begun.",
         1 when Store is not null => "Leave STORE out: --resume, --abort and --status are about a move that has begun.",
         _ => null,
     };
 
     internal MoveRequest ToMove() => new(
-        User, Store, Resume ? MoveRequestKind.Resume : Abort ? MoveRequestKind.Abort : Status ? MoveRequestKind.Status : MoveRequestKind.Begin,
-        new MoveSettings(Via, Purge, TimeSpan.FromSeconds(Timeout), Server, SkipDamaged));
+        User, Store,
+        Resume ? MoveRequestKind.Resume : Abort ? MoveRequestKind.Abort : Status ? MoveRequestKind.Status
+        : DryRun ? MoveRequestKind.DryRun : MoveRequestKind.Begin,
+        new MoveSettings(Via, Purge, TimeSpan.FromSeconds(Timeout), Server, SkipDamaged) { AcceptsNewUidls = AcceptNewUidls });
 }
 
 /// <summary>A report of an operation that moves users.</summary>

@@ -53,6 +53,21 @@ internal static class ServerOperations
             : $"{store} has no server '{server}'. It has: {string.Join(", ", found.Servers.Select(known => $"{known.Name} ({known.Address})"))}.");
     }
 
+    /// <summary>Lists the users whose mail this server may open now, for nightly work such as <c>doveadm purge</c>.</summary>
+    public static async Task<ServerUsersAnswer> ListUsersAsync(OperationCall call, ServerUsersRequest request)
+    {
+        await using var context = call.Cluster.OpenMoves(call.Operator);
+        await context.StartAsync(call.Stop);
+        var servers = context.RequireStore(request.Store).Servers;
+        var server = servers.FirstOrDefault(known => known.Server == request.Server || known.Address == request.Server) ?? throw new OperationException(
+            $"{request.Store} has no server '{request.Server}'. It has: {string.Join(", ", servers.Select(known => $"{known.Server} ({known.Address})"))}.");
+        var residents = await new Moves.Bulk.ResidentList(context, request.Users).ReadAsync(request.Store, withSizes: false, call.Stop);
+        return new([.. residents
+            .Where(resident => resident is { Problem: null, Decision.Outcome: Routing.Rules.RouteOutcome.Routed }
+                && (servers.Count == 1 || resident.Decision.Store?.Server == server.Server))
+            .Select(resident => resident.User).Order(StringComparer.Ordinal)]);
+    }
+
     private static async Task FollowAsync(OperationCall call, ServerAdmin desk, string store, string server)
     {
         DrainingServer? told = null;

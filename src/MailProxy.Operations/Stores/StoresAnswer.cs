@@ -6,7 +6,7 @@ public sealed record StoresAnswer(IReadOnlyList<StoreAnswer> Stores, IReadOnlyLi
 
     internal override string ToText()
     {
-        var table = new TextTable("STORE", "ADDRESS", "PORTS", "HEALTH", "OPERATOR", "SESSIONS", "DETAIL");
+        var table = new TextTable("STORE", "ADDRESS", "PORTS", "HEALTH", "OPERATOR", "SESSIONS", "USERS", "MAIL", "FREE", "DETAIL");
         foreach (var store in Stores)
         {
             table.Add(
@@ -16,6 +16,9 @@ public sealed record StoresAnswer(IReadOnlyList<StoreAnswer> Stores, IReadOnlyLi
                 store.Health.ToString().ToLowerInvariant(),
                 store.Operator?.ToString().ToLowerInvariant(),
                 store.Sessions.ToString(CultureInfo.InvariantCulture),
+                store.Room?.Users?.ToString(CultureInfo.InvariantCulture),
+                RoomOperations.Size(store.Room?.Octets),
+                RoomOperations.Size(store.Room?.FreeOctets),
                 string.Join("; ", store.Unreachable.Prepend(store.Detail).Where(text => text.Length > 0)));
         }
 

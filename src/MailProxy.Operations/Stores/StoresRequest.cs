@@ -7,7 +7,11 @@ public sealed record StoresRequest : Request<StoresAnswer>;
 /// <param name="Unreachable">Which proxies cannot connect to which address of the store, and why.</param>
 public sealed record StoreAnswer(
     string Id, string? Address, IReadOnlyDictionary<string, int> Ports, StoreState Health, StoreState? Operator, string Detail, int Sessions,
-    IReadOnlyList<string> Unreachable);
+    IReadOnlyList<string> Unreachable)
+{
+    /// <summary>Null if the store has not told or was never measured.</summary>
+    public Moves.Room.StoreRoom? Room { get; init; }
+}
 
 public abstract record StoreStateRequest : Request<StoreStateAnswer>
 {

@@ -64,4 +64,6 @@ internal static class Words
         HoldAnswer hold => $"{hold.User}: {hold.State}",
         _ => report.ToText()?.Trim() ?? "",
     };
+
+    public static string Size(long octets) => RoomOperations.Size(octets)!;
 }

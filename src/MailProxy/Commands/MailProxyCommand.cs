@@ -39,6 +39,7 @@ internal static class MailProxyCommand
             CheckCommand.Create(),
             ImportCommand.Create(),
             new Command("user", "Commands about one user, for example why the user cannot log in.") { UserAddCommand.Create(), UserPasswordCommand.Create() },
+            new Command("domain", "Commands about all users of a domain."),
         };
         OperationCommand.AddAll(root);
         remote.AddTo(root);

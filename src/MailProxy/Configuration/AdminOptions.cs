@@ -32,6 +32,11 @@ public sealed class AdminOptions
     /// </summary>
     public string ConsulTokenFile { get; set; } = "";
 
+    /// <summary>
+    /// File with the doveadm_password of the Dovecots, for moves. It opens all mail. Set it only for commands, and on a node without public listeners.
+    /// </summary>
+    public string DoveadmPasswordFile { get; set; } = "";
+
     /// <summary>PEM file with the certificate for the host in Url, and the intermediate certificates. Not set: no TLS.</summary>
     public string? Certificate { get; set; }
 
@@ -103,6 +108,11 @@ public sealed class AdminOptions
         if (ReadTokenFile.Length > 0 && AdminTokenFile.Problem(ReadTokenFile) is { } other)
         {
             errors.Add($"{path}:ReadTokenFile: {other}");
+        }
+
+        if (DoveadmPasswordFile.Length > 0 && PasswordFile.FindProblem(DoveadmPasswordFile) is { } unusable)
+        {
+            errors.Add($"{path}:{nameof(DoveadmPasswordFile)}: {unusable}.");
         }
 
         errors.AddRange(ToTls()?.Validate(path) ?? []);

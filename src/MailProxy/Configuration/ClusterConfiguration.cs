@@ -1,6 +1,7 @@
 using MailProxy.Dev;
+using MailProxy.ForeignStores;
+using MailProxy.ForeignStores.Clients;
 using MailProxy.Moves.Copying;
-using MailProxy.StoreReading;
 
 namespace MailProxy.Configuration;
 
@@ -47,9 +48,18 @@ internal static class ClusterConfiguration
     private static StoreReach LoadStoreReach(ProxyConfig config, string file)
     {
         var tls = CredentialFiles.Load(config.Stores.Tls);
+        var logins = new StoreLogins(
+            config.Stores, tls, () => CredentialFiles.MasterAccount(config.Stores),
+            () => config.Stores.TokenKeyFile is { Length: > 0 } key
+                ? new StoreTokenSigner(key, config.Stores.TokenIssuer, NullLogger.Instance, TimeProvider.System) : null,
+            config.Limits.StoreLogin, TimeProvider.System);
+        var secret = config.Admin.DoveadmPasswordFile;
         var copying = new CopyTools(
-            DevBanner.IsOwnProgram ? [Environment.ProcessPath!] : [Environment.ProcessPath!, DevBanner.Library], Path.GetFullPath(file),
-            (store, user, cancel) => ImapMailReader.LogInAsync(config, tls, store, user, TimeProvider.System, cancel));
-        return new StoreReach(tls.ClientCertificate, tls.Authorities, copying);
+            DevBanner.IsOwnProgram ? [Environment.ProcessPath!] : [Environment.ProcessPath!, DevBanner.Library], Path.GetFullPath(file), logins.OpenReaderAsync);
+        return new StoreReach(
+            tls.ClientCertificate, tls.Authorities, copying, new ForeignStoreAccess(logins, secret.Length == 0 ? null : ReadSecret));
+
+        string ReadSecret() => PasswordFile.FindProblem(secret) is { } problem
+            ? throw new MoveException($"Admin:DoveadmPasswordFile: {problem}.") : PasswordFile.Read(secret);
     }
 }

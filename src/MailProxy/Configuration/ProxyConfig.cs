@@ -123,6 +123,8 @@ public sealed class ProxyConfig : INodeConfig
     /// <summary>Returns notes on valid settings that may not be what the operator wants, one sentence each.</summary>
     public IEnumerable<string> FindNotes() => ForwardNotes().Concat(NeedsNoConsul
         ? [$"{nameof(Routing)}:{nameof(Routing.Mode)}: the proxy listens once Consul has answered. If you have no Consul, set this to static: the auth_http service names the servers."]
+        : []).Concat(Admin.DoveadmPasswordFile.Length > 0 && Listeners.Count > 0
+        ? [$"{nameof(Admin)}:{nameof(Admin.DoveadmPasswordFile)}: this password is root over all mail, and this node serves users. Give it only to commands, and to a node for operations."]
         : []);
 
     public IEnumerable<string> Validate()
@@ -134,8 +136,8 @@ public sealed class ProxyConfig : INodeConfig
             errors.Add($"{nameof(Transport)}: {problem}");
         }
 
-        // A node with an operator's token may serve only the admin API.
-        if (Listeners.Count == 0 && !(Admin.IsOn && Admin.ConsulTokenFile.Length > 0))
+        // A node with an operator's secrets may serve only the admin API.
+        if (Listeners.Count == 0 && !(Admin.IsOn && Admin.ConsulTokenFile.Length + Admin.DoveadmPasswordFile.Length > 0))
         {
             errors.Add($"{nameof(Listeners)}: add at least one listener; without one no client can connect.");
         }

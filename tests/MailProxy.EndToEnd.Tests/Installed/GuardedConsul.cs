@@ -41,6 +41,10 @@ internal sealed class GuardedConsul : IAsyncDisposable
 
     public Task<string> KeysAsync(string folder) => GetAsync($"kv/mailproxy/{folder}/?keys");
 
+    public Task RegisterAsync(string store, Dictionary<string, string> meta) =>
+        PutAsync("agent/service/register", new StringContent(System.Text.Json.JsonSerializer.Serialize(
+            new { ID = store, Name = "mail-store", Address = "127.0.0.1", Meta = meta })));
+
     public Task<byte[]> SaveAsync() => _http.GetByteArrayAsync("snapshot");
 
     public Task RestoreAsync(byte[] snapshot) => PutAsync("snapshot", new ByteArrayContent(snapshot));

@@ -21,6 +21,9 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
     public const string Public = "proxy-1";
     public const string First = "operations-1";
     public const string Second = "operations-2";
+    public const string DoveadmPassword = "only-operators-know";
+
+    private static readonly string[] OtherUsers = ["o'brien@example.org", "alice@old.example", "bob@old.example", "carol@old.example"];
 
     private readonly TempDirectory _folder = new();
     private readonly TestAuthority _authority = new();
@@ -33,15 +36,26 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
 
     public IReadOnlyList<string> Users { get; private init; } = [];
 
+    public TestAuthority Issuer => _authority;
+
+    public Dictionary<(string Store, int Standard), int> StorePorts { get; } = [];
+
+    private bool HasOtherStores { get; init; }
+
     public string Authority => File("stores-ca.pem");
 
     public string Logs => string.Join('\n', Nodes.Select(node => $"== {node.Key}\n{string.Join('\n', node.Value.Output.Split('\n').TakeLast(25))}"));
 
     /// <summary>Starts the cluster, and gives all slots to store-1.</summary>
-    public static async Task<InstalledCluster> StartAsync(int users)
+    /// <param name="hasOtherStores">True to give the nodes the proxies' account and doveadm's password too.</param>
+    public static async Task<InstalledCluster> StartAsync(int users, bool hasOtherStores = false)
     {
         Assert.SkipWhen(ConsulProcess.Binary is null, "needs a real Consul: set CONSUL_BINARY, or put consul into PATH");
-        var cluster = new InstalledCluster { Users = [.. Enumerable.Range(1, users).Select(ManyCluster.NameOf)] };
+        var cluster = new InstalledCluster
+        {
+            Users = [.. Enumerable.Range(1, users).Select(ManyCluster.NameOf), .. hasOtherStores ? OtherUsers : []],
+            HasOtherStores = hasOtherStores,
+        };
         try
         {
             await cluster.InstallAsync();
@@ -76,6 +90,13 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
         return EndAsync(MailProxyProcess.StartWithin(
             ["bash", "-euc", $"cd '{_folder.Path}'\n{export.Text}exec \"$@\"", "bash"], [.. arguments, "--config", File($"{Public}.json")]), exit);
     }
+
+    /// <summary>Starts a command in a terminal, with the configuration of a node for operations.</summary>
+    public MailProxyProcess StartCommand(params string[] arguments) => MailProxyProcess.Start([.. arguments, "--config", File($"{First}.json")]);
+
+    public Task<string> CommandAsync(int exit, params string[] arguments) => EndAsync(StartCommand(arguments), exit);
+
+    public Task RestartProxyAsync() => (Nodes[Public] = MailProxyProcess.Start("proxy", "--config", File($"{Public}.json"))).SeeAsync(" serves ");
 
     /// <summary>Sends a request to a path below <c>/api/v1</c>.</summary>
     public async Task<(HttpStatusCode Status, JsonNode Body)> AskAsync(string node, HttpMethod method, string path)
@@ -157,9 +178,15 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
         }
 
         System.IO.File.WriteAllText(File("admin.token"), Token);
+        System.IO.File.WriteAllText(File("master.password"), Dovecot.DovecotOptions.MasterPassword);
+        System.IO.File.WriteAllText(File("doveadm.password"), DoveadmPassword);
         System.IO.File.WriteAllText(
             File("users.json"),
-            JsonSerializer.Serialize(new { domains = new[] { "example.org" }, users = Users.Select(name => new { name, password = "{PLAIN}secret" }) }));
+            JsonSerializer.Serialize(new
+            {
+                domains = new[] { "example.org", "old.example" },
+                users = Users.Select(name => new { name, password = "{PLAIN}secret" }),
+            }));
     }
 
     private void Start(string kind, string example, string name, Action<JsonNode, string> adapt)
@@ -171,7 +198,24 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
         foreach (var listener in config["Listeners"]?.AsArray() ?? [])
         {
             listener!["Address"] = "127.0.0.1";
-            listener["Port"] = kind == "store" ? HeldPort.Take() : Port((int)listener["Port"]!);
+            var standard = (int)listener["Port"]!;
+            listener["Port"] = kind == "store" ? StorePorts[(name, standard)] = HeldPort.Take() : Port(standard);
+        }
+
+        if (HasOtherStores)
+        {
+            var account = config[kind == "store" ? "Access" : "Stores"]!;
+            (account["MasterUser"], account["MasterPasswordFile"]) = (Dovecot.DovecotOptions.MasterUser, "master.password");
+            if (kind == "store")
+            {
+                config["Tls"]!["RequireClientCertificate"] = false;
+                config["Listeners"]!.AsArray().Add(
+                    new JsonObject { ["Protocol"] = "sieve", ["Address"] = "127.0.0.1", ["Port"] = HeldPort.Take(), ["Tls"] = "implicit" });
+            }
+            else if (name != Public)
+            {
+                config["Admin"]!["DoveadmPasswordFile"] = "doveadm.password";
+            }
         }
 
         adapt(config, name);

@@ -14,7 +14,8 @@ public sealed class SlowestFirst : ITestCollectionOrderer
     private static readonly string[] Slow =
     [
         "MoveChaosCollection", nameof(DevClusterCollection), nameof(ClientsCollection), nameof(MovesCollection), ".RollingUpgradeTests", ".Tests.Dovecot.",
-        ".Tests.Installed.", ".Tests.Many.", ".Tests.Package.", ".EverySettingTests", ".Tests.Operations.",
+        ".Tests.Installed.", ".Tests.OtherStores.", ".Tests.Many.", ".Tests.Package.",
+        ".EverySettingTests", ".Tests.Operations.",
     ];
 
     public IReadOnlyCollection<TTestCollection> OrderTestCollections<TTestCollection>(IReadOnlyCollection<TTestCollection> testCollections)

@@ -15,6 +15,7 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
     private readonly ConcurrentDictionary<Task, bool> _running = new();
     private readonly CancellationTokenSource _finish = new();
     private readonly CancellationTokenSource _stop = new();
+    private Operations.Stores.KnownRooms? _rooms;
 
     /// <summary>Returns the reason why a client with this role may not ask for this, or null.</summary>
     public static string? Refusal(Request request, AdminRole role) =>
@@ -34,8 +35,12 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
         return result.Task;
     }
 
-    /// <summary>Begins to take up the jobs of nodes that have died.</summary>
-    public void WatchJobs(ILogger logger) => _running[Task.Run(() => new JobWatch(() => Open(TextWriter.Null), logger, time).RunAsync(_finish.Token))] = true;
+    /// <summary>Begins to take up the jobs of nodes that have died, and to offer the stores' room as metrics.</summary>
+    public void Start(ILogger logger)
+    {
+        _rooms = new(() => Open(TextWriter.Null), time);
+        _running[Task.Run(() => new JobWatch(() => Open(TextWriter.Null), logger, time).RunAsync(_finish.Token))] = true;
+    }
 
     /// <summary>Tells running commands to start no new work.</summary>
     public void Finish() => _finish.Cancel();
@@ -43,6 +48,7 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
     /// <summary>Lets running commands finish the work that they have started. Cancels the commands when the time limit is reached.</summary>
     public async Task EndAsync(TimeSpan limit)
     {
+        _rooms?.Dispose();
         await _finish.CancelAsync();
         try
         {
@@ -98,7 +104,8 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
             ? await JobRunner.BeginAsync(operation, request, call with { Stop = ending }, time, hangUp) : await operation.RunAsync(call, request);
     }
 
-    private ClusterView Open(TextWriter notes) => new(new ConfigurationFile(file, IsNamed: true), () => ClusterConfiguration.Of(running(), file), parts, notes);
+    private ClusterView Open(TextWriter notes) =>
+        new(new ConfigurationFile(file, IsNamed: true), () => ClusterConfiguration.Of(running(), file), parts with { Rooms = _rooms }, notes);
 }
 
 /// <summary>A client of the admin API or of the web console. <see cref="OperationCall"/> explains the writers.</summary>

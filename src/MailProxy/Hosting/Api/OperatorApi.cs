@@ -44,7 +44,7 @@ internal sealed class OperatorApi(NodeOperations operations)
             routes =>
             {
                 new OperatorApi(operations).Map(routes);
-                routes.Lifetime.ApplicationStarted.Register(() => operations.WatchJobs(loggers.CreateLogger("MailProxy.Admin")));
+                routes.Lifetime.ApplicationStarted.Register(() => operations.Start(loggers.CreateLogger("MailProxy.Admin")));
                 routes.Lifetime.ApplicationStopping.Register(operations.Finish);
             },
             operations.EndAsync);

@@ -1,10 +1,8 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using MailProxy.Moves.Copying;
-using MailProxy.Protocols.Imap;
-using MailProxy.Transport.Portable;
+using static MailProxy.ForeignStores.Clients.ImapClient;
 
-namespace MailProxy.StoreReading;
+namespace MailProxy.ForeignStores.Clients;
 
 /// <summary>Reads a user's folders at any IMAP store, for the check before a copy command.</summary>
 internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IMailReader
@@ -13,37 +11,19 @@ internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IMailRea
     private const int DigestOctets = 2_048;
     private const int MaxFolders = 100_000;
 
-    /// <summary>Logs in with the settings of a proxy.</summary>
-    /// <exception cref="MoveException">The login failed.</exception>
-    public static async Task<IMailReader> LogInAsync(
-        ProxyConfig config, StoreTlsIdentity tls, StoreNode store, string user, TimeProvider time, CancellationToken cancellationToken)
+    /// <summary>Takes over a connection after its login.</summary>
+    public static async Task<IMailReader> OpenAsync(ImapClient imap, CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(config.Limits.StoreLogin, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        ImapClient? imap = null;
         try
         {
-            using var tokens = config.Stores.TokenKeyFile is { Length: > 0 } key
-                ? new StoreTokenSigner(key, config.Stores.TokenIssuer, NullLogger.Instance, time) : null;
-            var login = new Proxy.Imap.ImapStoreLogin(new PortableTransport(time), config.Stores, tls, CredentialFiles.MasterAccount(config.Stores), tokens);
-            imap = new ImapClient(await login.LogInAsync(store, user, either.Token), time);
             var isDovecot = false;
-            await imap.RunAsync("ID NIL", "ID", data => isDovecot = data is [var id] && id.ValueOf("name") == "Dovecot", either.Token);
-            (var reader, imap) = (new ImapMailReader(imap, isDovecot), null);
-            return reader;
+            await imap.RunAsync("ID NIL", "ID", data => isDovecot = data is [var id] && id.ValueOf("name") == "Dovecot", cancellationToken);
+            return new ImapMailReader(imap, isDovecot);
         }
-        catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch
         {
-            throw new MoveException($"no answer within {config.Limits.StoreLogin.TotalSeconds:0.#} s");
-        }
-        catch (Exception exception) when (
-            exception is IOException or UnauthorizedAccessException or CertificateFileException or SocketException or ConnectionAbortedException)
-        {
-            throw new MoveException(PrintableText.Of(exception.Message), exception);
-        }
-        finally
-        {
-            await (imap?.DisposeAsync() ?? ValueTask.CompletedTask);
+            await imap.DisposeAsync();
+            throw;
         }
     }
 
@@ -84,7 +64,7 @@ internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IMailRea
         // UIDNEXT is read before the messages. So a UID below it that the list lacks was expunged, and is not just too new.
         var status = new ImapData("", []);
         var answer = await imap.RunAsync(
-            $"STATUS {ImapClient.Quote(folder)} (MESSAGES UIDVALIDITY UIDNEXT{(isDovecot ? " X-GUID" : "")})", "STATUS",
+            $"STATUS {Quote(folder)} (MESSAGES UIDVALIDITY UIDNEXT{(isDovecot ? " X-GUID" : "")})", "STATUS",
             data => status = data is [_, var items] ? items : status, cancellationToken);
         if (answer.Status == "NO" && !(await ListAsync(cancellationToken)).Contains(folder))
         {
@@ -93,13 +73,13 @@ internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IMailRea
 
         Require(answer, folder);
         var messages = new Dictionary<uint, UInt128>();
-        if (Number(status, "MESSAGES") > 0)
+        if (status.NumberOf("MESSAGES") > 0)
         {
-            Require(await imap.RunAsync($"EXAMINE {ImapClient.Quote(folder)}", cancellationToken), folder);
+            Require(await imap.RunAsync($"EXAMINE {Quote(folder)}", cancellationToken), folder);
             Require(await imap.RunAsync($"UID FETCH 1:* (RFC822.SIZE BODY.PEEK[]<0.{DigestOctets}>)", "FETCH", Take, cancellationToken), folder);
         }
 
-        return new MailFolder(folder, Number(status, "UIDVALIDITY"), Number(status, "UIDNEXT"), status.ValueOf("X-GUID"), messages);
+        return new MailFolder(folder, status.NumberOf("UIDVALIDITY"), status.NumberOf("UIDNEXT"), status.ValueOf("X-GUID"), messages);
 
         // A response without a body only tells of flags that another session has changed.
         void Take(ImapData[] data)
@@ -107,7 +87,7 @@ internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IMailRea
             if (data is [var items] && (items.ValueOf("BODY[]<0>") ?? items.ValueOf("BODY[]")) is { } start)
             {
                 var digest = SHA256.HashData(Encoding.Latin1.GetBytes($"{items.ValueOf("RFC822.SIZE")} {start}"));
-                messages[Number(items, "UID")] = BinaryPrimitives.ReadUInt128LittleEndian(digest);
+                messages[items.NumberOf("UID")] = BinaryPrimitives.ReadUInt128LittleEndian(digest);
             }
         }
     }
@@ -147,17 +127,4 @@ internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IMailRea
     }
 
     public ValueTask DisposeAsync() => imap.DisposeAsync();
-
-    private static uint Number(ImapData items, string name) =>
-        uint.TryParse(items.ValueOf(name), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            ? number
-            : throw new MoveException($"the store's answer lacks {name}");
-
-    private static void Require(ImapResponse answer, string what)
-    {
-        if (answer.Status != "OK")
-        {
-            throw new MoveException(PrintableText.Of($"{what}: {answer.Status} {answer.Text}"));
-        }
-    }
 }

@@ -1,14 +1,14 @@
 using MailProxy.Transport;
 
-namespace MailProxy.Proxy.Imap;
+namespace MailProxy.Proxy.Login.StoreLogin;
 
-/// <summary>Logs in at a store by IMAP as the proxy does, but without a client. This is for operators' commands.</summary>
-public sealed class ImapStoreLogin(IMailTransport transport, StoreLegOptions options, StoreTlsIdentity tls, MasterAccount? master, IStoreTokenSigner? tokens)
+/// <summary>Logs in at a store by IMAP, POP3 or ManageSieve as the proxy does, but without a client. For operators' commands.</summary>
+public sealed class OperatorLogin(IMailTransport transport, StoreLegOptions options, StoreTlsIdentity tls, MasterAccount? master, IStoreTokenSigner? tokens)
 {
     /// <param name="user">The user's name at the store.</param>
     /// <returns>The connection after the login, which the caller must dispose.</returns>
     /// <exception cref="IOException">The login failed, or the store needs the user's own password. The message says why.</exception>
-    public async Task<ConnectionContext> LogInAsync(StoreNode store, string user, CancellationToken cancellationToken)
+    public async Task<ConnectionContext> LogInAsync(StoreNode store, MailProtocol protocol, string user, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(store);
         var method = StoreLoginMethods.Of(store, options.Login) switch
@@ -18,12 +18,14 @@ public sealed class ImapStoreLogin(IMailTransport transport, StoreLegOptions opt
             StoreLoginMethod.Password or StoreLoginMethod.Bearer => throw new IOException("the store takes only the user's own password or token"),
             var known => known ?? throw new IOException($"there is no login method '{store.Login}'"),
         };
-        if (!StoreConnector.TryFindPort(store, MailProtocol.Imap, out var port, out _))
+        if (!StoreConnector.TryFindPort(store, protocol, out var port, out _))
         {
-            throw new IOException("the store offers no port for IMAP");
+            throw new IOException($"the store offers no port for {(protocol == MailProtocol.Sieve ? "ManageSieve" : protocol.ToString().ToUpperInvariant())}");
         }
 
-        using var secret = method == StoreLoginMethod.Token ? tokens!.Sign(store.Id, user, "imap", SessionIds.TextOf(0)) : new Secret([]);
+        using var secret = method == StoreLoginMethod.Token
+            ? tokens!.Sign(store.Id, user, protocol.ToString().ToLowerInvariant(), SessionIds.TextOf(0))
+            : new Secret([]);
         var (connection, address) = await ConnectAsync(store, port.Service, user, cancellationToken);
         try
         {
@@ -37,7 +39,13 @@ public sealed class ImapStoreLogin(IMailTransport transport, StoreLegOptions opt
 
             var upgrade = !port.IsImplicit && store.Tls == StoreTlsMode.StartTls ? settings : null;
             var leg = new StoreLeg(store, user, method, master, secret, upgrade, 0, null, null, 1, "");
-            var answer = await new ImapStoreDialogue(tellClientAddress: false).LogInAsync(new ProtocolConnection(connection), leg, cancellationToken);
+            IStoreDialogue dialogue = protocol switch
+            {
+                MailProtocol.Pop3 => new Pop3.Pop3StoreDialogue(tellClientAddress: false),
+                MailProtocol.Sieve => new Sieve.SieveStoreDialogue(tellClientAddress: false, new()),
+                _ => new Imap.ImapStoreDialogue(tellClientAddress: false),
+            };
+            var answer = await dialogue.LogInAsync(new ProtocolConnection(connection), leg, cancellationToken);
             return answer.IsDone ? connection : throw new IOException(answer.Reason);
         }
         catch

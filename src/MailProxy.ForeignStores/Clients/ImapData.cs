@@ -1,7 +1,7 @@
 using System.Buffers;
 using MailProxy.Protocols.Imap;
 
-namespace MailProxy.StoreReading;
+namespace MailProxy.ForeignStores.Clients;
 
 /// <summary>A word, a string or a list in an IMAP data response (RFC 9051 4).</summary>
 /// <param name="Text">One character for each octet. Empty for a list.</param>
@@ -24,7 +24,25 @@ internal sealed record ImapData(string Text, IReadOnlyList<ImapData> Items)
     public bool Has(string word) => Items.Any(item => item.Is(word));
 
     /// <summary>In a list of names and values, returns the value of this name.</summary>
-    public string? ValueOf(string name) => Items.Chunk(2).FirstOrDefault(pair => pair.Length == 2 && pair[0].Is(name))?[1].Text;
+    public ImapData? ItemOf(string name)
+    {
+        for (var i = 0; i + 1 < Items.Count; i += 2)
+        {
+            if (Items[i].Is(name))
+            {
+                return Items[i + 1];
+            }
+        }
+
+        return null;
+    }
+
+    public string? ValueOf(string name) => ItemOf(name)?.Text;
+
+    /// <exception cref="MoveException">The list lacks this name.</exception>
+    public uint NumberOf(string name) => uint.TryParse(ValueOf(name), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        ? number
+        : throw new MoveException($"the store's answer lacks {name}");
 
     private static ImapData? ReadList(ref ImapArgumentReader reader, int depth)
     {

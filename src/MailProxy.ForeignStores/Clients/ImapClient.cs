@@ -1,0 +1,120 @@
+using System.Buffers;
+using MailProxy.Protocols;
+using MailProxy.Protocols.Imap;
+
+namespace MailProxy.ForeignStores.Clients;
+
+/// <summary>Sends IMAP commands to a store after the login, one at a time.</summary>
+internal sealed class ImapClient(StoreWire wire) : IAsyncDisposable
+{
+    private const int MaxResponse = 1024 * 1024;
+
+    /// <summary>Writes a folder's name, which has one character for each octet, as a quoted string.</summary>
+    public static string Quote(string name) => name.AsSpan().ContainsAny('\r', '\n')
+        ? throw new MoveException("the name of a folder has a line break")
+        : $"\"{name.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
+
+    /// <summary>Runs a command, and returns its tagged response.</summary>
+    /// <param name="kind">The data responses to pass to <paramref name="take"/>, such as <c>LIST</c>. It gets the items after that word.</param>
+    /// <exception cref="MoveException">The store did not answer, or not by the grammar.</exception>
+    public async Task<ImapResponse> RunAsync(string command, string kind, Action<ImapData[]> take, CancellationToken cancellationToken)
+    {
+        await wire.WriteAsync($"M {command}\r\n", cancellationToken);
+        return await EndAsync(kind, take, cancellationToken);
+    }
+
+    public Task<ImapResponse> RunAsync(string command, CancellationToken cancellationToken) => RunAsync(command, "", _ => { }, cancellationToken);
+
+    /// <exception cref="MoveException">The answer is not OK.</exception>
+    public static void Require(ImapResponse answer, string what)
+    {
+        if (answer.Status != "OK")
+        {
+            throw new MoveException(PrintableText.Of($"{what}: {answer.Status} {answer.Text}"));
+        }
+    }
+
+    /// <summary>Fetches messages of the selected folder without keeping them in memory. Messages that were expunged meanwhile are left out.</summary>
+    /// <param name="open">Gets the length of the next message, and returns the stream for it.</param>
+    /// <param name="take">Gets the message's other items, after its content.</param>
+    public async Task<ImapResponse> FetchAsync(string uids, Func<int, Task<Stream>> open, Func<ImapData, Task> take, CancellationToken stop)
+    {
+        await wire.WriteAsync($"M UID FETCH {uids} (UID INTERNALDATE BODY.PEEK[])\r\n", stop);
+        while (true)
+        {
+            var line = await wire.ReadLineAsync(stop);
+            if (line.StartsWith("M ", StringComparison.Ordinal))
+            {
+                return TryRead(new(Encoding.Latin1.GetBytes(line + "\r\n")), out var end, out _) == ReadStatus.Done
+                    ? end.Response : throw new MoveException("the store sent a malformed response");
+            }
+
+            // RFC 9051 4.3: a server may also send the content as a quoted string, which only a message without a line break can be.
+            var at = line.LastIndexOf("BODY[] {", StringComparison.OrdinalIgnoreCase);
+            if (at >= 0 && int.TryParse(line.AsSpan(at + 8).TrimEnd('}'), NumberStyles.None, CultureInfo.InvariantCulture, out var length))
+            {
+                await wire.CopyAsync(length, await open(length), stop);
+                await take(ItemsOf($"{line[..at]}BODY[] NIL{await wire.ReadLineAsync(stop)}"));
+            }
+            else if (line.Contains("BODY[] \"", StringComparison.OrdinalIgnoreCase) && ItemsOf(line) is var items)
+            {
+                var content = Encoding.Latin1.GetBytes(items.ValueOf("BODY[]") ?? "");
+                await (await open(content.Length)).WriteAsync(content, stop);
+                await take(items);
+            }
+        }
+    }
+
+    /// <param name="folder">With one character for each octet.</param>
+    public async Task AppendAsync(string folder, string flags, DateTimeOffset date, ReadOnlyMemory<byte> message, CancellationToken stop)
+    {
+        await wire.WriteAsync(
+            string.Create(CultureInfo.InvariantCulture, $"M APPEND {Quote(folder)} ({flags}) \"{ImapDate.Format(date).Trim('"')}\" {{{message.Length}}}\r\n"), stop);
+        ImapResponse answer;
+        do
+        {
+            (answer, _) = await wire.ReadAsync<(ImapResponse, byte[])>(TryRead, stop);
+        }
+        while (answer.Kind == ImapResponseKind.Untagged);
+        if (answer.Kind != ImapResponseKind.Tagged)
+        {
+            await wire.WriteAsync(message, stop);
+            await wire.WriteAsync("\r\n", stop);
+            answer = await EndAsync("", _ => { }, stop);
+        }
+
+        Require(answer, $"APPEND to {folder}");
+    }
+
+    public ValueTask DisposeAsync() => wire.CloseAsync(stop => RunAsync("LOGOUT", stop));
+
+    private static ImapData ItemsOf(string response) => ImapData.Parse(Encoding.Latin1.GetBytes(response)) is { Items: [_, _, _, var items] }
+        ? items : throw new MoveException("the store sent a malformed FETCH response");
+
+    private static ReadStatus TryRead(in ReadOnlySequence<byte> buffer, out (ImapResponse Response, byte[] Octets) value, out SequencePosition end)
+    {
+        var status = ImapResponseReader.TryRead(buffer, MaxResponse, out var response, out end);
+        value = status == ReadStatus.Done ? (response!, buffer.Slice(0, end).ToArray()) : default;
+        return status;
+    }
+
+    private async Task<ImapResponse> EndAsync(string kind, Action<ImapData[]> take, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var (response, octets) = await wire.ReadAsync<(ImapResponse, byte[])>(TryRead, cancellationToken);
+            if (response.Kind == ImapResponseKind.Tagged)
+            {
+                return response;
+            }
+
+            var words = response.Text.Split(' ', 3);
+            var at = words[0].All(char.IsAsciiDigit) ? 1 : 0;
+            if (response.Status.Length == 0 && kind.Equals(words.ElementAtOrDefault(at), StringComparison.OrdinalIgnoreCase))
+            {
+                var data = ImapData.Parse(octets.AsSpan(..^2)) ?? throw new MoveException($"the store sent a malformed {kind} response");
+                take([.. data.Items.Skip(at + 2)]);
+            }
+        }
+    }
+}

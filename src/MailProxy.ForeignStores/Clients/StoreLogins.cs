@@ -1,0 +1,44 @@
+using MailProxy.Proxy;
+using MailProxy.Proxy.Login.Connect;
+using MailProxy.Proxy.Login.StoreLogin;
+using MailProxy.Transport.Portable;
+using MailProxy.Transport.Tls;
+
+namespace MailProxy.ForeignStores.Clients;
+
+/// <summary>Logs in at stores with the settings of a proxy.</summary>
+/// <param name="master">Reads the proxies' account; null if there is none.</param>
+/// <param name="signer">Makes the signer of the proxies' tokens; null if there is no key.</param>
+internal sealed class StoreLogins(
+    StoreLegOptions options, StoreTlsIdentity tls, Func<MasterAccount?> master, Func<IStoreTokenSigner?> signer, TimeSpan patience, TimeProvider time)
+{
+    /// <summary>True if the proxies pass on the user's own password or token, so that no command can log in.</summary>
+    public bool NeedsUsersSecret(StoreNode store) => store.Login is { } login
+        ? login is "password" or "bearer" : options.Login is StoreLoginMethod.Password or StoreLoginMethod.Bearer;
+
+    /// <exception cref="MoveException">The login failed.</exception>
+    public async Task<StoreWire> LogInAsync(StoreNode store, MailProtocol protocol, string user, CancellationToken cancellationToken)
+    {
+        using var limit = new CancellationTokenSource(patience, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            var tokens = signer();
+            using var owned = tokens as IDisposable;
+            var login = new OperatorLogin(new PortableTransport(time), options, tls, master(), tokens);
+            return new StoreWire(await login.LogInAsync(store, protocol, user, either.Token), time);
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            throw new MoveException($"no answer within {patience.TotalSeconds:0.#} s");
+        }
+        catch (Exception exception) when (
+            exception is IOException or UnauthorizedAccessException or CertificateFileException or SocketException or ConnectionAbortedException)
+        {
+            throw new MoveException(PrintableText.Of(exception.Message), exception);
+        }
+    }
+
+    public async Task<IMailReader> OpenReaderAsync(StoreNode store, string user, CancellationToken cancellationToken) =>
+        await ImapMailReader.OpenAsync(new ImapClient(await LogInAsync(store, MailProtocol.Imap, user, cancellationToken)), cancellationToken);
+}

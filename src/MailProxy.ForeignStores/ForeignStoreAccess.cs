@@ -1,0 +1,68 @@
+using System.Collections.Concurrent;
+using MailProxy.Store.Moves.Api;
+
+namespace MailProxy.ForeignStores;
+
+/// <summary>How operators' commands reach stores that are no reference stores: by the proxies' logins, and by doveadm.</summary>
+/// <param name="doveadmPassword">Reads the secret; null if the settings name none.</param>
+internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? doveadmPassword) : IForeignStores
+{
+    // One request counts the mail of this many users. Dovecot may have to read each message of a user once.
+    private const int UsersAtOnce = 20;
+    private const int RequestsAtOnce = 4;
+
+    public IStoreMover MoverFor(MoveContext context, MoveSettings settings, TextWriter output) => new ForeignMover(this, context, settings, output);
+
+    public void RequireAccess(MoveContext context, StoreNode store, bool isTarget)
+    {
+        AccountOf(store, "");
+        if (isTarget && StoreKinds.Of(store) == StoreKind.Dovecot)
+        {
+            DoveadmOf(context, store);
+        }
+    }
+
+    public async Task<IReadOnlyList<string>?> ListUsersAsync(MoveContext context, StoreNode store, CancellationToken stop) =>
+        TryDoveadm(context, store) is { } doveadm ? await DovecotUsers.ListAsync(doveadm, stop) : null;
+
+    public async Task<IReadOnlyList<StoreUser>?> WeighAsync(MoveContext context, StoreNode store, IReadOnlyList<string> users, CancellationToken stop)
+    {
+        if (TryDoveadm(context, store) is null)
+        {
+            return null;
+        }
+
+        var weighed = new ConcurrentBag<StoreUser>();
+
+        // On shared storage, only the user's own server may open the mail.
+        StoreNode ServerOf(string user) =>
+            context.ServerOf(store.Id, user, context.Router.Route(user, null) is { IsPinnedToServer: true } route ? route.Store?.Server : null);
+        var batches = users.Where(user => !HasWildcard(user)).GroupBy(user => ServerOf(user).Key).SelectMany(server => server.Chunk(UsersAtOnce));
+        await Parallel.ForEachAsync(batches, new ParallelOptions { MaxDegreeOfParallelism = RequestsAtOnce, CancellationToken = stop }, async (batch, cancel) =>
+        {
+            foreach (var user in await DovecotUsers.WeighAsync(DoveadmOf(context, ServerOf(batch[0])), batch, cancel))
+            {
+                weighed.Add(user);
+            }
+        });
+        return [.. weighed];
+    }
+
+    /// <exception cref="MoveException">No command can log in at this store.</exception>
+    public Account AccountOf(StoreNode store, string user) => logins.NeedsUsersSecret(store)
+        ? throw new MoveException(
+            $"{store.Id} takes only the user's own password or token, which a move does not have. Give the proxies an account there, and register the store with login = master (docs/stores.md). Or give --via COMMAND.")
+        : StoreKinds.Of(store) == StoreKind.Dovecot && HasWildcard(user)
+        ? throw new MoveException($"doveadm takes * and ? for wildcards, so {user} cannot be moved. Rename this user first.")
+        : new(logins, store, user);
+
+    /// <summary>Returns null if the store registers no port for doveadm, or the settings name no password.</summary>
+    public Doveadm? TryDoveadm(MoveContext context, StoreNode store) => store.Candidates[0].Upkeep.Doveadm is { } port && doveadmPassword is not null
+        ? new(context.Clients.ForDoveadm(new UriBuilder(Uri.UriSchemeHttps, store.Address, port).Uri), store.Id, doveadmPassword(), context.Time) : null;
+
+    public Doveadm DoveadmOf(MoveContext context, StoreNode store) => TryDoveadm(context, store) ?? throw new MoveException(
+        store.Candidates[0].Upkeep.Doveadm is null ? $"The server {store.Address} of {store.Id} registers no port for doveadm."
+        : $"A move to {store.Id} needs Dovecot's doveadm_password. Name a file with it in Admin:DoveadmPasswordFile (docs/dovecot.md).");
+
+    private static bool HasWildcard(string user) => user.AsSpan().ContainsAny('*', '?');
+}

@@ -1,0 +1,61 @@
+namespace MailProxy.ForeignStores;
+
+/// <summary>
+/// The mail that stays at a Dovecot which does not serve the user. A folder there has a message that says which mail is only a copy. Without it, a folder that
+/// the user deletes later would look like mail that a wrong route has brought. The record is in the mailbox, so it is never older or newer than the mail.
+/// </summary>
+internal static class OldCopy
+{
+    public const string Mark = "MailProxy-old-copy";
+
+    private const int NamedFolders = 10;
+
+    /// <param name="mailbox">What the store had when it was found to have nothing but copies.</param>
+    public static Task MarkAsync(Account account, Mailbox mailbox, TimeProvider time, CancellationToken stop) => account.ByImapAsync(
+        async session =>
+        {
+            // The folder may be there from an earlier move.
+            await session.Imap.RunAsync($"CREATE {ImapClient.Quote(mailbox.Prefix + Mark)}", stop);
+            var text = "Subject: This mailbox is an old copy\r\n\r\nThe user lives at another store. A move to this store replaces the mail below these UIDs:\r\n"
+                + Watermarks.Of(mailbox);
+            await session.Imap.AppendAsync(mailbox.Prefix + Mark, @"\Seen", time.GetUtcNow(), Encoding.ASCII.GetBytes(text), stop);
+            return true;
+        },
+        stop);
+
+    /// <summary>Returns a sentence if <paramref name="present"/>, the mail at the new store, has a message that never came from the old one.</summary>
+    public static async Task<string?> FindForeignAsync(Account source, Account target, Mailbox present, CancellationToken stop)
+    {
+        var filled = present.Folders.Where(folder => folder.Messages.Count > 0 && folder.Path != Mark).ToList();
+        if (filled.Count == 0)
+        {
+            return null;
+        }
+
+        var original = await source.ReadAsync(stop, withMessages: false);
+        var marks = await ReadMarkAsync(target, present, stop) is { } found && found.IsContinuedBy(original.Inbox) ? found : new Watermarks();
+        filled.RemoveAll(folder => folder.Messages[^1].Uid < marks.Of(folder));
+        if (filled.Count == 0)
+        {
+            return null;
+        }
+
+        var first = filled.DistinctBy(folder => folder.Path).ToDictionary(folder => folder.Path, marks.Of);
+        var unknown = (await target.ReadDigestsAsync(filled, stop))
+            .Select(folder => folder with { Messages = folder.Messages.Where(message => message.Key >= first[folder.Name]).ToDictionary() }).ToList();
+        var foreign = ForeignMail.Find(await source.ReadDigestsAsync(original.Folders, stop), unknown);
+        var folders = string.Join(", ", foreign.Take(NamedFolders).Select(one => $"{one.Count} in {PrintableText.Of(one.Folder)}"));
+        return foreign.Count == 0 ? null
+            : $"{target.Node.Id} has mail of {target.Name} that is not known to come from {source.Node.Id}: {folders}{(foreign.Count > NamedFolders ? ", and more" : "")}. "
+            + $"A move would delete it. Look at that mail, bring what is needed to {source.Node.Id}, and remove it from {target.Node.Id}";
+    }
+
+    private static async Task<Watermarks?> ReadMarkAsync(Account account, Mailbox mailbox, CancellationToken stop) =>
+        mailbox.Folders.FirstOrDefault(folder => folder.Path == Mark) is not { Messages: [.., var newest] } mark ? null : await account.ByImapAsync(
+            async session =>
+            {
+                await session.ExamineAsync(mark, stop);
+                return await session.FetchAsync(newest.Uid, stop) is var (content, _) ? Watermarks.Parse(Encoding.Latin1.GetString(content)) : null;
+            },
+            stop);
+}

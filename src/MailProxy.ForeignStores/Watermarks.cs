@@ -1,0 +1,50 @@
+using System.Security.Cryptography;
+
+namespace MailProxy.ForeignStores;
+
+/// <summary>The UIDNEXT that each of a user's folders had when it was copied. Messages from there on came later.</summary>
+internal sealed class Watermarks
+{
+    private readonly List<(uint Validity, uint Next, string Name)> _folders = [];
+
+    public static Watermarks Of(Mailbox mailbox)
+    {
+        var marks = new Watermarks();
+        marks._folders.AddRange(mailbox.Folders.Select(folder => (folder.UidValidity, folder.UidNext, KeyOf(folder))));
+        return marks;
+    }
+
+    /// <summary>Reads <see cref="ToString"/>. Other lines are skipped.</summary>
+    public static Watermarks Parse(string text)
+    {
+        var marks = new Watermarks();
+        foreach (var line in text.Split('\n'))
+        {
+            if (line.Trim().Split(' ') is [var validity, var next, var name] && Number(validity) is { } first && Number(next) is { } second)
+            {
+                marks._folders.Add((first, second, name));
+            }
+        }
+
+        return marks;
+
+        static uint? Number(string text) => uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+    }
+
+    /// <summary>Returns the first UID that was not copied. A renamed folder is known by its UIDVALIDITY.</summary>
+    public uint Of(Folder folder)
+    {
+        var (key, alike) = (KeyOf(folder), _folders.FindAll(one => one.Validity == folder.UidValidity));
+        return alike.Exists(one => one.Name == key) ? alike.Find(one => one.Name == key).Next : alike.Select(one => one.Next).DefaultIfEmpty(1U).Min();
+    }
+
+    /// <summary>True if this INBOX continues the one that was copied.</summary>
+    public bool IsContinuedBy(Folder? inbox) => inbox is not null
+        && _folders.Exists(one => one.Name == "INBOX" && (one.Next <= 1 || (one.Validity == inbox.UidValidity && one.Next <= inbox.UidNext)));
+
+    public override string ToString() =>
+        string.Concat(_folders.Select(one => string.Create(CultureInfo.InvariantCulture, $"{one.Validity} {one.Next} {one.Name}\r\n")));
+
+    private static string KeyOf(Folder folder) =>
+        folder.Name == "INBOX" ? folder.Name : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(folder.Path)), 0, 4);
+}

@@ -1,0 +1,34 @@
+namespace MailProxy.Moves.Room;
+
+/// <summary>How full a store is. A figure that the store does not tell is null.</summary>
+/// <param name="Octets">At a Dovecot, this includes the old copies of users who have moved away.</param>
+/// <param name="FreeOctets">At a Dovecot: its registered capacity, less <paramref name="Octets"/>.</param>
+public sealed record StoreRoom(long? Users, long? Octets, long? FreeOctets, DateTimeOffset Measured)
+{
+    /// <summary>Asks a reference store.</summary>
+    internal static async Task<StoreRoom> AskAsync(StoreApiClients clients, StoreNode store, TimeProvider time, CancellationToken stop)
+    {
+        var totals = await clients.AskAsync(store, client => client.TotalsAsync(stop));
+        return new(totals.Users, totals.Octets, totals.FreeOctets, time.GetUtcNow());
+    }
+
+    /// <summary>At a Dovecot, this opens the mailbox of every user.</summary>
+    internal static async Task<StoreRoom> MeasureAsync(MoveContext context, StoreNode store, CancellationToken stop)
+    {
+        if (StoreKinds.Of(store) == StoreKind.Reference)
+        {
+            return await AskAsync(context.Clients, store, context.Time, stop);
+        }
+
+        var residents = await new Bulk.ResidentList(context, null).ReadAsync(store.Id, withSizes: false, stop);
+        var names = await context.Foreign.ListUsersAsync(context, store, stop) ?? [.. residents.Select(resident => resident.User)];
+        var octets = (await context.Foreign.WeighAsync(context, store, names, stop))?.Sum(user => user.Octets);
+        return new StoreRoom(residents.Count, octets, null, context.Time.GetUtcNow()).Within(store);
+    }
+
+    /// <summary>Takes the free space from the capacity that the store has registered now.</summary>
+    internal StoreRoom Within(StoreNode store) =>
+        this with { FreeOctets = CapacityOf(store) - Octets is { } free ? Math.Max(0, free) : null };
+
+    internal static long? CapacityOf(StoreNode store) => store.Servers.Min(server => server.Upkeep.Capacity);
+}

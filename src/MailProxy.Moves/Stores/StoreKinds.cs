@@ -1,0 +1,20 @@
+namespace MailProxy.Moves.Stores;
+
+/// <summary>Tells by a store's registration how its mail is moved.</summary>
+internal static class StoreKinds
+{
+    public static StoreKind Of(StoreNode store) => store.Servers.Any(server => server.Upkeep.Doveadm is not null) ? StoreKind.Dovecot
+        : store.Ports.ContainsKey(StoreService.Http) && !store.Servers.Any(server => server.Upkeep.IsImapOnly) ? StoreKind.Reference
+        : StoreKind.Imap;
+
+    /// <exception cref="MoveException">Only a copy command can bring mail to this store.</exception>
+    public static StoreKind OfTarget(StoreNode store) => Of(store) is var kind and not StoreKind.Imap ? kind : throw new MoveException(
+        $"{store.Id} registers no http port, so it has no move API. For a Dovecot, register doveadm's port (docs/dovecot.md). For other stores give --via COMMAND.");
+}
+
+internal enum StoreKind
+{
+    Reference,
+    Dovecot, // With doveadm's HTTP API.
+    Imap, // Any other server. Users can only move away from it.
+}
