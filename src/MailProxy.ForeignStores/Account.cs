@@ -33,13 +33,18 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name)
     public async Task<List<string>> ReadUidlsAsync(CancellationToken stop) => HasPop3 ? await ByPop3Async(pop3 => pop3.UidlsAsync(stop), stop) : [];
 
     /// <summary>Reads the start of each message, to tell a copy from other mail.</summary>
-    public async Task<List<MailFolder>> ReadDigestsAsync(IEnumerable<Folder> folders, CancellationToken stop)
+    /// <param name="from">Leaves out the messages below these UIDs; null for none.</param>
+    public async Task<List<MailFolder>> ReadDigestsAsync(IEnumerable<Folder> folders, CancellationToken stop, Watermarks? from = null)
     {
         await using var reader = await logins.OpenReaderAsync(node, name, stop);
         var found = new List<MailFolder>();
         foreach (var folder in folders)
         {
-            found.AddRange(await reader.ReadAsync(folder.Name, stop) is { } read ? [read with { Guid = null, Name = folder.Path }] : []);
+            var first = Math.Max(1, from?.Of(folder) ?? 1);
+            if (await reader.ReadAsync(folder.Name, first, stop) is { } read)
+            {
+                found.Add(read with { Guid = null, Name = folder.Path, Messages = read.Messages.Where(message => message.Key >= first).ToDictionary() });
+            }
         }
 
         return found;

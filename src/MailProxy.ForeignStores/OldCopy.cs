@@ -24,26 +24,27 @@ internal static class OldCopy
         stop);
 
     /// <summary>Returns a sentence if <paramref name="present"/>, the mail at the new store, has a message that never came from the old one.</summary>
-    public static async Task<string?> FindForeignAsync(Account source, Account target, Mailbox present, CancellationToken stop)
+    /// <param name="isFresh">True before a new move. Nothing was copied since the mark then, so no later message is excused as expunged at the old store.</param>
+    /// <param name="known">What an earlier look in this move has found to be copies; null for the first look.</param>
+    public static async Task<string?> FindForeignAsync(
+        Account source, Account target, Mailbox present, CancellationToken stop, bool isFresh = false, Watermarks? known = null)
     {
-        var filled = present.Folders.Where(folder => folder.Messages.Count > 0 && folder.Path != Mark).ToList();
+        var filled = present.Folders.Where(folder => folder.UidNext > (known?.Of(folder) ?? 1) && folder.Path != Mark).ToList();
         if (filled.Count == 0)
         {
             return null;
         }
 
         var original = await source.ReadAsync(stop, withMessages: false);
-        var marks = await ReadMarkAsync(target, present, stop) is { } found && found.IsContinuedBy(original.Inbox) ? found : new Watermarks();
-        filled.RemoveAll(folder => folder.Messages[^1].Uid < marks.Of(folder));
-        if (filled.Count == 0)
-        {
-            return null;
-        }
+        var marks = known ?? (await ReadMarkAsync(target, present, stop) is { } found && found.IsContinuedBy(original.Inbox) ? found : null);
+        var unknown = await target.ReadDigestsAsync(filled.Where(folder => folder.UidNext > (marks?.Of(folder) ?? 1)), stop, marks);
+        IReadOnlyList<(string Folder, int Count)> Find(List<MailFolder> originals) =>
+            ForeignMail.Find(isFresh && marks is not null ? [.. originals.Select(folder => folder with { UidNext = 0 })] : originals, unknown);
 
-        var first = filled.DistinctBy(folder => folder.Path).ToDictionary(folder => folder.Path, marks.Of);
-        var unknown = (await target.ReadDigestsAsync(filled, stop))
-            .Select(folder => folder with { Messages = folder.Messages.Where(message => message.Key >= first[folder.Name]).ToDictionary() }).ToList();
-        var foreign = ForeignMail.Find(await source.ReadDigestsAsync(original.Folders, stop), unknown);
+        // Copies usually have the UIDs of their originals. Only if that does not explain them, all mail at the old store is read.
+        var foreign = unknown.TrueForAll(folder => folder.Messages.Count == 0)
+            ? [] : Find(await source.ReadDigestsAsync(original.Folders.Where(folder => folder.UidNext > (marks?.Of(folder) ?? 1)), stop, marks));
+        foreign = foreign.Count == 0 || marks is null ? foreign : Find(await source.ReadDigestsAsync(original.Folders, stop));
         var folders = string.Join(", ", foreign.Take(NamedFolders).Select(one => $"{one.Count} in {PrintableText.Of(one.Folder)}"));
         return foreign.Count == 0 ? null
             : $"{target.Node.Id} has mail of {target.Name} that is not known to come from {source.Node.Id}: {folders}{(foreign.Count > NamedFolders ? ", and more" : "")}. "

@@ -20,12 +20,22 @@ internal sealed class DovecotTarget(Account source, Account target, Doveadm dove
     private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(2);
 
     private long? _firstPass;
+    private Watermarks _known = new();
 
     /// <summary>True if the old store is a Dovecot that speaks doveadm's own protocol. Otherwise the new one reads it by IMAP.</summary>
     public bool IsNative => source.Node.Candidates[0].Upkeep.Dsync is not null;
 
-    public async Task<string?> FindObstacleAsync(MoveRecord move, CancellationToken stop) =>
-        await IsEmptyAsync(stop) ? null : await OldCopy.FindForeignAsync(source, target, await target.ReadAsync(stop), stop);
+    public async Task<string?> FindObstacleAsync(MoveRecord move, CancellationToken stop)
+    {
+        if (await IsEmptyAsync(stop))
+        {
+            return null;
+        }
+
+        var present = await target.ReadAsync(stop);
+        _known = Watermarks.Of(present);
+        return await OldCopy.FindForeignAsync(source, target, present, stop, isFresh: move is { Epoch: 1, Step: MoveStep.Copying } && !isResumed);
+    }
 
     public async Task<IReadOnlyList<string>> ForetellAsync(Mailbox mail, UserScripts? scripts, CancellationToken stop)
     {
@@ -66,6 +76,9 @@ internal sealed class DovecotTarget(Account source, Account target, Doveadm dove
         if (!isLast)
         {
             progress(await WeighAsync(stop));
+
+            // Most messages are looked at now, and not while the user is on hold.
+            await RequireOnlyCopiesAsync(stop);
         }
         else if (target.HasSieve && await source.ReadScriptsAsync(stop) is { } scripts)
         {
@@ -142,6 +155,17 @@ internal sealed class DovecotTarget(Account source, Account target, Doveadm dove
         return true;
     }
 
+    // Mail may reach the new store during a long move. The next backup would delete it.
+    private async Task RequireOnlyCopiesAsync(CancellationToken stop)
+    {
+        if (!await IsEmptyAsync(stop))
+        {
+            var present = await target.ReadAsync(stop, withMessages: false);
+            _known = await OldCopy.FindForeignAsync(source, target, present, stop, known: _known) is { } foreign
+                ? throw new MoveException(foreign) : Watermarks.Of(present);
+        }
+    }
+
     // IMAP is not asked, because it would create an INBOX, which backup must then delete.
     private async Task<bool> IsEmptyAsync(CancellationToken stop) =>
         (await doveadm.RunAsync("mailboxStatus", DovecotUsers.StatusOf(target.Name), stop)).Rows is JsonArray and [JsonObject row] && $"{row["messages"]}" == "0";
@@ -162,9 +186,12 @@ internal sealed class DovecotTarget(Account source, Account target, Doveadm dove
             backup["excludeMailbox"] = new JsonArray($"*{OldCopy.Mark}");
         }
 
-        var (began, hasWaited, hasReset) = (time.GetTimestamp(), false, false);
+        var (began, hasWaited, hasReset, isJustReset) = (time.GetTimestamp(), false, false, false);
         for (var attempt = 1; ; attempt++)
         {
+            // Right after a reset, a look would give the INBOX a new id again.
+            await (isJustReset ? Task.CompletedTask : RequireOnlyCopiesAsync(stop));
+            isJustReset = false;
             var since = time.GetUtcNow();
 
             // Without this, doveadm skips a folder whose counters are the same at both stores, even if its messages are not.
@@ -184,7 +211,7 @@ internal sealed class DovecotTarget(Account source, Account target, Doveadm dove
             }
             else if (exit == CannotDelete && !hasReset && await MaildirInbox.TryResetAsync(doveadm, target.Name, stop))
             {
-                hasReset = true;
+                hasReset = isJustReset = true;
             }
             else if (attempt >= Attempts)
             {

@@ -102,6 +102,9 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
         try
         {
             var left = state is JobStates.Failed or JobStates.Stopped ? await JobRecovery.SettleAsync(handle.Job, call with { Stop = handle.Lost }) : "";
+
+            // What an interrupted move has said about resuming it no longer holds.
+            _last = state == JobStates.Stopped && left.Length == 0 && handle.Job.Command == "user move" ? "The move was finished or undone." : _last;
             _last += left[..Math.Min(left.Length, MostCharacters)];
             await WriteAsync(left.Length > 0 && state == JobStates.Failed ? JobStates.Running : state, CancellationToken.None);
         }

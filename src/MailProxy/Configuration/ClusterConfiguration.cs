@@ -55,7 +55,8 @@ internal static class ClusterConfiguration
             config.Limits.StoreLogin, TimeProvider.System);
         var secret = config.Admin.DoveadmPasswordFile;
         var copying = new CopyTools(
-            DevBanner.IsOwnProgram ? [Environment.ProcessPath!] : [Environment.ProcessPath!, DevBanner.Library], Path.GetFullPath(file), logins.OpenReaderAsync);
+            DevBanner.IsOwnProgram ? [Environment.ProcessPath!] : [Environment.ProcessPath!, DevBanner.Library], Path.GetFullPath(file),
+            logins.OpenReaderAsync);
         return new StoreReach(
             tls.ClientCertificate, tls.Authorities, copying, new ForeignStoreAccess(logins, secret.Length == 0 ? null : ReadSecret));
 

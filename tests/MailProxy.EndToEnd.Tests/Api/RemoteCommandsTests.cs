@@ -11,7 +11,8 @@ public sealed class RemoteCommandsTests
     // These commands start a node or access local files, so the API must not run them.
     private static readonly string[] Local =
     [
-        "check", "dev", "import", "import csv", "import director", "import passwd", "import popmap", "init", "proxy", "store", "store archive", "store backup",
+        "check", "dev", "domain", "import", "import csv", "import director", "import passwd", "import popmap", "init", "proxy", "store", "store archive",
+        "store backup",
         "store convert", "store import", "store promote", "store repair", "store restore", "store verify", "user", "user add", "user password", "",
     ];
 

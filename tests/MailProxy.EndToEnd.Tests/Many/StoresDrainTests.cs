@@ -118,7 +118,7 @@ public sealed class StoresDrainTests
 
     [Theory]
     [InlineData(2, "Give only one of", "stores", "drain", "store-1", "--dry-run", "--resume")]
-    [InlineData(2, "Give --via COMMAND and --users FILE together", "stores", "drain", "store-1", "--via", "/bin/true")]
+    [InlineData(2, "Give only one of --by and --weights", "stores", "drain", "store-1", "--by", "free", "--weights", "store-2=1")]
     [InlineData(2, "--parallel takes", "stores", "drain", "store-1", "--parallel", "0")]
     [InlineData(2, "--weights:", "slots", "rebalance", "--weights", "store-1=x")]
     [InlineData(2, "--to:", "stores", "drain", "store-1", "--to", "no/store")]

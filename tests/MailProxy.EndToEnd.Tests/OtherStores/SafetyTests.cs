@@ -28,6 +28,37 @@ public sealed class SafetyTests(MixedCluster stores) : IClassFixture<MixedCluste
     }
 
     [Fact]
+    public async Task Mail_that_reaches_the_new_store_between_two_passes_is_not_deleted()
+    {
+        var user = await stores.TakeUserAsync(await stores.DovecotAsync("old"));
+        await stores.DovecotAsync("mdbox", Mdbox);
+        await Cluster.DeliverAsync(user, "here");
+        var stuck = await StuckDelivery.BeginAsync(Cluster, user);
+        await using var move = Cluster.StartCommand("user", "move", user, "mdbox");
+        await using (stuck)
+        {
+            await stuck.HeldAsync();
+            await stores.SaveAsync("mdbox", user, "stray");
+        }
+
+        Assert.Equal(1, await move.ExitAsync());
+        Assert.Contains("not known to come from old: 1 in INBOX", move.Output, StringComparison.Ordinal);
+        Assert.Contains("stray", await stores.DoveadmAsync("mdbox", "fetch", "-u", user, "body", "all"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Mail_in_an_old_copy_is_not_taken_for_a_message_that_the_user_has_expunged()
+    {
+        var user = await stores.TakeUserAsync(await stores.DovecotAsync("old"));
+        await Cluster.DeliverAsync(user, "early");
+        await stores.MoveAsync(user, await stores.DovecotAsync("mdbox", Mdbox));
+        await stores.SaveAsync("old", user, "stray");
+        await Cluster.DeliverAsync(user, "expunged");
+        await stores.DoveadmAsync("mdbox", "expunge", "-u", user, "mailbox", "INBOX", "uid", "2");
+        Assert.Contains("not known to come from mdbox: 1 in INBOX", await stores.RunAsync(1, "user", "move", user, "old"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_old_copy_is_not_replaced_by_a_mailbox_that_does_not_continue_it()
     {
         var user = await stores.TakeUserAsync(await stores.DovecotAsync("old"));
