@@ -35,7 +35,7 @@ internal sealed class Parameter
     public string Word => Rules is ArgumentAttribute argument ? argument.Placeholder : $"--{Name}";
 
     /// <summary>The only texts that are allowed; empty if any is.</summary>
-    public IReadOnlyList<string> Values => Type.IsEnum ? [.. Enum.GetNames(Type).Select(name => name.ToLowerInvariant())] : Rules.Values;
+    public IReadOnlyList<string> Values => Type.IsEnum ? Enum.GetNames(Type) : Rules.Values;
 
     /// <summary>Returns the parameters in the order of their declarations. Those of a base type come last.</summary>
     public static IReadOnlyList<Parameter> Of(Type request) => ByRequest.GetOrAdd(request, type =>
@@ -59,7 +59,7 @@ internal sealed class Parameter
         var value = IsList ? Split(texts)
             : Type == typeof(bool) ? Flag(text)
             : Type == typeof(int) ? Number(text)
-            : Type.IsEnum ? Values.Contains(text.ToLowerInvariant()) ? Enum.Parse(Type, text, ignoreCase: true) : null
+            : Type.IsEnum ? Values.Contains(text, StringComparer.OrdinalIgnoreCase) ? Enum.Parse(Type, text, ignoreCase: true) : null
             : Values.Count == 0 || Values.Contains(text) ? text : null;
         if (value is null)
         {
