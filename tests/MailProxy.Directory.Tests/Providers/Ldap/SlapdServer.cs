@@ -71,8 +71,9 @@ internal sealed class SlapdServer : IAsyncDisposable
     /// <summary>Starts the server, and waits until it accepts connections.</summary>
     public async Task StartAsync()
     {
+        // In a session of its own: Linux sends SIGHUP to a process group that becomes orphaned while a member is frozen, and slapd ends at SIGHUP.
         var start = new ProcessStartInfo(
-            _program, ["-d", "0", "-f", _folder.File("slapd.conf"), "-h", _isTls ? $"{Url}/ ldaps://127.0.0.1:{TlsPort}/" : $"{Url}/"])
+            "setsid", [_program, "-d", "0", "-f", _folder.File("slapd.conf"), "-h", _isTls ? $"{Url}/ ldaps://127.0.0.1:{TlsPort}/" : $"{Url}/"])
         {
             RedirectStandardError = true,
             RedirectStandardOutput = true,
