@@ -142,21 +142,20 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
         }
     }
 
+    // The record of a resumed move may be from a restored Consul, and the new store's disk from a snapshot. So such a move compares again.
     public async Task PurgeAsync(MoveRecord move, CancellationToken cancellationToken)
     {
+        var (source, _) = await SidesAsync(move, cancellationToken);
+        var target = TargetAccount(move, source);
         if (move.FromKind == StoreKind.Reference)
         {
-            await _stores.PurgeAsync(move, cancellationToken);
+            await PurgeReferenceAsync(move, target, cancellationToken);
             return;
         }
 
         var old = _old ?? throw new MoveException("it was not searched for late mail");
-        var (source, _) = await SidesAsync(move, cancellationToken);
-        if (!_hasCompared)
-        {
-            await RequireCopyAsync(move, source, old, cancellationToken);
-        }
-
+        await PurgeCheck.RequireScriptsAsync(await source.ReadScriptsAsync(cancellationToken), target, cancellationToken);
+        await (_hasCompared ? Task.CompletedTask : PurgeCheck.RequireMailAsync(source, old, target, cancellationToken));
         var kept = await source.ByImapAsync(
             async session =>
             {
@@ -249,18 +248,18 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
         }
     }
 
-    // The record of a resumed move may be from a restored Consul, and the user may have moved back since.
-    private async Task RequireCopyAsync(MoveRecord move, Account source, Mailbox old, CancellationToken stop)
+    private async Task PurgeReferenceAsync(MoveRecord move, Account target, CancellationToken stop)
     {
-        var target = TargetAccount(move, source);
-        var copies = (await target.ReadDigestsAsync((await target.ReadAsync(stop, withMessages: false)).Folders, stop))
-            .SelectMany(folder => folder.Messages.Values).ToHashSet();
-        var lacking = (await source.ReadDigestsAsync(old.Folders.Where(folder => folder.Path != OldCopy.Mark), stop))
-            .Sum(folder => folder.Messages.Values.Count(digest => !copies.Contains(digest)));
-        if (lacking > 0)
+        var node = context.ServerOf(move.From, move.User, null);
+        var head = await context.Clients.AskAsync(node, client => client.HeadAsync(move.User, move.Id, stop));
+        await PurgeCheck.RequireScriptsAsync(head.Scripts, target, stop);
+        if (!_hasCompared)
         {
-            throw new MoveException($"the move was interrupted, and {move.To} does not have {lacking} of its messages any more");
+            await PurgeCheck.RequireMailAsync(
+                head, mailbox => context.Clients.AskAsync(node, client => client.UidsAsync(move.User, move.Id, mailbox, stop)), target, stop);
         }
+
+        await _stores.PurgeAsync(move, stop);
     }
 
     private async Task<(string Head, string? Hold)> ReadHeadAsync(MoveRecord move, CancellationToken stop)

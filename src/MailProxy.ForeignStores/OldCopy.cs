@@ -8,8 +8,6 @@ internal static class OldCopy
 {
     public const string Mark = "MailProxy-old-copy";
 
-    private const int NamedFolders = 10;
-
     /// <param name="mailbox">What the store had when it was found to have nothing but copies.</param>
     public static Task MarkAsync(Account account, Mailbox mailbox, TimeProvider time, CancellationToken stop) => account.ByImapAsync(
         async session =>
@@ -45,9 +43,8 @@ internal static class OldCopy
         var foreign = unknown.TrueForAll(folder => folder.Messages.Count == 0)
             ? [] : Find(await source.ReadDigestsAsync(original.Folders.Where(folder => folder.UidNext > (marks?.Of(folder) ?? 1)), stop, marks));
         foreign = foreign.Count == 0 || marks is null ? foreign : Find(await source.ReadDigestsAsync(original.Folders, stop));
-        var folders = string.Join(", ", foreign.Take(NamedFolders).Select(one => $"{one.Count} in {PrintableText.Of(one.Folder)}"));
         return foreign.Count == 0 ? null
-            : $"{target.Node.Id} has mail of {target.Name} that is not known to come from {source.Node.Id}: {folders}{(foreign.Count > NamedFolders ? ", and more" : "")}. "
+            : $"{ForeignMail.Describe(foreign, target.Name, source.Node.Id, target.Node.Id)}. "
             + $"A move would delete it. Look at that mail, bring what is needed to {source.Node.Id}, and remove it from {target.Node.Id}";
     }
 

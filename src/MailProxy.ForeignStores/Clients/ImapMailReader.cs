@@ -9,7 +9,6 @@ internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IMailRea
 {
     // A message's first octets have its newest Received lines, which differ for each delivery. Reading whole messages would take as long as a copy.
     private const int DigestOctets = 2_048;
-    private const int MaxFolders = 100_000;
 
     /// <summary>Takes over a connection after its login.</summary>
     public static async Task<IMailReader> OpenAsync(ImapClient imap, CancellationToken cancellationToken)
@@ -29,34 +28,18 @@ internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IMailRea
 
     public async Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellationToken)
     {
-        // RFC 2342 5: the second and third list name the namespaces of other users and of shared folders. A store without NAMESPACE answers BAD.
-        (string Prefix, string Root)[] shared = [];
-        await imap.RunAsync(
-            "NAMESPACE", "NAMESPACE",
-            data => shared =
-            [
-                .. from space in data.Skip(1).SelectMany(list => list.Items)
-                   where space.Items is [{ Text.Length: > 0 }, _, ..]
-                   select (space.Items[0].Text, space.Items[0].Text.TrimEnd(space.Items[1].Text.FirstOrDefault())),
-            ],
-            cancellationToken);
-        var names = new HashSet<string>(StringComparer.Ordinal);
-        Require(await imap.RunAsync("LIST \"\" \"*\"", "LIST", Take, cancellationToken), "LIST");
-        return [.. names];
-
-        void Take(ImapData[] data)
-        {
-            if (data is not [var flags, _, var name, ..] || names.Count == MaxFolders)
-            {
-                throw new MoveException($"the list of folders is malformed, or has more than {MaxFolders} entries");
-            }
-
-            if (!flags.Has(@"\Noselect") && !flags.Has(@"\NonExistent")
-                && !Array.Exists(shared, space => name.Text == space.Root || name.Text.StartsWith(space.Prefix, StringComparison.Ordinal)))
-            {
-                names.Add(name.Is("INBOX") ? "INBOX" : name.Text);
-            }
-        }
+        var session = new ImapSession(imap);
+        (string Prefix, string Root)[] shared =
+        [
+            .. from space in (await session.ReadNamespacesAsync(cancellationToken)).Spaces.Skip(1).SelectMany(list => list.Items)
+               where space.Items is [{ Text.Length: > 0 }, _, ..]
+               select (space.Items[0].Text, space.Items[0].Text.TrimEnd(space.Items[1].Text.FirstOrDefault())),
+        ];
+        return
+        [
+            .. (await session.ListAsync("LIST", cancellationToken)).Where(line => ImapSession.IsSelectable(line.Flags)).Select(line => line.Name).Distinct()
+                .Where(name => !Array.Exists(shared, space => name == space.Root || name.StartsWith(space.Prefix, StringComparison.Ordinal))),
+        ];
     }
 
     public Task<MailFolder?> ReadAsync(string folder, CancellationToken cancellationToken) => ReadAsync(folder, 1, cancellationToken);

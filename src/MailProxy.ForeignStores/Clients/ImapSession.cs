@@ -18,6 +18,8 @@ internal sealed class ImapSession(ImapClient imap) : IAsyncDisposable
     public static string FlagsOf(IEnumerable<string> flags) =>
         string.Join(' ', flags.Where(flag => !flag.Equals(@"\Recent", StringComparison.OrdinalIgnoreCase)).Order(StringComparer.OrdinalIgnoreCase));
 
+    public static bool IsSelectable(ImapData flags) => !flags.Has(@"\Noselect") && !flags.Has(@"\NonExistent");
+
     public static DateTimeOffset DateOf(ImapData items)
     {
         var reader = new ImapArgumentReader(Encoding.Latin1.GetBytes($"\"{items.ValueOf("INTERNALDATE")}\""));
@@ -48,7 +50,7 @@ internal sealed class ImapSession(ImapClient imap) : IAsyncDisposable
             .Split(separator).Select(level => level.Replace('/', '_')));
 
         var folders = new List<Folder>();
-        var selectable = listed.Where(line => !line.Flags.Has(@"\Noselect") && !line.Flags.Has(@"\NonExistent")).DistinctBy(line => line.Name).ToList();
+        var selectable = listed.Where(line => IsSelectable(line.Flags)).DistinctBy(line => line.Name).ToList();
         foreach (var (flags, _, name) in selectable.Where(line => SpaceOf(line.Name) is null))
         {
             if (await ReadAsync(name, PathOf(name), hasModSeqs, withMessages, stop) is { } folder)
@@ -109,10 +111,8 @@ internal sealed class ImapSession(ImapClient imap) : IAsyncDisposable
 
     public ValueTask DisposeAsync() => imap.DisposeAsync();
 
-    private static ulong ModSeqOf(string? text) => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
-
     // RFC 2342 5: the first list has the user's namespaces, the others those of other users and of shared folders.
-    private async Task<(ImapData[] Spaces, string Own)> ReadNamespacesAsync(CancellationToken stop)
+    public async Task<(ImapData[] Spaces, string Own)> ReadNamespacesAsync(CancellationToken stop)
     {
         ImapData[] spaces = [];
         await imap.RunAsync("NAMESPACE", "NAMESPACE", data => spaces = data, stop);
@@ -120,7 +120,7 @@ internal sealed class ImapSession(ImapClient imap) : IAsyncDisposable
         return (spaces, personal.Contains("") ? "" : personal.FirstOrDefault(""));
     }
 
-    private async Task<List<(ImapData Flags, string Separator, string Name)>> ListAsync(string verb, CancellationToken stop)
+    public async Task<List<(ImapData Flags, string Separator, string Name)>> ListAsync(string verb, CancellationToken stop)
     {
         var lines = new List<(ImapData, string, string)>();
         void Take(ImapData[] data) => lines.Add(data is [var flags, var separator, var name, ..] && lines.Count < MaxFolders
@@ -129,6 +129,8 @@ internal sealed class ImapSession(ImapClient imap) : IAsyncDisposable
         Require(await imap.RunAsync($"{verb} \"\" \"*\"", verb, Take, stop), verb);
         return lines;
     }
+
+    private static ulong ModSeqOf(string? text) => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
     // Returns null if the folder is gone.
     private async Task<ImapData?> StatusAsync(string name, string items, CancellationToken stop)

@@ -1,8 +1,18 @@
+using MailProxy.Routing;
+
 namespace MailProxy.Moves.Copying;
 
 /// <summary>Finds the messages at a new store that never came from the old one.</summary>
 internal static class ForeignMail
 {
+    private const int NamedFolders = 10;
+
+    /// <summary>Words a result of <see cref="Find"/> as a sentence without a full stop.</summary>
+    public static string Describe(IReadOnlyList<(string Folder, int Count)> foreign, string user, string from, string to) =>
+        $"{to} has mail of {user} that is not known to come from {from}: "
+        + string.Join(", ", foreign.Take(NamedFolders).Select(one => $"{one.Count} in {PrintableText.Of(one.Folder)}"))
+        + (foreign.Count > NamedFolders ? ", and more" : "");
+
     /// <summary>
     /// A message came from the old store if that store has it, in whatever folder, or has expunged it. It counts as expunged if its folder is a copy of a
     /// folder of the old store, and that folder has given out the UID and does not have it any more.

@@ -1,5 +1,3 @@
-using MailProxy.Routing;
-
 namespace MailProxy.Moves.Copying;
 
 /// <summary>
@@ -9,8 +7,6 @@ namespace MailProxy.Moves.Copying;
 internal sealed class TargetCheck(
     MoveRecord move, Func<CancellationToken, Task<IMailReader>> logInAtSource, Func<CancellationToken, Task<IMailReader>> logInAtTarget)
 {
-    private const int NamedFolders = 10;
-
     // A message takes about 100 bytes of memory during the comparison.
     private const int MaxMessages = 5_000_000;
 
@@ -38,9 +34,8 @@ internal sealed class TargetCheck(
         }
 
         var foreign = ForeignMail.Find(source, target);
-        var folders = string.Join(", ", foreign.Take(NamedFolders).Select(one => $"{one.Count} in {PrintableText.Of(one.Folder)}"));
         return foreign.Count == 0 ? null : throw new MoveException(
-            $"{move.To} has mail of {move.User} that is not known to come from {move.From}: {folders}{(foreign.Count > NamedFolders ? ", and more" : "")}. "
+            $"{ForeignMail.Describe(foreign, move.User, move.From, move.To)}. "
             + $"The copy command could delete it, and was not run. Look at that mail, bring what is needed to {move.From}, and remove it from {move.To} (docs/moving-users.md)");
     }
 

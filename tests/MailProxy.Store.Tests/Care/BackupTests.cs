@@ -36,6 +36,25 @@ public sealed class BackupTests
         }
     }
 
+    [Fact]
+    public async Task The_pop3_ids_of_another_server_are_restored()
+    {
+        await using var source = await OpenAsync();
+        await using var target = await OpenAsync();
+        await using var desk = new MailDesk(source.Engine, ownsEngine: false);
+        MailItem[] items =
+        [
+            new MailboxItem(Alice, "INBOX", SpecialUse.None, 5, 3) { Uidls = new(5, null, new Dictionary<uint, string> { [2] = "foreign" }) },
+            new MessageItem(2, MessageFlags.None, [], DateTimeOffset.UnixEpoch) { Content = new MemoryStream("old"u8.ToArray()) },
+        ];
+        await desk.ImportAsync(items.ToAsyncEnumerable(), new(), Stop);
+
+        await RestoreAsync(target, await BackUpAsync(source, null));
+
+        var mail = await target.Engine.OpenUserAsync(Alice, Stop);
+        Assert.Equal("foreign", mail.ReadUidls()?.Of(mail.ReadMarks()["INBOX"].UidValidity, 2));
+    }
+
     [Theory]
     [InlineData("Trash", true)]
     [InlineData("INBOX", false)]

@@ -16,4 +16,5 @@ namespace MailProxy.Store.Moves.Api;
 [JsonSerializable(typeof(PushEnd))]
 [JsonSerializable(typeof(StoreTotals))]
 [JsonSerializable(typeof(ExportHead))]
+[JsonSerializable(typeof(ExportUids))]
 public sealed partial class MoveJson : JsonSerializerContext;

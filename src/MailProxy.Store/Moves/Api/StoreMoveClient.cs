@@ -88,6 +88,10 @@ public sealed class StoreMoveClient(HttpClient http)
     public Task<ExportHead> HeadAsync(string user, string move, CancellationToken cancellationToken) =>
         SendAsync<ExportHead>(HttpMethod.Get, Path(user, "/export", move), null, cancellationToken);
 
+    /// <summary>Returns all UIDs of one of the mailboxes that <see cref="HeadAsync"/> lists.</summary>
+    public Task<ExportUids> UidsAsync(string user, string move, ulong mailbox, CancellationToken cancellationToken) =>
+        SendAsync<ExportUids>(HttpMethod.Get, Path(user, string.Create(CultureInfo.InvariantCulture, $"/export/{mailbox}/uids"), move), null, cancellationToken);
+
     /// <summary>Lists the copy of a mailbox from any IMAP server. If there is none, begins it.</summary>
     public Task<PushedMailbox> ListPushedAsync(string user, string move, ulong mailbox, uint uidValidity, CancellationToken cancellationToken) =>
         SendAsync<PushedMailbox>(HttpMethod.Get, PushPath(user, move, mailbox, uidValidity), null, cancellationToken);

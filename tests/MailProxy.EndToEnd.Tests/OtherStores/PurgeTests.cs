@@ -1,0 +1,56 @@
+using MailProxy.EndToEnd.Tests.Installed;
+using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
+using Xunit;
+using static MailProxy.EndToEnd.Tests.OtherStores.MixedCluster;
+
+namespace MailProxy.EndToEnd.Tests.OtherStores;
+
+/// <summary>A purge deletes nothing that only the old store has.</summary>
+public sealed class PurgeTests(MixedCluster stores) : IClassFixture<MixedCluster>
+{
+    private const string Uidls = "pop3_uidl_format = %Xv.%Xu\n";
+
+    [Theory]
+    [InlineData("plain")]
+    [InlineData("store-1")]
+    public async Task A_script_that_the_new_store_refuses_keeps_the_old_copy(string from)
+    {
+        ForeignProgram.Require("mbsync", "fetchmail", "sieve-connect");
+        var user = await stores.TakeUserAsync(from == "plain" ? await stores.DovecotAsync(from, Mdbox, hasDoveadm: false, more: Uidls) : from);
+        var to = await stores.DovecotAsync($"strict-{from}", importsFrom: from, more: Uidls + "plugin {\nsieve_extensions = -fileinto\n}\n");
+        using var mail = new FilledMailbox(stores.Cluster, user);
+        await mail.FillAsync();
+        Assert.Contains($"was not deleted: {to} does not show its Sieve script 'main'", await stores.MoveAsync(user, to, "--purge"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_resumed_move_purges_a_reference_store_only_if_the_dovecot_still_has_the_mail(bool isLost)
+    {
+        var user = await stores.TakeUserAsync("store-1");
+        var to = await stores.DovecotAsync("new", importsFrom: "store-1", more: Uidls);
+        await stores.Cluster.DeliverAsync(user, "one");
+        await stores.Cluster.DeliverAsync(user, "two");
+        var stuck = await StuckDelivery.BeginAsync(stores.Cluster, user);
+        await using var move = stores.Cluster.StartCommand("user", "move", user, to);
+        string id;
+        await using (stuck)
+        {
+            await stuck.HeldAsync();
+            id = (string)System.Text.Json.Nodes.JsonNode.Parse((await stores.Cluster.Consul.ReadAsync($"users/{user}"))!)!["move"]!;
+        }
+
+        Assert.True(await move.ExitAsync() == 0, move.Output);
+        await Eventually.TrueAsync(async () => await stores.Cluster.StoreOfAsync(user) == to);
+        await stores.Cluster.DeliverAsync(user, "three");
+        await (isLost ? stores.DoveadmAsync(to, "expunge", "-u", user, "mailbox", "INBOX", "uid", "2") : Task.CompletedTask);
+        await stores.Cluster.Consul.WriteAsync(
+            $"moves/{id}", $$"""{"user":"{{user}}","from":"store-1","to":"{{to}}","step":"finishing","toKind":"dovecot","purge":true}""");
+        var output = await stores.RunAsync(0, "user", "move", user, "--resume");
+        Assert.Contains("deleting the old copy", output, StringComparison.Ordinal);
+        Assert.True(isLost == output.Contains("was not deleted", StringComparison.Ordinal), output);
+        Assert.True(isLost == output.Contains("new does not have 1 of its messages", StringComparison.Ordinal), output);
+    }
+}
