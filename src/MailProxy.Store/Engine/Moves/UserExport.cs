@@ -24,7 +24,7 @@ internal sealed class UserExport(StoreParts parts, string user)
             [.. state.Mailboxes.Select(pair => Describe(pair.Key, pair.Value))],
             [.. state.Subscriptions],
             parts.Filters.ReadScripts(user),
-            parts.Filters.ReadAnswered(user),
+            parts.Filters.ReadAnswered(user) ?? [],
             parts.Filters.ReadUidls(user)));
     }
 

@@ -18,7 +18,7 @@ internal sealed partial class ExportJson : JsonSerializerContext;
 /// </param>
 /// <param name="LastUidValidity">The greatest UIDVALIDITY that the source store has used for any user.</param>
 /// <param name="Scripts">The user's Sieve scripts, or null if there are none.</param>
-/// <param name="Answered">The senders who got a vacation reply (format: docs/store-layout.md), or null if there are none.</param>
+/// <param name="Answered">The senders who got a vacation reply (format: docs/store-layout.md); empty if there are none.</param>
 public sealed record ExportHead(
     string User, string Store, string? Hold, uint LastUidValidity, IReadOnlyList<ExportedName> Names, IReadOnlyList<string> Subscriptions,
     UserScripts? Scripts = null, byte[]? Answered = null, KeptUidls? Uidls = null);
