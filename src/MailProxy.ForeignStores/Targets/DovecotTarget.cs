@@ -15,6 +15,10 @@ internal sealed class DovecotTarget(Account source, Account target, Doveadm dove
 
     // A backup waits only this long for the user's lock. So one whose caller has gone either runs, which makes ours wait, or gives up soon.
     private const int LockSeconds = 1;
+
+    // With TLS, about one of 300 passes of Dovecot 2.3 stalls for good. Dovecot waits 600 s by default, which a store that indexes a large folder may need.
+    private const int FirstStallSeconds = 20;
+    private const int StallSeconds = 600;
     private static readonly TimeSpan Strays = TimeSpan.FromSeconds(LockSeconds + 2);
     private static readonly TimeSpan LongestWait = TimeSpan.FromHours(1);
     private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(2);
@@ -196,6 +200,7 @@ internal sealed class DovecotTarget(Account source, Account target, Doveadm dove
 
             // Without this, doveadm skips a folder whose counters are the same at both stores, even if its messages are not.
             backup["fullSync"] = !isLast || attempt > 1;
+            backup["timeout"] = attempt == 1 ? FirstStallSeconds : StallSeconds;
             var exit = await WatchAsync(doveadm.RunAsync("backup", backup, stop, isLong: true), isLast ? null : progress, stop);
             if (exit == 0 || (exit == RunAgain && attempt >= Attempts))
             {

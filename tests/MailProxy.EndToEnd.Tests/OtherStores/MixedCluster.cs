@@ -73,10 +73,11 @@ public sealed class MixedCluster : IAsyncLifetime
 
     /// <summary>Starts a Dovecot, unless one has this name already. Returns its name.</summary>
     /// <param name="importsFrom">The store at which this Dovecot logs in itself, as docs/moving-in.md sets it up.</param>
+    /// <param name="dsyncBy">Returns the port to register in place of the port dsync.</param>
     /// <param name="hasDoveadm">False for a Dovecot that stands for any IMAP server.</param>
     internal async Task<string> DovecotAsync(
         string id, string location = Maildir, string? importsFrom = null, bool hasDoveadm = true, string more = "", string? capacity = null,
-        bool keepsOddUidls = false)
+        bool keepsOddUidls = false, Func<int, int>? dsyncBy = null)
     {
         var cluster = Cluster;
         if (Dovecots.ContainsKey(id))
@@ -97,7 +98,7 @@ public sealed class MixedCluster : IAsyncLifetime
         var server = Dovecots[id] = new DovecotServer(new DovecotOptions(_folder.File(id), first, DovecotTls.Required) { More = text + more });
         await server.InstallAsync(cluster.Issuer);
         _sources[id] = (first + 93, first + 10);
-        await RegisterAsync(id, first + 43, first + 10, first + 24, first + 41, hasDoveadm ? [("doveadm", $"{doveadm}"), ("dsync", $"{dsync}")] : [], capacity);
+        await RegisterAsync(id, first + 43, first + 10, first + 24, first + 41, hasDoveadm ? [("doveadm", $"{doveadm}"), ("dsync", $"{dsyncBy?.Invoke(dsync) ?? dsync}")] : [], capacity);
         return id;
     }
 

@@ -24,6 +24,20 @@ public sealed class PurgeTests(MixedCluster stores) : IClassFixture<MixedCluster
         Assert.Contains($"was not deleted: {to} does not show its Sieve script 'main'", await stores.MoveAsync(user, to, "--purge"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_pass_that_stalls_is_repeated_and_all_mail_is_there_after_the_purge()
+    {
+        StallingRelay? relay = null;
+        var user = await stores.TakeUserAsync(await stores.DovecotAsync("stalling", dsyncBy: port => (relay = new(port)).Port));
+        using (relay)
+        {
+            await MailSender.SendAsync(stores.Cluster.Port(25), "me@example.net", [user], Messages.Make("large", lines: 2_000));
+            await stores.MoveAsync(user, await stores.DovecotAsync("patient", Mdbox), "--purge");
+            Assert.True(relay!.HasStalled);
+            Assert.Equal(["large"], await stores.Cluster.IdsAsync(user));
+        }
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
