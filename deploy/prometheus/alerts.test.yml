@@ -18,10 +18,14 @@ tests:
       - { series: 'mailproxy_session_phase_duration_seconds_bucket{mailproxy_session_phase="StoreLogin", le="0.1"}', values: '0+300x240' }
       - { series: 'mailproxy_session_phase_duration_seconds_bucket{mailproxy_session_phase="StoreLogin", le="+Inf"}', values: '0+300x240' }
       - { series: 'mailproxy_users_held', values: '0x240' }
-      - { series: 'mailproxy_relay_messages_total{mailproxy_relay_answer="2xx"}', values: '0+100x240' }
+      - { series: 'mailproxy_relay_recipients_total{mailproxy_relay_fate="delivered"}', values: '0+100x240' }
       - { series: 'mailproxy_certificate_remaining_seconds{mailproxy_certificate="tls"}', values: '5000000x240' }
       - { series: 'mailproxy_transport_busy_seconds_total{instance="proxy-1:8081", mailproxy_reactor="0"}', values: '0+10x240' }
       - { series: 'mailproxy_users_throttled', values: '3x240' }
+      - { series: 'mailproxy_senders_alarm', values: '200x240' }
+      - { series: 'mailproxy_senders_recipients{mailproxy_sender="0a1b"}', values: '40x240' }
+      - { series: 'mailproxy_store_free_bytes{mailproxy_store="store-1"}', values: '50000000000x240' }
+      - { series: 'mailproxy_store_mail_bytes{mailproxy_store="store-1"}', values: '400000000000x240' }
       - { series: 'mailproxy_log_dropped_total{instance="proxy-1:8081"}', values: '0x240' }
     promql_expr_test:
       - { expr: 'ALERTS', eval_time: 110m, exp_samples: [] }
@@ -35,14 +39,29 @@ tests:
       - { series: 'mailproxy_logins_total{mailproxy_login_outcome="failed"}', values: '0x120 0+300x120' }
       - { series: 'mailproxy_store_down{mailproxy_store="store-1", server_address="10.0.0.1", server_port="993"}', values: '0x120 1x120' }
       - { series: 'mailproxy_session_failures_total{error_type="store_refused_login"}', values: '0x120 0+30x120' }
-      - { series: 'mailproxy_session_failures_total{error_type="directory_unavailable"}', values: '0x120 0+30x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="proxy_isolated", instance="proxy-9"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="store_down", mailproxy_store="store-9", instance="proxy-9"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="store_full", mailproxy_store="store-2"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="store_defers_mail", mailproxy_store="store-2"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="store_fails_logins", mailproxy_store="store-3"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="standby_behind", mailproxy_store="store-3"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="store_certificate", mailproxy_store="store-3"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="directory_down"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="routes_lost"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="relay_fails"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_problems{mailproxy_problem="milter_fails"}', values: '_x120 1x120' }
+      - { series: 'mailproxy_senders_alarm', values: '200x240' }
+      - { series: 'mailproxy_senders_recipients{instance="proxy-1:8081", mailproxy_sender="0a1b"}', values: '0x120 120x120' }
+      - { series: 'mailproxy_senders_recipients{instance="proxy-2:8081", mailproxy_sender="0a1b"}', values: '0x120 120x120' }
+      - { series: 'mailproxy_store_free_bytes{mailproxy_store="store-1"}', values: '40000000000x240' }
+      - { series: 'mailproxy_store_mail_bytes{mailproxy_store="store-1"}', values: '400000000000x240' }
       - { series: 'mailproxy_routing_view_age_seconds{instance="proxy-1:8081"}', values: '30x120 30+30x120' }
       - { series: 'mailproxy_session_phase_duration_seconds_bucket{mailproxy_session_phase="StoreLogin", le="2.5"}', values: '0x240' }
       - { series: 'mailproxy_session_phase_duration_seconds_bucket{mailproxy_session_phase="StoreLogin", le="5"}', values: '0+300x240' }
       - { series: 'mailproxy_session_phase_duration_seconds_bucket{mailproxy_session_phase="StoreLogin", le="+Inf"}', values: '0+300x240' }
       - { series: 'mailproxy_users_held', values: '0x120 2x120' }
-      - { series: 'mailproxy_relay_messages_total{mailproxy_relay_answer="4xx"}', values: '0x120 0+30x120' }
-      - { series: 'mailproxy_relay_messages_total{mailproxy_relay_answer="2xx"}', values: '0+10x240' }
+      - { series: 'mailproxy_relay_recipients_total{mailproxy_relay_fate="deferred"}', values: '0x120 0+30x120' }
+      - { series: 'mailproxy_relay_recipients_total{mailproxy_relay_fate="delivered"}', values: '0+10x240' }
       - { series: 'mailproxy_certificate_remaining_seconds{mailproxy_certificate="tls"}', values: '604800x240' }
       - { series: 'mailproxy_transport_busy_seconds_total{instance="proxy-1:8081", mailproxy_reactor="0"}', values: '0+29x240' }
       - { series: 'mailproxy_users_throttled', values: '3x120 500x120' }
@@ -59,6 +78,16 @@ tests:
           - { labels: '{alertname="StoreRefusesProxy"}', value: 1 }
           - { labels: '{alertname="DirectoryFails"}', value: 1 }
           - { labels: '{alertname="RoutesOld"}', value: 1 }
+          - { labels: '{alertname="ProxyReachesNoStore"}', value: 1 }
+          - { labels: '{alertname="StoreFull"}', value: 1 }
+          - { labels: '{alertname="StoreFilling"}', value: 1 }
+          - { labels: '{alertname="StoreFails"}', value: 1 }
+          - { labels: '{alertname="StoreNeedsRepair"}', value: 1 }
+          - { labels: '{alertname="StoreCertificateExpires"}', value: 1 }
+          - { labels: '{alertname="RoutesLost"}', value: 1 }
+          - { labels: '{alertname="RelayFails"}', value: 1 }
+          - { labels: '{alertname="MilterFails"}', value: 1 }
+          - { labels: '{alertname="HeavySender"}', value: 1 }
           - { labels: '{alertname="LoginsSlow"}', value: 1 }
           - { labels: '{alertname="UsersOnHold"}', value: 1 }
           - { labels: '{alertname="MailPutOff"}', value: 1 }
@@ -70,7 +99,7 @@ tests:
       - eval_time: 62m
         alertname: StoreDown
         exp_alerts:
-          - exp_labels: { severity: critical, mailproxy_store: store-1, server_address: 10.0.0.1, server_port: "993" }
+          - exp_labels: { severity: critical, mailproxy_store: store-1 }
             exp_annotations:
-              summary: Store store-1 does not answer at 10.0.0.1:993.
+              summary: Store store-1, or one of its servers, is down or hangs.
               runbook_url: docs/runbooks.md#storedown

@@ -17,12 +17,19 @@ groups:
         annotations:
           summary: 'Proxy {{ $labels.instance }} takes no users.'
           runbook_url: docs/runbooks.md#proxynotready
+      - alert: ProxyReachesNoStore
+        expr: 'max by (instance) (mailproxy_problems{mailproxy_problem="proxy_isolated"})'
+        for: 15s
+        labels: { severity: critical }
+        annotations:
+          summary: 'Proxy {{ $labels.instance }} reaches no store, although another proxy does.'
+          runbook_url: docs/runbooks.md#proxyreachesnostore
       - alert: LoginsFail
         expr: 'sum(rate(mailproxy_logins_total{mailproxy_login_outcome="failed"}[5m])) > 0.05 * sum(rate(mailproxy_logins_total[5m]))'
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $value | humanize }} logins a second fail, more than 5 % of all, and not because of wrong passwords.'
+          summary: '{{ $value | printf "%.2f" }} logins a second fail, more than 5 % of all, and not because of wrong passwords.'
           runbook_url: docs/runbooks.md#loginsfail
       - alert: LoginsStopped
         expr: 'sum(rate(mailproxy_logins_total{mailproxy_login_outcome="served"}[5m])) == 0 and sum(rate(mailproxy_logins_total{mailproxy_login_outcome="served"}[1h])) > 0.1'
@@ -32,12 +39,47 @@ groups:
           summary: 'Nobody has logged in for 5 minutes.'
           runbook_url: docs/runbooks.md#loginsstopped
       - alert: StoreDown
-        expr: max by (mailproxy_store, server_address, server_port) (mailproxy_store_down) > 0
+        expr: 'max by (mailproxy_store) ((mailproxy_problems{mailproxy_problem=~"store_down|server_down"} or mailproxy_store_down) unless on (instance) mailproxy_problems{mailproxy_problem="proxy_isolated"}) > 0'
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: 'Store {{ $labels.mailproxy_store }}, or one of its servers, is down or hangs.'
+          runbook_url: docs/runbooks.md#storedown
+      - alert: StoreFull
+        expr: 'max by (mailproxy_store) (mailproxy_problems{mailproxy_problem="store_full"})'
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: 'The disk of store {{ $labels.mailproxy_store }} is full, so it takes no mail.'
+          runbook_url: docs/runbooks.md#storefull
+      - alert: StoreFilling
+        expr: 'min by (mailproxy_store) (mailproxy_store_free_bytes) < clamp_min(max by (mailproxy_store) (mailproxy_store_mail_bytes) / 9, 1e9)'
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Store {{ $labels.mailproxy_store }} has only {{ $value | humanize }}B left.'
+          runbook_url: docs/runbooks.md#storefilling
+      - alert: StoreFails
+        expr: 'max by (mailproxy_store) (mailproxy_problems{mailproxy_problem=~"store_defers_mail|store_fails_logins"}) unless max by (mailproxy_store) (mailproxy_problems{mailproxy_problem=~"store_down|store_full|store_offline"})'
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'Store {{ $labels.mailproxy_store }} does not answer at {{ $labels.server_address }}:{{ $labels.server_port }}.'
-          runbook_url: docs/runbooks.md#storedown
+          summary: 'Store {{ $labels.mailproxy_store }} answers, but its mail or its logins fail.'
+          runbook_url: docs/runbooks.md#storefails
+      - alert: StoreNeedsRepair
+        expr: 'max by (mailproxy_store, mailproxy_problem) (mailproxy_problems{mailproxy_problem=~"standby_behind|store_warns"})'
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Store {{ $labels.mailproxy_store }} reports {{ $labels.mailproxy_problem }}.'
+          runbook_url: docs/runbooks.md#storeneedsrepair
+      - alert: StoreCertificateExpires
+        expr: 'max by (mailproxy_store) (mailproxy_problems{mailproxy_problem="store_certificate"})'
+        for: 30s
+        labels: { severity: warning }
+        annotations:
+          summary: 'A certificate of store {{ $labels.mailproxy_store }} ends soon.'
+          runbook_url: docs/runbooks.md#storecertificateexpires
       - alert: StoreRefusesProxy
         expr: 'sum(rate(mailproxy_session_failures_total{error_type="store_refused_login"}[5m])) > 0'
         for: 2m
@@ -46,19 +88,47 @@ groups:
           summary: 'Stores refuse logins that the directory has allowed.'
           runbook_url: docs/runbooks.md#storerefusesproxy
       - alert: DirectoryFails
-        expr: 'sum(rate(mailproxy_session_failures_total{error_type="directory_unavailable"}[5m])) > 0'
-        for: 2m
+        expr: 'max (mailproxy_problems{mailproxy_problem="directory_down"})'
+        for: 30s
         labels: { severity: critical }
         annotations:
-          summary: 'The directory does not answer, so {{ $value | humanize }} logins a second fail.'
+          summary: 'The directory does not answer.'
           runbook_url: docs/runbooks.md#directoryfails
       - alert: RoutesOld
-        expr: max by (instance) (mailproxy_routing_view_age_seconds) > 90
-        for: 2m
+        expr: 'max by (instance) (mailproxy_problems{mailproxy_problem="consul_down"} or mailproxy_routing_view_age_seconds > 90)'
+        for: 1m
         labels: { severity: warning }
         annotations:
-          summary: 'Proxy {{ $labels.instance }} has heard nothing from Consul for {{ $value | humanizeDuration }}.'
+          summary: 'Proxy {{ $labels.instance }} gets no routes from Consul.'
           runbook_url: docs/runbooks.md#routesold
+      - alert: RoutesLost
+        expr: 'max (mailproxy_problems{mailproxy_problem="routes_lost"})'
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: 'Consul has lost routes, which only the running proxies still have.'
+          runbook_url: docs/runbooks.md#routeslost
+      - alert: RelayFails
+        expr: 'max (mailproxy_problems{mailproxy_problem="relay_fails"})'
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: 'The relay takes no mail for other domains.'
+          runbook_url: docs/runbooks.md#relayfails
+      - alert: MilterFails
+        expr: 'max (mailproxy_problems{mailproxy_problem="milter_fails"})'
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'A milter does not answer, so mail is put off.'
+          runbook_url: docs/runbooks.md#milterfails
+      - alert: HeavySender
+        expr: 'sum by (mailproxy_sender) (mailproxy_senders_recipients) >= scalar(min(mailproxy_senders_alarm > 0))'
+        for: 0m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The user with the code {{ $labels.mailproxy_sender }} has sent to {{ $value }} strangers within an hour.'
+          runbook_url: docs/runbooks.md#heavysender
       - alert: LoginsSlow
         expr: 'histogram_quantile(0.95, sum by (le, mailproxy_session_phase) (rate(mailproxy_session_phase_duration_seconds_bucket{mailproxy_session_phase=~"Routing|Connecting|StoreLogin"}[5m]))) > 2'
         for: 10m
@@ -74,11 +144,11 @@ groups:
           summary: '{{ $value }} users have been on hold for 15 minutes and cannot log in.'
           runbook_url: docs/runbooks.md#usersonhold
       - alert: MailPutOff
-        expr: 'sum(rate(mailproxy_relay_messages_total{mailproxy_relay_answer="4xx"}[5m])) > 0.2 * sum(rate(mailproxy_relay_messages_total[5m]))'
+        expr: 'sum(rate(mailproxy_relay_recipients_total{mailproxy_relay_fate="deferred"}[5m])) > 0.2 * sum(rate(mailproxy_relay_recipients_total[5m]))'
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'More than a fifth of the messages are put off with 4xx.'
+          summary: 'More than a fifth of the recipients are put off with 4xx.'
           runbook_url: docs/runbooks.md#mailputoff
       - alert: CertificateExpires
         expr: min by (mailproxy_certificate) (mailproxy_certificate_remaining_seconds) < 14 * 86400
@@ -102,9 +172,9 @@ groups:
           summary: '{{ $value }} users and addresses are throttled because of wrong passwords.'
           runbook_url: docs/runbooks.md#passwordsguessed
       - alert: LogIncomplete
-        expr: sum by (instance) (increase(mailproxy_log_dropped_total[5m])) > 0
+        expr: 'max by (instance) (mailproxy_problems{mailproxy_problem="lines_dropped"} or increase(mailproxy_log_dropped_total[5m])) > 0'
         for: 0m
         labels: { severity: warning }
         annotations:
-          summary: 'Proxy {{ $labels.instance }} has dropped {{ $value | humanize }} log lines.'
+          summary: 'Node {{ $labels.instance }} cannot write all lines of its log or its mail history.'
           runbook_url: docs/runbooks.md#logincomplete

@@ -19,6 +19,9 @@ public sealed class LeveledLoggerFactory : ILoggerFactory
     /// <summary>A text that says how many log lines were dropped, and why; null if none were.</summary>
     public string? Notice => _queue.Notice;
 
+    /// <summary>The number of lines dropped in the latest trouble, if it ended less than 15 minutes ago.</summary>
+    public long DroppedLately => _queue.DroppedLately;
+
     /// <summary>
     /// Waits until all log lines are written, but at most 2 s. Code that writes directly to standard output must first call this method, to keep the lines in
     /// order.

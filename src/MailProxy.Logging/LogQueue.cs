@@ -35,6 +35,8 @@ internal sealed class LogQueue : ILogEventSink, IDisposable
     /// <summary>A text that says how many log lines were dropped, and why. Null if no line was dropped, or if the output works again.</summary>
     public string? Notice => _queue.Trouble is ( > 0 and var count, var problem) ? $"{count} log lines were dropped: {problem ?? TooSlow}" : null;
 
+    public long DroppedLately => _queue.DroppedLately;
+
     public void Emit(LogEvent logEvent)
     {
         if (!_queue.TryAdd(logEvent, waits: logEvent.Level < LogEventLevel.Information))

@@ -3,7 +3,7 @@ namespace MailProxy.Operations;
 /// <summary>The result of an operation, or a report of its progress. The public properties are the JSON of <c>--json</c> and of the admin API.</summary>
 public abstract record Answer
 {
-    internal int ExitCode => IsGood && Silent.Count == 0 ? 0 : 1;
+    internal virtual int ExitCode => IsGood && Silent.Count == 0 ? 0 : 1;
 
     internal virtual bool IsGood => true;
 

@@ -14,6 +14,9 @@ internal sealed record Operation(
 
     public Interruption Interruption { get; init; }
 
+    /// <summary>The exit code for wrong usage and for a failure, if these are not the usual 2 and 1.</summary>
+    public int? FailureCode { get; init; }
+
     /// <summary>True if a node runs this as a job, which outlives its client.</summary>
     public bool IsJob => Interruption != Interruption.EndsProcess;
 
@@ -87,6 +90,7 @@ internal enum Effect
 {
     Looks,
     Changes,
+    ShowsMail, // Changes nothing, but needs the same rights as a change.
     TriesPassword, // Changes nothing, but needs the same rights as a change.
 }
 

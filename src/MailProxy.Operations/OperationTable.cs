@@ -1,7 +1,9 @@
 using MailProxy.Operations.Jobs;
+using MailProxy.Operations.Mail;
 using MailProxy.Operations.Moving;
 using MailProxy.Operations.Proxies;
 using MailProxy.Operations.Sessions;
+using MailProxy.Operations.Status;
 using MailProxy.Operations.Stores;
 using MailProxy.Operations.Users;
 
@@ -16,6 +18,27 @@ internal static class OperationTable
     /// <summary>In the order of the help. A command stands before its subcommands.</summary>
     public static IReadOnlyList<Operation> All { get; } =
     [
+        Operation.Of<StatusRequest, StatusAnswer>(
+            "status", "List what is wrong. Exit code: 0 ok, 1 warning, 2 critical, 3 unknown.", Effect.Looks, StatusOperation.LookAsync,
+            new ApiRoute("GET", "/status", "List what is wrong, who feels it, since when, and what to do.")) with { FailureCode = StatusAnswer.Unknown },
+        Operation.Of<MailRequest, MailAnswer>(
+            "mail", "Find out what became of a message, at all proxies.", Effect.ShowsMail, MailOperations.SearchAsync,
+            new ApiRoute("GET", "/mail", "Find out what became of a message. Needs the full token.", "to", "from", "message-id", "since", "until", "limit")),
+        Operation.Of<SendersRequest, SendersAnswer>(
+            "senders", "List the users who sent to most recipients in other domains in the last hour.", Effect.Looks, MailOperations.ListSendersAsync,
+            new ApiRoute("GET", "/senders", "List the users who sent to most recipients in other domains in the last hour.", "limit")),
+        Operation.Of<TrafficRequest, TrafficAnswer>(
+            "traffic", "Count the logins and the mail of each store.", Effect.Looks, ActivityOperations.ReadTrafficAsync,
+            new ApiRoute("GET", "/traffic", "Count logins, sessions and mail: for the last hour, and for each store's last minute.")),
+        Operation.Of<AuditRequest, AuditAnswer>(
+            "audit", "List the latest changes by the API and the console, and searches of mail.", Effect.Looks, ActivityOperations.ReadAuditAsync,
+            new ApiRoute("GET", "/audit", "List the latest changes by the API and the console, and searches of mail.", "limit")),
+        Operation.Of<LostRoutesRequest, LostRoutesAnswer>(
+            "routes lost", "List the routes that proxies use and Consul has lost. The JSON fits 'consul kv import'.", Effect.Looks, RouteLossOperations.ListAsync,
+            new ApiRoute("GET", "/routes/lost", "List the routes that proxies use and Consul has lost.", "node")),
+        Operation.Of<AcceptLossRequest, AcceptedLoss>(
+            "routes accept-loss", "Give up the routes that Consul has lost. Their users go where the other rules lead, without their mail.", Effect.Changes,
+            RouteLossOperations.AcceptAsync, new ApiRoute("POST", "/routes/accept-loss", "Give up the routes that Consul has lost.")),
         Operation.Of<RouteRequest, RouteAnswer>(
             "route", "Show the store of a user, and why.", Effect.Looks, RouteOperation.FindAsync,
             new ApiRoute("GET", "/users/{user}/route", "Show the store of a user, and why.", "protocol")) with { Json = OperationJson.Routes },
@@ -23,6 +46,15 @@ internal static class OperationTable
             "user why", "Tell why a user cannot log in: wrong password, disabled, too many attempts, a move, store down ... Needs no password.",
             Effect.Looks, UserOperations.DiagnoseAsync,
             new ApiRoute("GET", "/users/{user}", "Tell why a user cannot log in.", "protocol", "client")),
+        Operation.Of<FindUsersRequest, FoundUsers>(
+            "user find", "List users by a part of their name.", Effect.Looks, UserOperations.FindAsync,
+            new ApiRoute("GET", "/users", "List users by a part of their name.") { Needs = ["part"] }),
+        Operation.Of<LockUserRequest, LockAnswer>(
+            "user lock", "Stop a user's logins and sending on all proxies, and end the sessions. Mail still arrives.", Effect.Changes, LockOperation.SetAsync,
+            new ApiRoute("POST", "/users/{user}/lock", "Stop a user's logins and sending, and end the sessions.")),
+        Operation.Of<UnlockUserRequest, LockAnswer>(
+            "user unlock", "Let a locked user log in again.", Effect.Changes, LockOperation.SetAsync,
+            new ApiRoute("POST", "/users/{user}/unlock", "Let a locked user log in again.")),
         Operation.Of<TestLoginRequest, TestLoginAnswer>(
             "user test", "Try a password or token at the directory, like a login. Asks for it (or reads a line of standard input).",
             Effect.TriesPassword, TestLoginOperation.TestAsync),
@@ -50,7 +82,7 @@ internal static class OperationTable
 
         Operation.Of<SessionsRequest, SessionsAnswer>(
             "sessions", "List the sessions of all proxies, or end some.", Effect.Looks, SessionOperations.ListAsync,
-            new ApiRoute("GET", "/sessions", "List the sessions of all proxies.", "node", "limit"),
+            new ApiRoute("GET", "/sessions", "List the sessions of all proxies.", "node", "limit", "store", "client", "protocol"),
             new ApiRoute("GET", "/users/{user}/sessions", "List the sessions of a user.", "limit")),
         Operation.Of<KickRequest, KickAnswer>(
             "sessions kick", "End all sessions of a user, or one session. Users can log in again at once.", Effect.Changes, SessionOperations.KickAsync,

@@ -49,7 +49,8 @@ public sealed class ProxyNode : IDisposable
             new SessionMetrics(() => router.ViewAge, time),
             logger,
             time,
-            random);
+            random)
+        { LoginRates = new(sharedRates, time) };
         _services = new NodeServices(
             shared,
             new LoginServices(shared, new SessionRegistry(router)),
@@ -75,6 +76,11 @@ public sealed class ProxyNode : IDisposable
     public RefusedLogins RefusedLogins => _services.Shared.RefusedLogins;
 
     public LoginHistory Logins => _services.Shared.Metrics.Logins;
+
+    public SenderTally Senders => _services.Relay.Senders;
+
+    /// <summary>The settings with which new sessions begin.</summary>
+    public ProxySettings Settings => _services.Shared.Settings;
 
     public LoginTranscripts Transcripts => _services.Shared.Transcripts;
 
@@ -127,6 +133,11 @@ public sealed class ProxyNode : IDisposable
     /// <summary>Sets a method that gets the record of each ended session, for the access log. It must not block. Call this before the first session.</summary>
     public void RecordSessions(Action<SessionRecord> record) =>
         _services = _services.With(_services.Shared with { Record = record }, _services.Relay.Smarthost);
+
+    /// <summary>Sets where logins and mail are counted, and a method that gets each recipient's fate. Call this before the first session.</summary>
+    /// <param name="record">It must not block.</param>
+    public void RecordTraffic(TrafficTally? traffic, Action<MailRecord>? record) =>
+        _services = _services.With(_services.Shared with { Traffic = traffic, RecordMail = record }, _services.Relay.Smarthost);
 
     /// <summary>Sets the fraction of logins that are traced, from 0 (none) to 1 (all). Call this before the first session.</summary>
     public void TraceLogins(double share) =>

@@ -37,6 +37,11 @@ public interface IRouter
     /// <summary>How many users are on hold, and how many are being moved.</summary>
     UserMoves Moves => default;
 
+    IReadOnlyList<string> HeldUsers => [];
+
+    /// <summary>The users whom an operator has locked out, each with a note. Each change gives a new object, and raises <see cref="Changed"/>.</summary>
+    IReadOnlyDictionary<string, string> Locks => FrozenDictionary<string, string>.Empty;
+
     /// <summary>The time since Consul last confirmed the routes.</summary>
     TimeSpan ViewAge { get; }
 }

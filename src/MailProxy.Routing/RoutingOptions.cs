@@ -14,6 +14,10 @@ public sealed class RoutingOptions
     /// </summary>
     public List<StaticStoreOptions> Stores { get; set; } = [];
 
+    /// <summary>If Mode is static: the file in which the proxy keeps the users whom an operator has locked. Empty: a restart ends the locks.</summary>
+    [RestartOnly]
+    public string LockFile { get; set; } = "";
+
     /// <summary>If Mode is consul: a copy of the routing data on disk. With this copy, the proxy can start while Consul is down.</summary>
     [RestartOnly]
     public RoutingSnapshotOptions LastGood { get; set; } = new();

@@ -2,6 +2,7 @@ using MailProxy.Routing.Consul;
 using MailProxy.Routing.Consul.Membership;
 using MailProxy.Routing.Consul.Servers;
 using MailProxy.Routing.Places;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace MailProxy.Routing;
 
@@ -12,12 +13,14 @@ public sealed class RoutingService : IRoutingSource
 {
     private readonly BackgroundLoop _loop = new();
     private readonly IConsulClient _consul;
-    private readonly IReadOnlyList<IFeed> _feeds;
+    private readonly FeedContext _context;
+    private readonly RouteLoss _loss;
     private readonly Router _router;
     private readonly ServerPlaces _places;
     private readonly ConsulOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private IReadOnlyList<IFeed> _feeds;
     private RoutingSnapshotWriter? _lastGood;
     private ProxyMembership? _membership;
     private MoveConfirmer? _confirmer;
@@ -38,9 +41,10 @@ public sealed class RoutingService : IRoutingSource
         _router = new Router(
             options.Prefix, () => _feeds?.Max(feed => feed.Status.Age) ?? TimeSpan.Zero,
             () => _feeds is null ? [] : FeedProblems.Of(_feeds, consul.Address), _logger);
-        var context = new FeedContext(consul, options.Prefix, _router, watch, time, random, _logger);
-        _feeds = RoutingFeeds.Create(options.StoreServiceName, context);
-        _places = new ServerPlaces(context);
+        _loss = new RouteLoss(consul.Kv, new ConsulKeys(options.Prefix), () => _feeds!, time, _logger);
+        _context = new FeedContext(consul, options.Prefix, _router, watch, time, random, _logger) { Loss = _loss };
+        _feeds = RoutingFeeds.Create(options.StoreServiceName, _context);
+        _places = new ServerPlaces(_context);
         _router.Suspect = _places.Suspect;
     }
 
@@ -48,6 +52,12 @@ public sealed class RoutingService : IRoutingSource
 
     /// <summary>The reason why this proxy should get no users although it has routes: it alone reaches no store. Otherwise null.</summary>
     public string? Isolation => Reach?.Unreadiness;
+
+    /// <summary>When this proxy found that Consul has lost routes, which stay in use. Null if it has not.</summary>
+    public DateTimeOffset? LostSince => _loss.Since;
+
+    /// <summary>The problems that <see cref="LostSince"/> does not explain.</summary>
+    public IEnumerable<string> OtherProblems => Problems.Where(problem => !problem.EndsWith(DisappearanceGuard.KeptAfterLoss, StringComparison.Ordinal));
 
     internal StoreReach? Reach => _membership?.Reach;
 
@@ -78,6 +88,7 @@ public sealed class RoutingService : IRoutingSource
         var keys = new ConsulKeys(_options.Prefix);
         var pins = _feeds.OfType<KvMapFeed<Pin>>().First();
         var slots = _feeds.OfType<SlotFeed>().First();
+        _feeds = [.. _feeds, RoutingFeeds.CreateLocks(_context)];
         _membership = new ProxyMembership(_consul, keys, participation, () => new AppliedRoutes(pins.Applied, slots.Applied, slots.Count), _time, _logger);
         _confirmer = new MoveConfirmer(_consul, keys, participation.NodeId, presence, _router, _time, _logger);
     }
@@ -107,7 +118,18 @@ public sealed class RoutingService : IRoutingSource
     /// Saves the routes on disk if the options name a file. Operators' commands do not save the routes. Call this before <see cref="Start"/>.
     /// </summary>
     public void KeepLastGood(RoutingSnapshotOptions keep) =>
-        _lastGood = keep.File.Length == 0 ? null : new RoutingSnapshotWriter(keep, _options, _feeds, _router, _time, _logger);
+        _lastGood = keep.File.Length == 0 ? null : new RoutingSnapshotWriter(keep, _options, _feeds, _router, _time, _logger) { Loss = _loss };
+
+    /// <summary>Lists the routes that Consul has lost, and that this proxy still uses.</summary>
+    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
+    public async Task<IReadOnlyList<LostKey>> FindLostAsync(CancellationToken stop) => LostSince is null ? [] : await _loss.FindAsync(stop);
+
+    /// <summary>Stops using the routes that Consul has lost, within a second. Returns false if there are none.</summary>
+    public bool AcceptLoss() => _loss.Accept();
+
+    /// <summary>Asks Consul one question. The watches notice a Consul that hangs only after <c>Consul:WaitTime</c>.</summary>
+    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
+    public Task PingAsync(CancellationToken stop) => _loss.ReadAsync(default, stop);
 
     public void Start()
     {
@@ -151,6 +173,8 @@ public sealed class RoutingService : IRoutingSource
             }
         }
 
-        await Task.WhenAll(_feeds.Select(feed => Task.Run(() => feed.RunAsync(_loop.Token))));
+        var origin = _membership is null
+            ? Task.CompletedTask : new BlockingWatch<KvPair?>(_loss, _context.Watch, _time, _context.Random, NullLogger.Instance).RunAsync(_loop.Token);
+        await Task.WhenAll(_feeds.Select(feed => Task.Run(() => feed.RunAsync(_loop.Token))).Append(origin));
     }
 }

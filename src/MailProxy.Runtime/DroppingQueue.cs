@@ -18,6 +18,8 @@ public sealed class DroppingQueue<T> : IDisposable
     // Before the process ends, it waits until the last lines are written, but at most 2 seconds.
     private static readonly TimeSpan LastPatience = TimeSpan.FromSeconds(2);
 
+    private static readonly TimeSpan Lately = TimeSpan.FromMinutes(15);
+
     private readonly object _gate = new();
     private readonly ILineOutput<T> _output;
     private readonly int _capacity;
@@ -30,6 +32,8 @@ public sealed class DroppingQueue<T> : IDisposable
     // line that the writing thread has taken (_taken).
     private long _dropped;
     private long _droppedBehind;
+    private long _droppedLately;
+    private long _droppedAt;
     private string? _problem;
 
     // _added is the number of lines received since the start, and _done the number of lines written. _waiters is the number of threads that wait for their
@@ -67,6 +71,18 @@ public sealed class DroppingQueue<T> : IDisposable
         }
     }
 
+    /// <summary>The number of lines dropped in the latest trouble. It becomes 0 when no line has been dropped for 15 minutes.</summary>
+    public long DroppedLately
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return Environment.TickCount64 - _droppedAt < Lately.TotalMilliseconds ? _droppedLately : 0;
+            }
+        }
+    }
+
     /// <summary>Returns false if the line was dropped because the queue is full. After disposal, lines are ignored.</summary>
     /// <param name="waits">True to wait until the line is written, but at most 1 s.</param>
     public bool TryAdd(T line, bool waits = false)
@@ -81,6 +97,7 @@ public sealed class DroppingQueue<T> : IDisposable
             if (_waiting.Count >= _capacity)
             {
                 _dropped++;
+                (_droppedLately, _droppedAt) = (DroppedLately + 1, Environment.TickCount64);
                 return false;
             }
 

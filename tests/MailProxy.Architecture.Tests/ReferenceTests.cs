@@ -49,7 +49,7 @@ public sealed class ReferenceTests
         ["MailProxy.Certificates"] = ["BouncyCastle.Cryptography"],
         ["MailProxy.Store"] = ["AWSSDK.S3", "RocksDB", "Npgsql", "K4os.Compression.LZ4", "MimeKit", "Microsoft.IdentityModel.JsonWebTokens"],
         ["MailProxy"] = ["System.CommandLine", "Microsoft.IdentityModel.JsonWebTokens", "OpenTelemetry.Exporter.OpenTelemetryProtocol",
-            "Microsoft.AspNetCore.OpenApi", "Microsoft.Extensions.Hosting.Systemd"],
+            "Microsoft.AspNetCore.OpenApi", "Microsoft.Extensions.Hosting.Systemd", "Spectre.Console"],
     };
 
     [Fact]

@@ -66,7 +66,7 @@ public sealed class AdminApiTests : IAsyncDisposable
         var at = await StartAsync(token: true);
         using var client = Client(AdminToken.Of(Token));
         Assert.Equal(2, (await client.NodeAsync(at, default)).Value!.ByStore["store-1"]);
-        var session = Assert.Single((await client.SessionsAsync(at, "a+b@example.org", "x", 7, default)).Value!.Sessions);
+        var session = Assert.Single((await client.SessionsAsync(at, "a+b@example.org", "x", 7, null, default)).Value!.Sessions);
         Assert.Equal(("a+b@example.org", 1.5, 20L), (session.User, session.Seconds, session.BytesOut));
         Assert.Equal(2, (await client.KickAsync(at, "a+b&id=1@example.org", null, default)).Value!.Sessions);
         Assert.Equal(1, (await client.KickAsync(at, null, "3dsx0bbsj4n98", default)).Value!.Sessions);

@@ -1,5 +1,6 @@
 using Deque.AxeCore.Commons;
 using Deque.AxeCore.Playwright;
+using MailProxy.Testing;
 using Microsoft.Playwright;
 using Xunit;
 
@@ -42,6 +43,19 @@ internal sealed class ConsolePage : IAsyncDisposable
         });
         Assert.True(found.Violations.Length == 0, string.Join('\n', found.Violations.Select(
             violation => $"{violation.Id}: {violation.Help}\n{string.Join('\n', violation.Nodes.Take(5).Select(node => $"    {node.Html}"))}")));
+    }
+
+    /// <summary>Fails if a part of the page stays beyond the window's right edge, or is wider than a box that cuts or scrolls it.</summary>
+    public async Task CheckWidthAsync()
+    {
+        string[] cut = [];
+        await Eventually.TrueAsync(
+            async () => (cut = await Page.EvaluateAsync<string[]>("""
+                [...document.querySelectorAll('header *, main, main *')].filter(one => one instanceof HTMLElement && !one.closest('.mud-progress-linear, fieldset')
+                    && (one.getBoundingClientRect().right > innerWidth + 1 || (getComputedStyle(one).overflowX != 'visible' && one.scrollWidth > one.clientWidth + 1)))
+                    .map(one => one.outerHTML.slice(0, 150))
+                """)).Length == 0,
+            () => string.Join('\n', cut.Take(5)), everyMilliseconds: 100, within: TimeSpan.FromSeconds(30));
     }
 
     public async ValueTask DisposeAsync()

@@ -1,6 +1,7 @@
 using MailProxy.Http.Admin;
 using MailProxy.Operations.Jobs;
 using MailProxy.Operations.Moving;
+using MailProxy.Operations.Users;
 using Microsoft.Playwright;
 using Xunit;
 
@@ -18,6 +19,9 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
         { "sessions", "/console/sessions" },
         { "stores", "/console/stores" },
         { "failures", "/console/failures" },
+        { "proxies", "/console/proxies" },
+        { "mail", "/console/mail" },
+        { "audit", "/console/audit" },
         { "jobs", "/console/jobs" },
         { "maps", "/console/maps" },
         { "trace", "/console/trace" },
@@ -36,7 +40,7 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
         await page.CheckAccessAsync("color-contrast");
         await page.Page.SetViewportSizeAsync(360, 740);
         await ConsoleBrowser.SaveAsync(page, name + "-small");
-        Assert.Equal(360, await page.Page.EvaluateAsync<int>("document.documentElement.scrollWidth"));
+        await page.CheckWidthAsync();
     }
 
     [Theory]
@@ -46,7 +50,7 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
         var api = new FixedOperations { IsEmpty = true };
         await using var page = await browser.OpenAsync(api, path);
         await ConsoleBrowser.SaveAsync(page, name + "-empty");
-        if (name is "users" or "trace" or "not-found")
+        if (name is "users" or "trace" or "not-found" or "mail")
         {
             return;
         }
@@ -67,6 +71,26 @@ public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<Console
         await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Stop the job" }).ClickAsync();
         await Expect(page.Page.GetByRole(AriaRole.Button, new() { Name = "Close" })).ToBeVisibleAsync();
         Assert.Equal(new StopJobRequest { Job = "0a1b2c3d" }, Assert.Single(api.Changes));
+    }
+
+    [Fact]
+    public async Task Mail_is_searched_and_a_user_is_found_by_a_part_of_the_name_and_locked()
+    {
+        var api = new FixedOperations();
+        await using var page = await browser.OpenAsync(api, "/console/mail?to=bob%40example.org", width: 390);
+        await page.Page.GetByRole(AriaRole.Button, new() { Name = "Search" }).ClickAsync();
+        await Expect(page.Page.GetByText("<<b>@example.net>")).ToBeVisibleAsync();
+        await Expect(page.Page.GetByText("proxy-2 keeps no history")).ToBeVisibleAsync();
+        await ConsoleBrowser.SaveAsync(page, "mail-found");
+        await page.CheckAccessAsync();
+        await page.CheckWidthAsync();
+
+        await page.GoAsync("/console/users?user=lic");
+        await page.Page.GetByRole(AriaRole.Link, new() { Name = "alice@example.org" }).ClickAsync();
+        await page.Page.GetByRole(AriaRole.Button, new() { Name = "Lock", Exact = true }).ClickAsync();
+        await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Lock" }).ClickAsync();
+        await Expect(page.Page.GetByRole(AriaRole.Button, new() { Name = "Close" })).ToBeVisibleAsync();
+        Assert.Equal(new LockUserRequest { User = "alice@example.org" }, Assert.Single(api.Changes));
     }
 
     [Fact]

@@ -5,11 +5,16 @@ using MailProxy.Http.Admin;
 using MailProxy.Moves;
 using MailProxy.Operations;
 using MailProxy.Operations.Jobs;
+using MailProxy.Operations.Mail;
 using MailProxy.Operations.Moving;
 using MailProxy.Operations.Proxies;
 using MailProxy.Operations.Sessions;
+using MailProxy.Operations.Status;
 using MailProxy.Operations.Stores;
 using MailProxy.Operations.Users;
+using MailProxy.Operations.Watching;
+using MailProxy.Proxy.History;
+using MailProxy.Proxy.Traffic;
 using MailProxy.Routing.Catalog;
 using MailProxy.WebConsole.Api;
 
@@ -23,6 +28,9 @@ internal sealed class FixedOperations : IOperations
          "rules":[{"rule":"DirectoryHome","key":"home in the directory","says":"store-1, online","decides":true}]}
         """;
 
+    private const string LongName = "maximiliane.mustermann-schmidt@buchhaltung.example.org";
+
+    private static readonly TrafficCounts Counts = new(50, 3, 1, 0.5, 20, 2, 4);
     private static readonly DateTimeOffset Then = DateTimeOffset.UnixEpoch;
 
     public ConcurrentQueue<Request> Changes { get; } = new();
@@ -48,7 +56,18 @@ internal sealed class FixedOperations : IOperations
                 : new SlotsAnswer(4096, 3, [new("store-1", 3072, 0.75, 3, "0-1023, 2048-4095"), new("store-2", 1024, 0.25, 1, "1024-2047")]),
             LoginsRequest => new LoginsAnswer([.. Enumerable.Range(0, 60).Select(Minute)], []),
             SessionsRequest sessions => SessionList(IsEmpty ? 0 : sessions.User is null ? Sessions : 2),
-            JobsRequest => new JobsAnswer(IsEmpty ? [] : [new("0a1b2c3d", "stores drain store-1", "running", "ann", "proxy-1", Then, "12 users moved")]),
+            JobsRequest => new JobsAnswer(IsEmpty ? [] : [new("0a1b2c3d", "stores drain store-1", "running", "ann", "proxy-1", Then, "12 users moved") { Progress = new(12, 30, 0, 1_000, 4_000, 6, 120, 300) }]),
+            StatusRequest => new StatusAnswer(
+                IsEmpty ? Severity.Ok : Severity.Critical, 2, 3, IsEmpty ? [] : [Trouble(Severity.Critical), Trouble(Severity.Warning)]),
+            TrafficRequest => new TrafficAnswer(
+                [.. Enumerable.Range(0, IsEmpty ? 0 : 360).Select(step => new TrafficSample(Then.AddSeconds(10 * step), 4000 + step, Counts))],
+                new Dictionary<string, TrafficCounts> { ["store-1"] = Counts }, []),
+            SendersRequest => new SendersAnswer(IsEmpty ? [] : [new(LongName, 412, Then, Then, "2001:db8:1234:5678:9abc:def0:1234:5678", "4479", true)], []),
+            AuditRequest => new AuditAnswer(IsEmpty ? [] : [new(Then, "proxy-1", "Ann (web console)", "192.0.2.1", $"user lock {LongName}", "done")], []),
+            FindUsersRequest find => new FoundUsers([.. new[] { "alice@example.org", LongName }.Where(name => name.Contains(find.Part, StringComparison.Ordinal))], false, []),
+            MailRequest mail => new MailAnswer(
+                [new("proxy-1", new(Then, MailFate.Deferred, mail.To!, "", LongName, "", "<b>@example.net", "s1.1", "mx", "192.0.2.1", "451 4.4.1 Later", "store-2", "down"))],
+                false, [new("proxy-1", true, Then), new("proxy-2", false, null)], []),
             WhyRequest why => Why(why.User),
             TraceRequest => Trace(report),
             _ => Change(request, report),
@@ -61,6 +80,10 @@ internal sealed class FixedOperations : IOperations
         report(new TraceLine("proxy-1", Then.AddSeconds(1), 1000, "s1", "store", null, "L OK <b>Logged in</b>"));
         return new(IsDone: true);
     }
+
+    private static ClusterProblem Trouble(Severity severity) => new(
+        severity, severity == Severity.Critical ? "store_down" : "store_filling", "store-2", "store-2 is down", "imaps at 10.0.1.1:993: connection refused",
+        "The users of store-2 cannot log in.", Then, "Repair or restart its mail server.", ["proxy-1"]);
 
     private static ProxyAnswer Proxy(string name, AdminNode? node) =>
         new(new(name, "0.1.0+abc", Then, 0, new Uri("https://10.0.0.1:8083/")), node, node is null ? "10.0.0.2:8083 did not answer within 5 s" : null);

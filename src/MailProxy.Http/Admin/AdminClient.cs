@@ -33,8 +33,10 @@ public sealed class AdminClient : IDisposable
     public Task<AdminAnswer<AdminNode>> NodeAsync(Uri node, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Get, node, "/v1/node", AdminJson.Default.AdminNode, cancellationToken);
 
-    public Task<AdminAnswer<AdminSessionPage>> SessionsAsync(Uri node, string? user, string? after, int limit, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Get, node, string.Create(CultureInfo.InvariantCulture, $"/v1/sessions?limit={limit}{Parameter("user", user)}{Parameter("after", after)}"),
+    public Task<AdminAnswer<AdminSessionPage>> SessionsAsync(
+        Uri node, string? user, string? after, int limit, AdminSessionFilter? filter, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Get, node, string.Create(CultureInfo.InvariantCulture, $"/v1/sessions?limit={limit}{Parameter("user", user)}{Parameter("after", after)}")
+            + Parameter("store", filter?.Store) + Parameter("client", filter?.Client) + Parameter("protocol", filter?.Protocol),
             AdminJson.Default.AdminSessionPage, cancellationToken);
 
     /// <summary>Ends all sessions of a user, or one session by its id.</summary>
@@ -118,12 +120,13 @@ public sealed class AdminClient : IDisposable
     }
 
     /// <summary>Runs an operator's command at a node, and writes its output. Returns the command's exit code.</summary>
-    public async Task<int> RunAsync(Uri node, AdminCommand command, TextWriter output, TextWriter errors, CancellationToken cancellationToken)
+    /// <param name="failure">The exit code if the node does not run the command.</param>
+    public async Task<int> RunAsync(Uri node, AdminCommand command, TextWriter output, TextWriter errors, int failure, CancellationToken cancellationToken)
     {
         if (Refusal(node) is { } refusal)
         {
             await errors.WriteLineAsync(refusal);
-            return 1;
+            return failure;
         }
 
         try
@@ -155,7 +158,7 @@ public sealed class AdminClient : IDisposable
                     : $"{node.Authority}: {Explain(exception)}");
         }
 
-        return 1;
+        return failure;
     }
 
     public void Dispose() => _http.Dispose();
@@ -176,9 +179,11 @@ public sealed class AdminClient : IDisposable
         return null;
     }
 
-    private static string Parameter(string name, string? value) => value is null ? "" : $"&{name}={Uri.EscapeDataString(value)}";
+    /// <summary>Returns <c>&amp;name=value</c>, or nothing for a value that is null.</summary>
+    public static string Parameter(string name, string? value) => value is null ? "" : $"&{name}={Uri.EscapeDataString(value)}";
 
-    private async Task<AdminAnswer<T>> SendAsync<T>(HttpMethod method, Uri node, string path, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+    /// <summary>Sends any request, and reads its JSON.</summary>
+    public async Task<AdminAnswer<T>> SendAsync<T>(HttpMethod method, Uri node, string path, JsonTypeInfo<T> type, CancellationToken cancellationToken)
         where T : class
     {
         if (Refusal(node) is { } refusal)

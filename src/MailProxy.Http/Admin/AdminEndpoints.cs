@@ -68,7 +68,8 @@ internal static class AdminEndpoints
             return;
         }
 
-        await AnswerAsync(context, node.Sessions(await UserNameAsync(context, node), Text(context, "after"), limit), AdminJson.Default.AdminSessionPage);
+        var filter = new AdminSessionFilter(Text(context, "store"), Text(context, "client"), Text(context, "protocol"));
+        await AnswerAsync(context, node.Sessions(await UserNameAsync(context, node), Text(context, "after"), limit, filter), AdminJson.Default.AdminSessionPage);
     }
 
     private static async Task KickAsync(HttpContext context, IAdminNode node, ILogger logger)

@@ -23,9 +23,10 @@ public sealed class AdminServer : IAsyncDisposable
     /// </param>
     /// <param name="tls">Returns the TLS options for each handshake; null to listen without TLS.</param>
     /// <param name="extension">Runs operators' commands below <c>/api/v1</c>; null if this node runs no commands.</param>
+    /// <param name="more">Adds further requests below <c>/v1</c>.</param>
     public AdminServer(
         IPEndPoint endPoint, Func<AdminToken?> token, Func<SslServerAuthenticationOptions>? tls, IAdminNode node, ILoggerFactory loggers,
-        AdminExtension? extension = null)
+        AdminExtension? extension = null, Action<WebApplication>? more = null)
     {
         var logger = loggers.CreateLogger("MailProxy.Admin");
         var authentication = new AdminAuthentication(token, extension?.ReadToken ?? (static () => null), extension?.IsOpen == true, extension?.SignIn, logger);
@@ -44,6 +45,7 @@ public sealed class AdminServer : IAsyncDisposable
             {
                 application.Use(next => context => authentication.InvokeAsync(context, next));
                 application.MapAdmin(node, logger);
+                more?.Invoke(application);
                 extension?.SignIn.Map(application, logger);
                 extension?.Map(application);
             },

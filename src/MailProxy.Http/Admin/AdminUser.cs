@@ -16,6 +16,12 @@ public sealed record AdminUser(
 {
     /// <summary>The user's open sessions at this node, at most 50. Older versions of MailProxy don't send this list.</summary>
     public IReadOnlyList<AdminLogin> Open { get; init => field = value ?? []; } = [];
+
+    /// <summary>The user's latest successful logins at this node, one for each address and protocol. Their clients have no port.</summary>
+    public IReadOnlyList<AdminLogin> Last { get; init => field = value ?? []; } = [];
+
+    /// <summary>Who has locked the user, and when. Null if the user is not locked.</summary>
+    public string? Locked { get; init; }
 }
 
 /// <param name="Since">The time at which the client connected.</param>

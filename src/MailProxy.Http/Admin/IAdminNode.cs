@@ -10,6 +10,9 @@ public interface IAdminNode
     /// <param name="limit">Maximum number of sessions on the page. The node may return fewer.</param>
     AdminSessionPage Sessions(string? user, string? after, int limit);
 
+    /// <summary>The same for only some sessions.</summary>
+    AdminSessionPage Sessions(string? user, string? after, int limit, AdminSessionFilter filter) => Sessions(user, after, limit);
+
     AdminKicked KickUser(string user);
 
     AdminKicked KickSession(string id);

@@ -11,6 +11,12 @@ internal sealed record JobRecord(
     string Id, string Command, IReadOnlyDictionary<string, string> Parameters, string Operator, DateTimeOffset Started, string State, string Node,
     DateTimeOffset Seen, string Last)
 {
+    /// <summary>When the job last got further. Null in the records of older versions.</summary>
+    public DateTimeOffset? Advanced { get; init; }
+
+    /// <summary>Null unless the job moves many users.</summary>
+    public BulkMoveProgress? Progress { get; init; }
+
     /// <summary>Returns the name that the job writes into its plan and its moves. A node that takes the job up finds them by this name.</summary>
     public string Driver() => $"{Operator} (job {Id})";
 }

@@ -16,7 +16,9 @@ internal sealed record Diagnosis(WhyCause Cause, string Sentence)
     /// <param name="config">Options to add to the commands that the sentence names: <c> --config FILE</c>, or nothing.</param>
     public static Diagnosis Of(string typed, IReadOnlyList<AdminUser> nodes, MoveListing? move, DateTimeOffset now, string config) =>
         OfName(typed, nodes[0].Name)
-            ?? First(nodes, OfAccount) ?? First(nodes, node => OfRoute(node, move, config)) ?? First(nodes, OfStore)
+            ?? First(nodes, node => node.Locked is null ? null
+            : new(WhyCause.Locked, $"{node.Name} was locked {node.Locked}. To end the lock: mailproxy user unlock {ShellWord.Of(node.Name)}{config}"))
+        ?? First(nodes, OfAccount) ?? First(nodes, node => OfRoute(node, move, config)) ?? First(nodes, OfStore)
             ?? RefusalDiagnosis.Of(nodes, now, config)
             ?? new Diagnosis(
                 WhyCause.None,

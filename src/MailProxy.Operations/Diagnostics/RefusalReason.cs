@@ -11,6 +11,7 @@ internal static class RefusalReason
         "credentials_expired" => (WhyCause.Expired, $"The password has expired ({login.Detail})"),
         "throttled" => (WhyCause.WrongPassword, "Too many wrong passwords, but logins are no longer limited"),
         "too_many_sessions" => (WhyCause.Refused, $"Too many sessions were open ({login.Detail})"),
+        "too_many_logins" => (WhyCause.Refused, $"The user has logged in too often ({login.Detail})"),
         "store_refused_login" => (
             WhyCause.Refused,
             "The store refuses the proxy's own login. If Stores:Login is password, the user's password may be another one at the store; "

@@ -16,6 +16,9 @@ internal enum WhyCause
 
     Disabled,
 
+    /// <summary>An operator has locked the user.</summary>
+    Locked,
+
     Expired,
 
     /// <summary>The directory does not answer.</summary>

@@ -18,6 +18,8 @@ internal static class WhyText
                 node => node.HeldBack.Select(
                     held => $"by {node.Node} from {held.Client} since {Diagnosis.Time(held.Since)}, last {Diagnosis.Time(held.Last)}: {held.Reason}")));
         Add("sessions", nodes.Where(node => node.Sessions > 0).Select(node => string.Create(CultureInfo.InvariantCulture, $"{node.Sessions} at {node.Node}")));
+        Add("logins", nodes.SelectMany(node => node.Last.Select(login => (node.Node, Login: login))).OrderByDescending(one => one.Login.Since).Take(MostRefused)
+            .Select(one => $"{Diagnosis.Time(one.Login.Since)} {one.Login.Protocol} from {one.Login.Client} at {one.Node}").DefaultIfEmpty("no proxy remembers one"));
         var refused = nodes.SelectMany(node => node.Refused.Select(login => (node.Node, Login: login))).OrderByDescending(one => one.Login.Last).ToList();
         Add("refused",
             refused.Count == 0

@@ -18,6 +18,8 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
 
     private volatile string _last = handle.Job.Last;
     private volatile string? _stopper;
+    private volatile BulkMoveProgress? _progress = handle.Job.Progress;
+    private long _advanced = time.GetUtcNow().ToUnixTimeSeconds();
 
     /// <summary>Records a new job and runs it. If the token may not record jobs, the operation runs only as long as its client is there.</summary>
     /// <param name="hangUp">Cancelled when the client has disconnected.</param>
@@ -70,6 +72,9 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
 
     private void Report(Answer report)
     {
+        var progress = (report as MoveAnswer)?.Value as BulkMoveProgress;
+        var isNews = progress is null ? report.ToText()?.Trim() != _last : (progress.Left, progress.Octets) != (_progress?.Left, _progress?.Octets);
+        (_progress, _advanced) = (progress ?? _progress, isNews ? time.GetUtcNow().ToUnixTimeSeconds() : _advanced);
         _last = report.ToText()?.Trim() is { Length: > 0 } text ? text[..Math.Min(text.Length, MostCharacters)] : _last;
         call.Report(report);
     }
@@ -120,6 +125,8 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
             State = state,
             Node = call.Cluster.Settings.Own.Node,
             Seen = time.GetUtcNow(),
+            Advanced = DateTimeOffset.FromUnixTimeSeconds(_advanced),
+            Progress = _progress,
             Last = state == JobStates.Stopped ? $"Stopped by {_stopper}. {_last}" : _last,
         },
         stop);

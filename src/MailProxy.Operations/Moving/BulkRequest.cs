@@ -13,10 +13,10 @@ public abstract record BulkRequest : Request<Ended>
     [Option("How many moves may begin in a minute. 0: no limit.", Max = 100_000)]
     public int? Rate { get; init; }
 
-    [Option("For stores without a move API: a command that copies one user's mail. It is run with user, old store and new store.", IsLocal = true)]
+    [Option("For stores without a move API: a command that copies one user's mail. It is run with user, old store and new store.", IsLocal = true, Placeholder = "COMMAND")]
     public string? Via { get; init; }
 
-    [Option("For a store that cannot list its users: a file with them, one on each line.", IsLocal = true)]
+    [Option("For a store that cannot list its users: a file with them, one on each line.", IsLocal = true, Placeholder = "FILE")]
     public string? Users { get; init; }
 
     [Option("At the end of each move, delete the old copy at the old store. Does nothing with --via.")]
@@ -25,7 +25,7 @@ public abstract record BulkRequest : Request<Ended>
     [Option("Leave messages behind that are damaged at the old store, instead of undoing the move.")]
     public bool SkipDamaged { get; init; }
 
-    [Option("Seconds that a user may wait on hold before their move is undone.", Min = 1, Max = 3_600)]
+    [Option("Seconds that a user may wait on hold before their move is undone.", Min = 1, Max = 3_600, Placeholder = "SECONDS")]
     public int Timeout { get; init; } = 60;
 
     [Option("Move even if POP3 ids change. Mail programs that leave mail on the server then fetch it again. Give it again with --resume.")]

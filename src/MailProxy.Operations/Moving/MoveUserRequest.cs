@@ -19,7 +19,7 @@ public sealed record MoveUserRequest : Request<Ended>
 
     [Option(
         "For stores without a move API: a command that copies the mail. It is run with user, old store and new store while the user is on hold. Give it again with --resume.",
-        IsLocal = true)]
+        IsLocal = true, Placeholder = "COMMAND")]
     public string? Via { get; init; }
 
     [Option("At the end, delete the old copy at the old store. Does nothing with --via.")]
@@ -28,7 +28,7 @@ public sealed record MoveUserRequest : Request<Ended>
     [Option("Move to this server of the store that the user lives at already. Nothing is copied. By its name or address.")]
     public string? Server { get; init; }
 
-    [Option("Seconds that the user may wait on hold before the move is undone.", Min = 1, Max = 3_600)]
+    [Option("Seconds that the user may wait on hold before the move is undone.", Min = 1, Max = 3_600, Placeholder = "SECONDS")]
     public int Timeout { get; init; } = 60;
 
     [Option("Leave messages behind that are damaged at the old store, instead of undoing the move.")]

@@ -13,10 +13,10 @@ public sealed record RebalanceRequest : BulkRequest
     [Option("free: take the weights from the stores' room. size: move slots from the fullest stores to the emptiest.", Values = ["free", "size"])]
     public string? By { get; init; }
 
-    [Option("With --by size: the most mail to move, such as 200G.")]
+    [Option("With --by size: the most mail to move, such as 200G.", Placeholder = "SIZE")]
     public string? Budget { get; init; }
 
-    [Option("Begin moves only in these hours, in UTC, such as 22:00-05:00.")]
+    [Option("Begin moves only in these hours, in UTC, such as 22:00-05:00.", Placeholder = "FROM-TO")]
     public string? Window { get; init; }
 
     internal override string? Problem() =>

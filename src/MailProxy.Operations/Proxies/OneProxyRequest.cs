@@ -9,7 +9,7 @@ public abstract record OneProxyRequest<TAnswer> : Request<TAnswer>
 
 public sealed record DrainProxyRequest : OneProxyRequest<DrainingProxy>
 {
-    [Option("Seconds until the last session is ended. Default: the node's Drain:Deadline.", Min = 1, Max = AdminLimits.MostDrainSeconds)]
+    [Option("Seconds until the last session is ended. Default: the node's Drain:Deadline.", Min = 1, Max = AdminLimits.MostDrainSeconds, Placeholder = "SECONDS")]
     public int? Deadline { get; init; }
 
     [Option("Do not wait for the end.")]

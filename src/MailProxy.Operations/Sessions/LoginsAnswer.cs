@@ -3,6 +3,9 @@ namespace MailProxy.Operations.Sessions;
 /// <summary>The logins of the last hour, of all proxies together. Failed logins are counted by reason.</summary>
 public sealed record LoginsAnswer(IReadOnlyList<AdminLoginMinute> Minutes, IReadOnlyList<UnansweredProxy> Unanswered) : Answer
 {
+    /// <summary>The addresses from which most wrong passwords came lately.</summary>
+    public IReadOnlyList<AdminGuesser> Clients { get; init; } = [];
+
     internal override IReadOnlyList<UnansweredProxy> Silent => Unanswered;
 
     internal static Dictionary<string, int> Failed(IEnumerable<AdminLoginMinute> minutes) =>

@@ -8,7 +8,7 @@ internal static class SessionOperations
     public static async Task<SessionsAnswer> ListAsync(OperationCall call, SessionsRequest request)
     {
         var answers = await call.Cluster.Proxies.AskSomeAsync(
-            request.Node, (client, at, token) => SessionSearch.ReadAsync(client, at, request.User?.ToLowerInvariant(), request.Limit, token), call.Stop);
+            request.Node, (client, at, token) => SessionSearch.ReadAsync(client, at, request, token), call.Stop);
         return new(
             [.. answers.SelectMany(answer => (answer.Value?.Sessions ?? []).Select(session => SessionLine.Of(answer.Proxy.Node, session)))],
             answers.Sum(answer => answer.Value?.Total ?? 0), answers.Unanswered());
@@ -29,7 +29,9 @@ internal static class SessionOperations
     public static async Task<LoginsAnswer> CountLoginsAsync(OperationCall call, LoginsRequest _)
     {
         var answers = await call.Cluster.Proxies.AskSomeAsync(null, (client, at, token) => client.LoginsAsync(at, token), call.Stop);
-        return new(Add(answers.Values(), DateTimeOffset.UtcNow), answers.Unanswered());
+        var clients = answers.Values().SelectMany(node => node.Clients).GroupBy(one => one.Client)
+            .Select(same => new AdminGuesser(same.Key, same.Sum(one => one.Logins), same.Max(one => one.Names), same.Max(one => one.Last)));
+        return new(Add(answers.Values(), DateTimeOffset.UtcNow), answers.Unanswered()) { Clients = [.. clients.OrderByDescending(one => one.Logins).Take(10)] };
     }
 
     /// <summary>Reports what mail programs, proxies and stores say to each other until login, at all proxies at once. Passwords are left out.</summary>

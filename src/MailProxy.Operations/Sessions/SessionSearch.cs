@@ -7,19 +7,21 @@ internal static class SessionSearch
 
     /// <summary>Reads the sessions of a node page by page, up to a limit. The result also tells how many sessions the node has.</summary>
     public static async Task<AdminAnswer<AdminSessionPage>> ReadAsync(
-        AdminClient client, Uri node, string? user, int limit, CancellationToken cancellationToken)
+        AdminClient client, Uri node, SessionsRequest request, CancellationToken cancellationToken)
     {
+        var (user, limit, filter) = (request.User?.ToLowerInvariant(), request.Limit, new AdminSessionFilter(request.Store, request.Client, request.Protocol));
         var sessions = new List<AdminSession>();
         string? after = null;
         while (true)
         {
-            var answer = await client.SessionsAsync(node, user, after, Math.Min(Page, limit - sessions.Count), cancellationToken);
+            var answer = await client.SessionsAsync(node, user, after, Math.Min(Page, limit - sessions.Count), filter, cancellationToken);
             if (answer.Value is not { } page)
             {
                 return answer;
             }
 
-            sessions.AddRange(page.Sessions);
+            // An older proxy ignores the filter.
+            sessions.AddRange(page.Sessions.Where(filter.Matches));
             after = page.Next;
             if (after is null || sessions.Count >= limit)
             {

@@ -10,6 +10,18 @@ public sealed record SessionsRequest : Request<SessionsAnswer>
 
     [Option("Sessions of each proxy at most.", Min = 1, Max = 1_000_000)]
     public int Limit { get; init; } = 100;
+
+    [Option("Only sessions at this store.")]
+    public string? Store { get; init; }
+
+    [Option("Only sessions from this address or network, such as 192.0.2.0/24.", Placeholder = "ADDRESS")]
+    public string? Client { get; init; }
+
+    [Option("Only sessions of this protocol.", Values = ["imap", "pop3", "submission", "sieve", "mx", "lmtp", "http"])]
+    public string? Protocol { get; init; }
+
+    internal override string? Problem() =>
+        Client is not null && AdminTraceFilter.NetworkOf(Client) is null ? $"--client: '{Client}' is neither an IP address nor a network such as 192.0.2.0/24." : null;
 }
 
 public sealed record SessionsAnswer(IReadOnlyList<SessionLine> Sessions, int Total, IReadOnlyList<UnansweredProxy> Unanswered) : Answer

@@ -5,7 +5,7 @@ public sealed record TraceRequest : Request<Ended>
     [Option("Only logins of this user. The name as for a login.")]
     public string? User { get; init; }
 
-    [Option("Only logins from this address or network, such as 192.0.2.0/24.")]
+    [Option("Only logins from this address or network, such as 192.0.2.0/24.", Placeholder = "ADDRESS")]
     public string? Client { get; init; }
 
     [Option("End after this time.", Min = 1, Max = AdminLimits.MostTraceSeconds)]

@@ -8,7 +8,7 @@ public sealed record ServerUsersRequest : Request<ServerUsersAnswer>
     [Argument("SERVER", "The server's name or address.")]
     public required string Server { get; init; }
 
-    [Option("For a store that cannot list its users: a file with them, one on each line.", IsLocal = true)]
+    [Option("For a store that cannot list its users: a file with them, one on each line.", IsLocal = true, Placeholder = "FILE")]
     public string? Users { get; init; }
 }
 

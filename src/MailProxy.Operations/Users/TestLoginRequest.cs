@@ -8,7 +8,7 @@ public sealed record TestLoginRequest : Request<TestLoginAnswer>
     [Option("As if logging in by this protocol.", Values = ["imap", "pop3", "submission", "sieve", "http"])]
     public string Protocol { get; init; } = "imap";
 
-    [Option("As if coming from this address.")]
+    [Option("As if coming from this address.", Placeholder = "ADDRESS")]
     public string? Client { get; init; }
 
     [Option("As if with this mechanism. OAUTHBEARER and XOAUTH2 ask for a token.", Values = ["PLAIN", "OAUTHBEARER", "XOAUTH2"])]

@@ -5,7 +5,7 @@ public sealed record UnblockRequest : Request<UnblockAnswer>
     [Argument("USER", "The user whose logins are refused after too many attempts. Write the name as for a login.")]
     public string? User { get; init; }
 
-    [Option("An address from which logins are refused (IPv6: its /64).")]
+    [Option("An address from which logins are refused (IPv6: its /64).", Placeholder = "ADDRESS")]
     public string? Client { get; init; }
 
     internal override string? Problem() => User is null && Client is null ? "Name a user, an address by --client, or both." : ClientProblem(Client);

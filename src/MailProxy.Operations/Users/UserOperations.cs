@@ -2,7 +2,7 @@ using MailProxy.Operations.Diagnostics;
 
 namespace MailProxy.Operations.Users;
 
-/// <summary><c>mailproxy user why</c>, <c>unblock</c>, <c>hold</c> and <c>release</c>.</summary>
+/// <summary><c>mailproxy user why</c>, <c>find</c>, <c>unblock</c>, <c>hold</c> and <c>release</c>.</summary>
 internal static class UserOperations
 {
     /// <summary>Asks all proxies, and tells why a user cannot log in.</summary>
@@ -23,6 +23,16 @@ internal static class UserOperations
         var move = told.Any(Diagnosis.IsHeld) ? await nodes.FindMoveAsync(first.Name, call.Stop) : null;
         var diagnosis = Diagnosis.Of(user, told, move, DateTimeOffset.UtcNow, call.Cluster.File.IsNamed ? $" --config {call.Cluster.File.Path}" : "");
         return new(first.Name, JsonNamingPolicy.SnakeCaseLower.ConvertName(diagnosis.Cause.ToString()), diagnosis.Sentence, told, answers.Unanswered());
+    }
+
+    /// <summary>Only a users' file can list its users. With another directory, this finds those who have a session or a lock.</summary>
+    public static async Task<FoundUsers> FindAsync(OperationCall call, FindUsersRequest request)
+    {
+        const int Most = 50;
+        var path = $"/v1/users?{AdminClient.Parameter("part", request.Part.Trim())}";
+        var answers = await call.Cluster.Proxies.AskSomeAsync(null, (client, at, token) => client.GetAsync<List<string>>(at, path, token), call.Stop);
+        var users = answers.Values().SelectMany(names => names).Distinct().Order(StringComparer.Ordinal).ToList();
+        return new([.. users.Take(Most)], users.Count > Most, answers.Unanswered());
     }
 
     /// <summary>

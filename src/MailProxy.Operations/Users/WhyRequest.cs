@@ -10,7 +10,7 @@ public sealed record WhyRequest : Request<WhyAnswer>
     [Option("As a client of this protocol. Default: that of the last refused login, or imap.", Values = ["imap", "pop3", "submission", "sieve"])]
     public string? Protocol { get; init; }
 
-    [Option("The user's address: also show what failed from there before a name was sent, such as TLS.")]
+    [Option("The user's address: also show what failed from there before a name was sent, such as TLS.", Placeholder = "ADDRESS")]
     public string? Client { get; init; }
 
     internal override string? Problem() => ClientProblem(Client);

@@ -31,6 +31,9 @@ public sealed class AccessLog : IDisposable
         var (dropped, problem) => $"access log: {dropped} lines were dropped: {problem ?? TooSlow}",
     };
 
+    /// <summary>The number of lines dropped in the latest trouble, if it ended less than 15 minutes ago.</summary>
+    public long DroppedLately => _queue.DroppedLately;
+
     /// <summary>Returns null if there is no access log.</summary>
     public static AccessLog? Create(AccessLogOptions options, string node, TimeProvider time) =>
         options.Target.Length == 0 ? null : new AccessLog(TargetOf(options, node), new SessionJson(node, HashOf(options.NameKeyFile)), time);

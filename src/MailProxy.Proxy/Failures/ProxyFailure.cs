@@ -98,4 +98,10 @@ public enum ProxyFailure
 
     /// <summary>The client logged out or closed the connection before login, which is not an error.</summary>
     ClientLeft,
+
+    /// <summary>The password is right, but the user has reached the hourly limit for logins.</summary>
+    TooManyLogins,
+
+    /// <summary>The session is too old, or the directory has disabled its account.</summary>
+    SessionExpired,
 }

@@ -91,6 +91,7 @@ internal sealed class LoginSession(
     {
         LogLogin(user.Name, "the relay", "by Submission:Mode, or because the home store takes no submission");
         services.Metrics.LoggedIn(session.Listener.Name, "", session.EnteredAt);
+        services.Traffic?.LoggedIn(session);
         await client.AcceptAsync(new StoreWelcome("", "Logged in."), deadline.Token);
         deadline.LoggedIn();
     }
@@ -99,6 +100,7 @@ internal sealed class LoginSession(
     {
         LogLogin(session.User!, session.Route!.StoreId!, session.Route.Detail);
         services.Metrics.LoggedIn(session.Listener.Name, session.Route.StoreId!, session.EnteredAt);
+        services.Traffic?.LoggedIn(session);
         session.Failure = null;
         try
         {
@@ -121,6 +123,7 @@ internal sealed class LoginSession(
         var row = FailureTable.Of(report.Failure);
         services.Metrics.Failed(session.Listener.Name, report.Failure);
         services.Metrics.Refused(session.Listener.Name, report.Store, row, session.EnteredAt);
+        services.Traffic?.Refused(report);
         var name = report.LoggedName ?? TypedName.ForLog(attempt.AuthenticationId);
         if (!report.IsLogged && services.GetsLine(report.Failure, report.Store, report.Detail, session.Client))
         {

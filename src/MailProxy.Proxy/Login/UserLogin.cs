@@ -80,7 +80,8 @@ internal sealed class UserLogin(
         // Normally result.Actor is a master user (an administrator who logs in as the user). After a login with a token, it is only the name under which the
         // token's issuer knows the user.
         session.Master = result.Actor is { } actor && !attempt.IsToken ? actor.Name : null;
-        return services.SessionCounts.IsOff ? LoginResult.Authenticated : await CountSessionAsync();
+        (session.HasToken, session.LoginName) = (attempt.IsToken, attempt.AuthenticationId == _user.Name ? null : attempt.AuthenticationId);
+        return services.SessionCounts.IsOff && services.Settings.Limits.LoginsPerHour == 0 ? LoginResult.Authenticated : await CountSessionAsync();
     }
 
     /// <summary>
@@ -249,8 +250,15 @@ internal sealed class UserLogin(
     // The proxy counts the session before it connects to the store, so that a session that exceeds the limit never reaches the store.
     private async ValueTask<LoginStep> CountSessionAsync()
     {
-        var refused = await services.SessionCounts.EnterAsync(session);
+        var most = services.Settings.Limits.LoginsPerHour;
+        var isAllowed = await services.LoginRates.TakeAsync(SubmissionCount.Logins, User.Name, most);
+        var refused = isAllowed && !services.SessionCounts.IsOff ? await services.SessionCounts.EnterAsync(session) : null;
         await session.Connection.ReturnHomeAsync();
+        if (!isAllowed)
+        {
+            return new FailureReport(ProxyFailure.TooManyLogins, $"{most} logins within an hour (Limits:{nameof(LimitOptions.LoginsPerHour)})", null);
+        }
+
         if (refused is not { } full)
         {
             return LoginResult.Authenticated;

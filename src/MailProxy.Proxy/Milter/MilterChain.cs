@@ -332,6 +332,7 @@ internal sealed class MilterChain : IAsyncDisposable
             milter.IsDone = true;
         }
 
+        (isSkipped ? null : _services.Traffic)?.Milters.Add(_services.Time.GetUtcNow(), $"{server.Name} at {server.Address}: {exception.Message}");
         _failureReply = isSkipped ? _failureReply : NoAnswer;
         return isSkipped ? null : NoAnswer;
     }

@@ -31,6 +31,9 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     /// <summary>For the log: the words with which the store refused the recipient or the message, or null if it refused neither.</summary>
     public string? RefusalText { get; private set; }
 
+    /// <summary>The store's last answer about this mailbox, or null.</summary>
+    public SmtpReply? Said { get; private set; }
+
     /// <summary>True when the client got the reply 250 for a recipient that leads to this mailbox.</summary>
     public bool IsAccepted { get; set; }
 
@@ -46,7 +49,10 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     public string TransactionKey => Group.Length == 0 ? node.Key : $"{node.Key} {Group}";
 
     public void NoteRefusal(LmtpConnection connection, SmtpReply reply) =>
-        RefusalText = reply.Code < 300 ? null : $"{node.Id} ({connection.Connection.Endpoint}) said {reply.Code} {reply.Lines[^1]}";
+        (Said, RefusalText) = (reply, reply.Code < 300 ? null : $"{node.Id} ({connection.Connection.Endpoint}) said {reply.Code} {reply.Lines[^1]}");
+
+    /// <summary>Takes the answer that a smarthost gave once for all recipients.</summary>
+    public void Share(Delivery first) => Said = first.Said;
 
     /// <summary>
     /// Refuses a non-ASCII mailbox name, because the store does not offer SMTPUTF8. If only the domain is non-ASCII, the refusal is temporary: the operator can

@@ -11,11 +11,14 @@ internal sealed class MessageChecks(RelayEnvelope envelope, LimitOptions limits,
     private const int HopLimit = 100;
 
     private readonly HopCounter _hops = new();
+    private readonly MessageIdReader _id = new();
     private readonly LineEndScanner _lines = new();
     private StoreTransaction[] _stores = [];
     private long _sizeLimit = long.MaxValue;
 
     public long Size { get; private set; }
+
+    public string MessageId => _id.Id;
 
     /// <summary>The reply that refuses the whole message, or null if the message is not refused.</summary>
     public RelayReply? Refusal { get; private set; }
@@ -35,6 +38,7 @@ internal sealed class MessageChecks(RelayEnvelope envelope, LimitOptions limits,
     public void Read(ReadOnlySpan<byte> added, bool isScanned)
     {
         _hops.Read(added);
+        _id.Read(added);
         if (!isScanned && !envelope.IsBinary)
         {
             _lines.Scan(added);

@@ -6,13 +6,13 @@ namespace MailProxy.Proxy.Relay;
 /// </summary>
 internal sealed class MessageVerdict
 {
-    private readonly IReadOnlyList<Recipient> _recipients;
-
     private MessageVerdict(IReadOnlyList<Recipient> recipients, List<RelayReply> replies, RelayReply answer) =>
-        (_recipients, Replies, Answer) = (recipients, replies, answer);
+        (Recipients, Replies, Answer) = (recipients, replies, answer);
 
     /// <summary>The reply in SMTP if the stores do not agree. The sender then repeats the message, so that no recipient loses it.</summary>
     public static RelayReply TryAgain { get; } = new(451, "4.4.0 Not every recipient's server took the message, please try again later.");
+
+    public IReadOnlyList<Recipient> Recipients { get; }
 
     /// <summary>The replies in LMTP, in the order of the recipients.</summary>
     public List<RelayReply> Replies { get; }
@@ -42,7 +42,7 @@ internal sealed class MessageVerdict
 
     public string ToLines(bool isLmtp) =>
         isLmtp
-            ? string.Concat(Replies.Zip(_recipients, static (reply, recipient) => reply.IsPositive ? $"250 2.1.5 <{recipient.Address}> OK\r\n" : reply.Line))
+            ? string.Concat(Replies.Zip(Recipients, static (reply, recipient) => reply.IsPositive ? $"250 2.1.5 <{recipient.Address}> OK\r\n" : reply.Line))
             : Answer.Line;
 
     /// <summary>Returns the text for the log. It names each recipient's store and that store's reply. Then it lists the broken connections.</summary>
@@ -51,9 +51,9 @@ internal sealed class MessageVerdict
         var text = new StringBuilder();
         for (var i = 0; i < Replies.Count; i++)
         {
-            var deliveries = _recipients[i].Deliveries;
+            var deliveries = Recipients[i].Deliveries;
             var names = deliveries is [var only] ? only.Node.Id : string.Join('+', deliveries.Select(static delivery => delivery.Node.Id).Distinct());
-            text.Append(CultureInfo.InvariantCulture, $"{(i == 0 ? "" : ", ")}<{_recipients[i].Address}> {names} {Replies[i].Code}");
+            text.Append(CultureInfo.InvariantCulture, $"{(i == 0 ? "" : ", ")}<{Recipients[i].Address}> {names} {Replies[i].Code}");
             var refusals = deliveries.Where(static delivery => delivery.RefusalText is not null).Select(static delivery => $" ({delivery.RefusalText})");
             text.Append(Replies[i].IsPositive ? "" : string.Concat(refusals));
         }

@@ -12,7 +12,7 @@ internal sealed class PipelinedRecipients(RelayClient client, EnvelopeParser par
     {
         if (rules is not null || milters is not null)
         {
-            return [await AddOneAsync(transaction, first, milters)];
+            return Tell(transaction, [first], [await AddOneAsync(transaction, first, milters)]);
         }
 
         List<Recipient> group = [first];
@@ -21,7 +21,17 @@ internal sealed class PipelinedRecipients(RelayClient client, EnvelopeParser par
             group.Add(next);
         }
 
-        return await transaction.AddAsync(group);
+        return Tell(transaction, group, await transaction.AddAsync(group));
+    }
+
+    private static IReadOnlyList<RelayReply> Tell(RelayTransaction transaction, List<Recipient> recipients, IReadOnlyList<RelayReply> replies)
+    {
+        for (var i = 0; i < replies.Count; i++)
+        {
+            transaction.Trail.Asked(transaction, recipients[i], replies[i]);
+        }
+
+        return replies;
     }
 
     // Each recipient needs its answer before the next one is checked, because rules and milters must know which earlier recipients were accepted.

@@ -372,6 +372,7 @@ internal sealed class RelayDialogue(
         if (_transaction is { } transaction)
         {
             _transaction = null;
+            transaction.Trail.Ended(transaction);
             await transaction.DisposeAsync();
         }
     }

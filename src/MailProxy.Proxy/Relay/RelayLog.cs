@@ -12,12 +12,17 @@ internal static partial class RelayLog
         21, LogLevel.Information, "{Protocol} message {Message}: {Recipients} have it from an earlier attempt, so it is not sent to {Store} again")]
     public static partial void Spared(ILogger logger, string protocol, string message, string recipients, string store);
 
+    /// <summary>Logs the fate of one recipient. No limit on repeats applies.</summary>
+    public static void Settled(ILogger logger, MailRecord mail) => Settled(
+        logger, mail.Protocol, mail.Message, mail.Recipient, mail.Sender, MailFates.NameOf(mail.Fate), mail.Answer, mail.Store, mail.Mailbox, mail.Detail,
+        mail.MessageId, mail.User, mail.Client);
+
     /// <summary>Counts and logs a refused recipient. Returns the reply to the client.</summary>
     public static RelayReply Fail(RelayServices services, SessionContext session, string address, FailureReport report)
     {
         services.Metrics.Failed(session.Listener.Name, report.Failure);
         Failed(services, session, address, report);
-        return RelayReply.Of(report.Failure);
+        return RelayReply.Of(report.Failure) with { Cause = report };
     }
 
     /// <summary>Logs the failure of a recipient. If many recipients fail for the same reason, only some of them get a line.</summary>
@@ -41,6 +46,13 @@ internal static partial class RelayLog
             SessionLog.RecipientRefused(services.Logger, session.Listener.Name, TypedName.ForLog(address), ClientOf(session), session.Id, reply);
         }
     }
+
+    [LoggerMessage(
+        22, LogLevel.Information,
+        "{Protocol} mail {Message} for <{Recipient}> from <{Sender}> is {Fate}: {Answer}. store <{Store}>, mailbox <{Mailbox}> ({Detail}), Message-ID <{MessageId}>, user <{User}>, client {Client}")]
+    private static partial void Settled(
+        ILogger logger, string protocol, string message, string recipient, string sender, string fate, string answer, string store, string mailbox,
+        string detail, string messageId, string user, string client);
 
     private static string ClientOf(SessionContext session) => session.Client?.ToString() ?? "-";
 }

@@ -184,7 +184,7 @@ internal sealed class RelayMessage : IDisposable
             return Answer(MessageVerdict.ForAll(recipients, refusal));
         }
 
-        if (_transaction.EndMessage() is { } moved)
+        if ((_session.IsLockedOut ? RelayReply.Of(ProxyFailure.EndedByOperator) : _transaction.EndMessage()) is { } moved)
         {
             return Answer(MessageVerdict.ForAll(recipients, moved));
         }
@@ -362,6 +362,8 @@ internal sealed class RelayMessage : IDisposable
                 $"{answer.Code} {answer.Text}");
         }
 
+        (_miltered is not null && answer.IsPositive ? _services.Traffic : null)?.Milters.End();
+        _transaction.Trail.Answered(_transaction, verdict, _policy.IsLmtp, _checks.MessageId);
         return verdict.ToLines(_policy.IsLmtp);
     }
 }

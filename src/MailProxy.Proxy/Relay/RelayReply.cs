@@ -18,6 +18,9 @@ internal sealed record RelayReply(int Code, string Text)
     // The code 552 can mean that the mailbox is full (RFC 5321 4.2.3) or that the message is too large (RFC 1870 6.1).
     private static RelayReply NoRoom { get; } = new(552, "5.2.0 The mailbox is full, or the message is larger than its server takes.");
 
+    /// <summary>Why this proxy itself refuses a recipient, for the log. Null for other replies.</summary>
+    public FailureReport? Cause { get; init; }
+
     public bool IsPositive => Code < 300;
 
     public bool IsTemporary => Code is >= 400 and < 500;

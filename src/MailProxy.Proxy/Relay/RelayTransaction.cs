@@ -18,6 +18,14 @@ internal sealed class RelayTransaction(
     /// <summary>The accepted recipients, in order. An address may occur twice.</summary>
     public List<Recipient> Recipients { get; } = [];
 
+    public MailTrail Trail { get; } = new(session, services);
+
+    /// <summary>True from DATA or the first BDAT on.</summary>
+    public bool HasMessage { get; private set; }
+
+    /// <summary>True when the fate of the accepted recipients has been told.</summary>
+    public bool IsTold { get; set; }
+
     /// <summary>The transactions with stores and smarthosts. Transactions without a recipient are left out.</summary>
     public IReadOnlyList<StoreTransaction> Stores => _stores.WithRecipients;
 
@@ -65,9 +73,18 @@ internal sealed class RelayTransaction(
     /// recipient has moved since RCPT, or is being moved, the message is refused for all recipients. The sender will repeat it.
     /// </summary>
     /// <returns>The reply if the message is refused, otherwise null.</returns>
-    public RelayReply? BeginMessage() =>
-        _inDelivery.Begin(Recipients) is { } moved
-            ? Fail(moved.User.Name, ProxyFailure.UserHeld, $"held, or moved from {moved.Route.Store?.Key}, since RCPT") : null;
+    public RelayReply? BeginMessage()
+    {
+        HasMessage = true;
+        if (_inDelivery.Begin(Recipients) is not { } moved)
+        {
+            return null;
+        }
+
+        var reply = Fail(moved.User.Name, ProxyFailure.UserHeld, $"held, or moved from {moved.Route.Store?.Key}, since RCPT");
+        Trail.Answered(this, MessageVerdict.ForAll(Recipients, reply), isLmtp: false, "");
+        return reply;
+    }
 
     /// <summary>
     /// Call this before the stores get the end of the message. The proxies do not wait long for a faulty server, so it may have lost a recipient by now.

@@ -144,6 +144,11 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
                 }
             }
 
+            if (!isLmtp)
+            {
+                delivery.Share(Recipients[0]);
+            }
+
             delivery.Settle(
                 Fault ?? verdict!,
                 Fault is not null ? (Writer.MayHaveEnd ? DeliveryOutcome.Unknown : DeliveryOutcome.NotStored)

@@ -21,9 +21,10 @@ public sealed class LiveSessions
     /// The value <see cref="SessionListingPage.Next"/> of the previous page. If this is null or not a valid id, the first page is returned.
     /// </param>
     /// <param name="limit">The maximum number of sessions on the page, from 1 to <see cref="PageLimit"/>.</param>
-    public SessionListingPage Page(string? user, string? after, int limit)
+    /// <param name="isWanted">Leaves out other sessions; null for none.</param>
+    public SessionListingPage Page(string? user, string? after, int limit, Func<SessionListing, bool>? isWanted = null)
     {
-        var all = Entries(user);
+        var all = isWanted is null ? Entries(user) : Entries(user).FindAll(entry => isWanted(entry.Listing()));
         var first = after is not null && SessionIds.TryParse(after, out var number) ? number : (ulong?)null;
         SessionEntry[] rest = [.. all.Where(entry => first is null || entry.Context.Number > first).OrderBy(entry => entry.Context.Number)];
         var page = rest.Take(Math.Clamp(limit, 1, PageLimit)).ToList();
@@ -38,6 +39,12 @@ public sealed class LiveSessions
 
     /// <summary>Ends the session with this id. Returns 0 if there is no such session, otherwise 1.</summary>
     public int KickSession(string id) => SessionIds.TryParse(id, out var number) ? Kick(Entries(null).Where(entry => entry.Context.Number == number)) : 0;
+
+    /// <summary>The name of any user who is logged in at a store, or null.</summary>
+    public string? AnyUser => _registry.AnyUser;
+
+    /// <summary>The names of the users who have sessions. A name may come several times.</summary>
+    public IEnumerable<string> Users() => Entries(null).Select(entry => entry.Context.User).OfType<string>();
 
     /// <summary>Returns a queue of sessions. A node that is shutting down uses the queue to end its sessions step by step.</summary>
     public ClosingQueue BeginClosing() => new(this);

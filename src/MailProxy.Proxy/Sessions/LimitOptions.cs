@@ -140,6 +140,31 @@ public sealed class LimitOptions
     [Range(0, 1_000_000)]
     public int SessionsPerUserAndAddress { get; set; }
 
+    /// <summary>
+    /// Maximum number of successful logins of one user per hour, without HTTP. With the section Shared, those on all proxies count together. 0: no limit.
+    /// </summary>
+    /// <remarks>There is no limit by default, because webmail logs in for each click.</remarks>
+    [Range(0, 1_000_000)]
+    public int LoginsPerHour { get; set; }
+
+    /// <summary>
+    /// How often the proxy asks the directory about each user who has a session. It ends the sessions of disabled and deleted accounts. 0: never.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00")]
+    public TimeSpan AccountCheck { get; set; } = TimeSpan.FromMinutes(15);
+
+    /// <summary>Maximum number of these questions per second. With more users than fit into AccountCheck, a round takes longer.</summary>
+    [Range(1, 10_000)]
+    public int AccountChecksPerSecond { get; set; } = 100;
+
+    /// <summary>
+    /// A session ends with a goodbye after about this time, so that its password or token is checked again. It does not end while the directory is down.
+    /// 0: never.
+    /// </summary>
+    /// <remarks>Gmail also ends sessions after about a day.</remarks>
+    [Range(typeof(TimeSpan), "00:00:00", "365.00:00:00")]
+    public TimeSpan SessionAge { get; set; } = TimeSpan.FromDays(1);
+
     /// <summary>Maximum size of a message in bytes. Clients see this limit as SIZE in the reply to EHLO.</summary>
     [Range(1024, double.PositiveInfinity)]
     public long MessageSize { get; set; } = 64L * 1024 * 1024;

@@ -1,3 +1,6 @@
+using MailProxy.Directory.Pipeline.Throttle;
+using Microsoft.Extensions.Logging.Abstractions;
+
 namespace MailProxy.Proxy.Sessions;
 
 /// <summary>What sessions need in which this node itself takes messages: MX, LMTP, and submission in the mode relay.</summary>
@@ -11,6 +14,8 @@ internal sealed record RelayServices : SessionServices
         RelayOffers = new(Settings);
         IdleConnections = before?.IdleConnections ?? new(Time);
         PartialDeliveries = before?.PartialDeliveries ?? new(Time);
+        Senders = before?.Senders ?? new(Time);
+        Strangers = before?.Strangers ?? new(NullLogger.Instance, Time);
         ClientNames = before?.ClientNames ?? new DnsClientNames(Time);
     }
 
@@ -23,6 +28,11 @@ internal sealed record RelayServices : SessionServices
     public LmtpConnectionPool IdleConnections { get; }
 
     public PartialDeliveries PartialDeliveries { get; }
+
+    public SenderTally Senders { get; }
+
+    /// <summary>Limits the fates that are told of a flood. <see cref="SessionServices.Refusals"/> logs how many are left out.</summary>
+    public RefusalPace Strangers { get; }
 
     public IClientNames ClientNames { get; }
 

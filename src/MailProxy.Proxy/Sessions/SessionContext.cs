@@ -77,6 +77,15 @@ internal sealed class SessionContext(ulong number, ListenerOptions listener, Con
     /// <summary>The master user who logged in as <see cref="User"/>, or null if no master user was used.</summary>
     public string? Master { get; set; }
 
+    /// <summary>The name with which the user logged in, if it is not <see cref="User"/>. Otherwise null.</summary>
+    public string? LoginName { get; set; }
+
+    /// <summary>True if the user logged in with a token, so that the directory may know nothing else about the account.</summary>
+    public bool HasToken { get; set; }
+
+    /// <summary>True if an operator has locked the user during the session. A message that is on its way is then refused.</summary>
+    public bool IsLockedOut { get; set; }
+
     /// <summary>The store that the directory names for the user, as a store id or an address. Null if the directory names no store.</summary>
     public string? DirectoryHome { get; set; }
 

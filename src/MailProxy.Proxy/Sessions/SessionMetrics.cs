@@ -15,6 +15,7 @@ internal sealed class SessionMetrics : IDisposable
     private readonly Counter<long> _capped;
     private readonly Counter<long> _goodbyes;
     private readonly Counter<long> _messages;
+    private readonly Counter<long> _recipients;
     private readonly Histogram<double> _phase;
 
     /// <summary>The logins of the last hour, for operators.</summary>
@@ -36,6 +37,7 @@ internal sealed class SessionMetrics : IDisposable
         _meter.CreateObservableCounter(
             "mailproxy.splice.io", () => _sessions.Values.SelectMany(sessions => new[] { sessions.Received, sessions.Sent }), "By", "Octets spliced, by direction.");
         _messages = _meter.CreateCounter<long>("mailproxy.relay.messages", "{message}", "Messages that the relay answered, by class of the answer.");
+        _recipients = _meter.CreateCounter<long>("mailproxy.relay.recipients", "{recipient}", "Recipients by their fate, also those refused at RCPT.");
         _phase = _meter.CreateHistogram<double>("mailproxy.session.phase.duration", "s", "Time that sessions spent in each phase.");
     }
 
@@ -77,6 +79,8 @@ internal sealed class SessionMetrics : IDisposable
 
     /// <summary>Counts a message that the proxy has answered. The count is tagged with the class of the reply code, e.g. 2xx for 250.</summary>
     public void Relayed(string protocol, int answer) => _messages.Add(1, Protocol(protocol), new("mailproxy.relay.answer", $"{answer / 100}xx"));
+
+    public void Settled(string protocol, MailFate fate) => _recipients.Add(1, Protocol(protocol), new("mailproxy.relay.fate", MailFates.NameOf(fate)));
 
     public void Capped(string protocol, SessionCap cap) =>
         _capped.Add(1, Protocol(protocol), new("mailproxy.session.cap", cap == SessionCap.User ? "user" : "user_and_address"));

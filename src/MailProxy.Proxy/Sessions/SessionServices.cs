@@ -31,6 +31,15 @@ internal record SessionServices(
     /// </summary>
     public Action<SessionRecord>? Record { get; init; }
 
+    /// <summary>Writes a recipient's fate to the history. Null if there is no history.</summary>
+    public Action<MailRecord>? RecordMail { get; init; }
+
+    /// <summary>Null if nobody can ask for the figures.</summary>
+    public TrafficTally? Traffic { get; init; }
+
+    /// <summary>Counts each user's logins for <see cref="LimitOptions.LoginsPerHour"/>.</summary>
+    public SubmissionRates LoginRates { get; init; } = new(null, Time);
+
     /// <summary>Limits the log lines about refused logins and recipients.</summary>
     public RefusalPace Refusals { get; } = new(Logger, Time);
 

@@ -25,6 +25,17 @@ internal sealed class SessionRegistry : IDisposable
 
     public int Count => Volatile.Read(ref _count);
 
+    public string? AnyUser
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _byUser.Keys.FirstOrDefault();
+            }
+        }
+    }
+
     /// <summary>Adds a session. Returns false, and does not add the session, if its user was moved to another store during the login.</summary>
     public bool TryEnter(LiveSession session)
     {

@@ -31,6 +31,10 @@ public sealed class SubmissionOptions
     [Range(0, 1_000_000)]
     public int RecipientsPerHour { get; set; }
 
+    /// <summary>A user who sends to this many recipients in other domains within an hour is reported as a problem. 0: nobody is.</summary>
+    [Range(0, 1_000_000)]
+    public int AlarmRecipients { get; set; } = 200;
+
     /// <summary>Put the user's login name into the message's Received header, where every recipient can read it.</summary>
     /// <remarks>
     /// By default the Received: field does not contain the user's name. The login name may differ from the user's mail address, and recipients need not know

@@ -10,7 +10,7 @@ internal sealed class SubmissionRates(ISharedRates? shared, TimeProvider time)
     private readonly Dictionary<(SubmissionCount What, string User), HourlyCount> _counts = [];
     private long _sweptHour;
 
-    /// <summary>The number of counts in memory. Each user has at most two counts: one for messages, and one for recipients.</summary>
+    /// <summary>The number of counts in memory. Each user has at most one for each <see cref="SubmissionCount"/>.</summary>
     public int Entries
     {
         get

@@ -89,4 +89,5 @@ public enum SubmissionCount
 
     /// <summary>The number of RCPT commands, including those with refused recipients.</summary>
     Recipients,
+    Logins,
 }

@@ -6,9 +6,11 @@ namespace MailProxy.Routing.Catalog;
 /// </summary>
 public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRouter
 {
+    private readonly Lock _gate = new();
     private volatile Listing _listing = Listing.Of(options, null);
+    private volatile Dictionary<string, string> _locks = [];
 
-    /// <summary>Raised when the list of stores has changed.</summary>
+    /// <summary>Raised when the list of stores or the locks have changed.</summary>
     public event Action<RouteChange>? Changed;
 
     public IRouter Router => this;
@@ -22,6 +24,11 @@ public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRou
     public string? Unreadiness => null;
 
     public TimeSpan ViewAge => TimeSpan.Zero;
+
+    public IReadOnlyDictionary<string, string> Locks => _locks;
+
+    /// <summary>True if locks outlast a restart.</summary>
+    public bool KeepsLocks => options.LockFile.Length > 0;
 
     public RouteDecision Route(string user, string? directoryHome)
     {
@@ -42,6 +49,34 @@ public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRou
     {
         _listing = Listing.Of(next, _listing);
         Changed?.Invoke(RouteChange.Anybody);
+    }
+
+    /// <summary>Reads the locks of before the restart. Operators' commands need not call this.</summary>
+    /// <exception cref="IOException">The file exists, and cannot be read.</exception>
+    public void LoadLocks() => _locks = !File.Exists(options.LockFile) ? [] : File.ReadLines(options.LockFile).Select(line => line.Split('\t', 2))
+        .Where(parts => parts[0].Trim().Length > 0).DistinctBy(parts => parts[0].Trim().ToLowerInvariant())
+        .ToDictionary(parts => parts[0].Trim().ToLowerInvariant(), parts => parts.ElementAtOrDefault(1) ?? "");
+
+    /// <summary>Locks a user out, or ends that.</summary>
+    /// <param name="note">Who has locked the user; null to end the lock.</param>
+    /// <exception cref="IOException">The change applies, but is not saved.</exception>
+    public void SetLock(string user, string? note)
+    {
+        lock (_gate)
+        {
+            var locks = _locks.Where(entry => entry.Key != user).ToDictionary();
+            if (note is not null)
+            {
+                locks[user] = _locks.GetValueOrDefault(user, PrintableText.Of(note));
+            }
+
+            _locks = locks;
+            Changed?.Invoke(RouteChange.Nobody);
+            if (KeepsLocks)
+            {
+                ReplacedFile.Write(options.LockFile, file => file.Write(Encoding.UTF8.GetBytes(string.Concat(locks.Select(one => $"{one.Key}\t{one.Value}\n")))));
+            }
+        }
     }
 
     public void Start()

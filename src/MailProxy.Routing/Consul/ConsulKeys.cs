@@ -29,6 +29,11 @@ internal sealed record ConsulKeys(string Prefix)
 
     public string Proxy(string node) => Proxies + node;
 
+    /// <summary>The mark of <see cref="RouteLoss"/>. Every proxy's token may write here, and a key without a session counts as no proxy.</summary>
+    public string Origin => $"{Proxies}.origin";
+
+    public string Locks => $"{Prefix}/locks/";
+
     public string Slots => $"{Prefix}/slots";
 
     public string Pins => $"{Prefix}/users/";

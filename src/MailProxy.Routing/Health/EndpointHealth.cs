@@ -45,6 +45,9 @@ public sealed class EndpointHealth(string address, int port)
     /// <summary>Says whether the server does its work at this port after the greeting.</summary>
     public ServiceRecord Work { get; } = new();
 
+    /// <summary>The rest of a sentence, if the certificate that the last probe saw ends soon. Otherwise null.</summary>
+    public string? CertificateEnd { get; set; }
+
     /// <summary>The number of failed connections since the last success.</summary>
     public int Failures => Volatile.Read(ref _failures);
 

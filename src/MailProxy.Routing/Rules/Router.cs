@@ -9,7 +9,7 @@ internal sealed class Router(string prefix, Func<TimeSpan> viewAge, Func<IEnumer
     private readonly Lock _publishing = new();
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile RoutingView _view = RoutingView.Empty;
-    private CountedPins _counted = new(RoutingView.Empty.Pins, default);
+    private CountedPins _counted = new(RoutingView.Empty.Pins, default, []);
 
     public event Action<RouteChange>? Changed;
 
@@ -17,19 +17,25 @@ internal sealed class Router(string prefix, Func<TimeSpan> viewAge, Func<IEnumer
 
     public TimeSpan ViewAge => viewAge();
 
-    public UserMoves Moves
+    public UserMoves Moves => Counted.Moves;
+
+    public IReadOnlyList<string> HeldUsers => Counted.Held;
+
+    public IReadOnlyDictionary<string, string> Locks => _view.Locks;
+
+    // There can be a million pins, so they are counted again only after a change.
+    private CountedPins Counted
     {
         get
         {
-            // There can be a million pins, so they are counted again only after a change.
             var pins = _view.Pins;
             if (!ReferenceEquals(_counted.Pins, pins))
             {
-                _counted = new CountedPins(
-                    pins, new UserMoves(pins.Values.Count(pin => pin.State == PinState.Held), pins.Values.Count(pin => pin.Moving is not null)));
+                string[] held = [.. pins.Where(pin => pin.Value.State == PinState.Held).Select(pin => pin.Key)];
+                _counted = new CountedPins(pins, new UserMoves(held.Length, pins.Values.Count(pin => pin.Moving is not null)), held);
             }
 
-            return _counted.Moves;
+            return _counted;
         }
     }
 
@@ -112,7 +118,7 @@ internal sealed class Router(string prefix, Func<TimeSpan> viewAge, Func<IEnumer
         }
     }
 
-    private sealed record CountedPins(IReadOnlyDictionary<string, Pin> Pins, UserMoves Moves);
+    private sealed record CountedPins(IReadOnlyDictionary<string, Pin> Pins, UserMoves Moves, IReadOnlyList<string> Held);
 }
 
 /// <summary>The parts of the routes. Each part has its own watch of Consul.</summary>

@@ -28,6 +28,9 @@ internal sealed record RoutingView
     /// <summary>The reason why the slot table cannot be used, or null if the table can be used or does not exist.</summary>
     public string? UnusableSlots { get; init; }
 
+    /// <summary>See <see cref="IRouter.Locks"/>.</summary>
+    public IReadOnlyDictionary<string, string> Locks { get; init; } = new Dictionary<string, string>();
+
     /// <summary>The stores by id, without the states that operators have set.</summary>
     public IReadOnlyDictionary<string, StoreNode> Services { get; init; } = new Dictionary<string, StoreNode>();
 

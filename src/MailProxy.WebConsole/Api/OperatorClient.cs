@@ -53,7 +53,7 @@ public sealed class OperatorClient(IOperations operations, SharedAnswers shared,
 
         shared.Forget();
         var answer = await running;
-        if (answer is not Ended)
+        if (answer is not Ended { IsDone: true })
         {
             yield return answer;
         }

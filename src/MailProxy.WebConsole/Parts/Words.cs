@@ -13,6 +13,10 @@ internal static class Words
         _ => reason.Replace('_', ' '),
     };
 
+    /// <summary>True if a login failed because of the cluster, and not because of its client.</summary>
+    public static bool IsFault(string reason) =>
+        reason is "directory_unavailable" or "no_route" or "user_held" || reason.StartsWith("store_", StringComparison.Ordinal);
+
     public static string OfRule(RouteReason rule) => rule switch
     {
         RouteReason.Pin => "the user's pin",
@@ -38,20 +42,36 @@ internal static class Words
         _ => string.Create(CultureInfo.InvariantCulture, $"{octets / 1e9:0.0} GB"),
     };
 
-    public static string Time(DateTimeOffset? time) => time?.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture) ?? "";
+    /// <summary>The time zone of the node that serves the console.</summary>
+    public static string Zone => ZoneOf(DateTimeOffset.Now);
 
-    public static string Count(int count, string one, string many) => $"{count.ToString("N0", CultureInfo.InvariantCulture)} {(count == 1 ? one : many)}";
+    public static string Time(DateTimeOffset? time) =>
+        time?.ToLocalTime() is { } local ? string.Create(CultureInfo.InvariantCulture, $"{local:yyyy-MM-dd HH:mm:ss} {ZoneOf(local)}") : "";
+
+    public static string Number(long? count) => count?.ToString("N0", CultureInfo.InvariantCulture) ?? "-";
+
+    public static string Count(int count, string one, string many) => $"{Number(count)} {(count == 1 ? one : many)}";
+
+    public static string Wait(TrafficCounts counts) => TrafficAnswer.Milliseconds(counts) is { } time ? string.Create(CultureInfo.InvariantCulture, $"{time:N0} ms") : "-";
 
     /// <summary>Removes the sentences that suggest a command line, because the page offers a button instead.</summary>
     public static string WithoutCommands(string text) =>
         string.Join(' ', text.Split(". ").Where(sentence => !sentence.Contains("mailproxy ", StringComparison.Ordinal) && !sentence.Contains("--", StringComparison.Ordinal))
             .Select(sentence => sentence.TrimEnd('.') + "."));
 
-    /// <summary>The store's effective state, which combines what the proxies, an operator and Consul's checks say.</summary>
-    public static string StateOf(StoreAnswer store) => store.Unreachable.Count > 0 ? "unreachable" : store.Operator == StoreState.Offline ? "offline"
-        : store is { Operator: StoreState.Draining, Health: StoreState.Online } ? "draining" : Of(store.Health);
+    /// <summary>The store's state in one word, which agrees with the list of problems.</summary>
+    public static string StateOf(StoreAnswer store, StatusAnswer status)
+    {
+        bool Has(ProblemKind kind) => status.Problems.Any(problem => problem.Kind == kind.Name && problem.Subject == store.Id);
+        return store.Operator == StoreState.Offline ? "offline"
+            : Has(ProblemKinds.StoreDown) || store.Health == StoreState.Offline ? "down"
+            : Has(ProblemKinds.StoreFull) ? "full"
+            : Has(ProblemKinds.StoreDefersMail) || Has(ProblemKinds.StoreFailsLogins) ? "failing"
+            : store.Operator == StoreState.Draining ? "draining"
+            : ProblemKinds.ByName.Values.Any(kind => kind.IsOfStore && Has(kind)) ? "needs care" : "online";
+    }
 
-    public static bool IsBad(StoreAnswer store) => StateOf(store) is "offline" or "unreachable";
+    public static string StateOf(ProxyAnswer proxy) => proxy.Node is not { } node ? "no answer" : node.IsReady || node.State != "serving" ? node.State : "not ready";
 
     public static string Of(StoreState state) => state.ToString().ToLowerInvariant();
 
@@ -60,10 +80,15 @@ internal static class Words
     {
         MoveAnswer { Value: MoveStepLine { Messages: { } messages } } => $"{messages} {(messages == 1 ? "message" : "messages")} copied",
         MoveAnswer { Value: MoveStepLine step } => $"{step.Step}: {step.Text}",
-        MoveAnswer { Value: BulkMoveProgress sum } => $"{sum.Moved} users moved, {sum.Left} left; {sum.UsersPerMinute} a minute",
         HoldAnswer hold => $"{hold.User}: {hold.State}",
         _ => report.ToText()?.Trim() ?? "",
     };
 
     public static string Size(long octets) => RoomOperations.Size(octets)!;
+
+    /// <summary>Joins a refusal's reason and its detail, which often begins with the same words.</summary>
+    public static string Of(AdminRefused login) => login.Detail.Length == 0 ? Of(login.Reason)
+        : login.Reason == "bad_credentials" ? login.Detail : $"{Of(login.Reason)}: {login.Detail}";
+
+    private static string ZoneOf(DateTimeOffset time) => time.Offset == TimeSpan.Zero ? "UTC" : time.ToString("'UTC'zzz", CultureInfo.InvariantCulture);
 }

@@ -13,6 +13,11 @@ internal sealed class AnswerPrinter(Operation operation, bool isJson, TextWriter
 
     public void Print(Answer answer)
     {
+        if (output is Terminal terminal && answer is MoveAnswer { Value: BulkMoveProgress progress } && terminal.TryShow(progress))
+        {
+            return;
+        }
+
         if ((isJson ? operation.JsonOf(answer) : answer.ToText()) is { } text)
         {
             (!isJson && answer is MoveAnswer { Value: MoveProblem } ? errors : _output).WriteLine(text);
@@ -36,7 +41,7 @@ internal sealed class AnswerPrinter(Operation operation, bool isJson, TextWriter
         catch (OperationException exception)
         {
             await errors.WriteLineAsync(exception.Message);
-            return exception.ExitCode;
+            return operation.FailureCode ?? exception.ExitCode;
         }
     }
 }

@@ -2,11 +2,11 @@ namespace MailProxy.Commands;
 
 internal static class CommandOutput
 {
-    /// <summary>Prints an error and returns the exit code 1.</summary>
-    public static async Task<int> RefuseAsync(string sentence)
+    /// <summary>Prints an error and returns the exit code.</summary>
+    public static async Task<int> RefuseAsync(string sentence, int exit = 1)
     {
         await Console.Error.WriteLineAsync(sentence);
-        return 1;
+        return exit;
     }
 
     public static string Json(object value) => JsonSerializer.Serialize(value, OperationJson.Indented);

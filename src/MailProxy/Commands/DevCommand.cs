@@ -23,17 +23,27 @@ internal static class DevCommand
         {
             Description = "Run the stores in the proxy's process. The cluster starts faster, but a store cannot be killed alone.",
         };
+        var demo = new Option<bool>("--demo")
+        {
+            Description = "A busy cluster for the web console: two proxies, 150 users, traffic and a few failures. Its data are in mailproxy-demo.",
+        };
         CommandChecks.RequireNumber(portBase, 0, 55_000);
         CommandChecks.RequireNumber(stores, 1, 9);
         log.AcceptOnlyFromAmong("debug", "information", "warning");
         var command = new Command("dev", "Run a whole cluster: Consul-compatible agent, directory, stores, proxy. Loopback only.")
         {
-            portBase, data, stores, log, oneProcess,
+            portBase, data, stores, log, oneProcess, demo,
         };
-        command.SetAction((parsed, _) => NodeRunner.RunAsync(
-            () => new DevSettings(parsed.GetValue(portBase), parsed.GetRequiredValue(data).FullName, parsed.GetValue(stores), parsed.GetRequiredValue(log),
-                parsed.GetValue(oneProcess)),
-            DevCluster.StartAsync));
+        command.SetAction((parsed, _) =>
+        {
+            T Value<T>(Option<T> option, T ofDemo) =>
+                parsed.GetValue(demo) && parsed.GetResult(option) is { Implicit: true } ? ofDemo : parsed.GetValue(option)!;
+            return NodeRunner.RunAsync(
+                () => new DevSettings(
+                    parsed.GetValue(portBase), Value(data, new("mailproxy-demo")).FullName, Value(stores, 3), Value(log, "warning"), parsed.GetValue(oneProcess))
+                { IsDemo = parsed.GetValue(demo) },
+                DevCluster.StartAsync);
+        });
         return command;
     }
 }

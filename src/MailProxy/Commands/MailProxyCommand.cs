@@ -9,8 +9,17 @@ internal static class MailProxyCommand
     {
         var remote = new RemoteOptions();
         var parsed = Create(remote).Parse(args);
-        return parsed.Errors.Count == 0 && remote.Url(parsed) is { } url
-            ? await remote.RunAsync(parsed, url, args, CancellationToken.None) : await InvokeAsync(parsed);
+        var (command, url) = (RemoteCommands.Find(parsed), parsed.Errors.Count == 0 ? remote.Url(parsed) : null);
+        if (url is null && (parsed.Errors.Count > 0 || command is null || parsed.Action != command.Action))
+        {
+            remote.ShortenHelp(isRemote: command is not null || parsed.CommandResult.Command is RootCommand);
+            return await InvokeAsync(parsed);
+        }
+
+        await using var terminal = Terminal.Open(parsed);
+        Task<int> RunOnceAsync(TextWriter output, TextWriter errors) => url is null
+            ? command!.RunHereAsync(parsed, output, errors) : remote.RunAsync(parsed, url, [.. args.Where(word => word != WatchLoop.Flag)], output, errors);
+        return await (command?.IsWatched(parsed) == true ? WatchLoop.RunAsync(terminal, RunOnceAsync) : RunOnceAsync(terminal ?? Console.Out, Console.Error));
     }
 
     /// <summary>Runs <c>mailproxy proxy</c>. It does not set up the other commands, because their code would take megabytes of memory.</summary>
@@ -39,6 +48,7 @@ internal static class MailProxyCommand
             CheckCommand.Create(),
             ImportCommand.Create(),
             new Command("user", "Commands about one user, for example why the user cannot log in.") { UserAddCommand.Create(), UserPasswordCommand.Create() },
+            new Command("routes", "Commands for a Consul that has lost its data."),
             new Command("domain", "Commands about all users of a domain."),
         };
         OperationCommand.AddAll(root);
@@ -50,7 +60,7 @@ internal static class MailProxyCommand
     {
         // The command line library must not end the process after a signal. A node handles signals itself, and may need minutes to stop.
         var exit = await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
-        return parsed.Errors.Count > 0 ? 2 : exit;
+        return parsed.Errors.Count > 0 ? RemoteCommands.Find(parsed)?.Operation.FailureCode ?? 2 : exit;
     }
 
     private static Command CreateProxy() => NodeCommand.Create<ProxyConfig>("proxy", "Run one proxy node.", ProxyHost.StartAsync);

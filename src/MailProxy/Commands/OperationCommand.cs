@@ -9,6 +9,7 @@ internal sealed class OperationCommand : Command
     private readonly Dictionary<Parameter, Symbol> _symbols = [];
     private readonly ConfigArguments _config = ConfigArguments.OfOperator();
     private readonly Option<bool> _json = new("--json");
+    private readonly Option<bool> _watch = new(WatchLoop.Flag) { Description = "Repeat every 2 s." };
 
     private OperationCommand(Operation operation)
         : base(operation.Command.Split(' ')[^1], operation.Description)
@@ -21,6 +22,11 @@ internal sealed class OperationCommand : Command
 
         _json.Description = operation.TellsProgress ? "One JSON object a line instead of text." : "JSON instead of text.";
         Options.Add(_json);
+        if (operation is { Effect: Effect.Looks, TellsProgress: false })
+        {
+            Options.Add(_watch);
+        }
+
         _config.AddTo(this);
         Validators.Add(result =>
         {
@@ -30,7 +36,7 @@ internal sealed class OperationCommand : Command
                 result.AddError(problem);
             }
         });
-        SetAction((parsed, _) => RunHereAsync(parsed));
+        SetAction((parsed, _) => RunHereAsync(parsed, Console.Out, Console.Error));
     }
 
     public Operation Operation { get; }
@@ -48,6 +54,8 @@ internal sealed class OperationCommand : Command
                 .Subcommands.Add(new OperationCommand(operation));
         }
     }
+
+    public bool IsWatched(ParseResult parsed) => parsed.GetValue(_watch);
 
     public Request RequestOf(ParseResult parsed) => Bind(parsed.CommandResult).Request;
 
@@ -79,6 +87,8 @@ internal sealed class OperationCommand : Command
             : parameter.Default is { } usual ? new Option<string>(parameter.Word) { DefaultValueFactory = _ => usual is Enum ? $"{usual}".ToLowerInvariant() : $"{usual}" }
             : new Option<string>(parameter.Word);
         option.Description = parameter.Rules.Description;
+        option.HelpName = parameter.Values.Count > 0 || parameter.Type == typeof(bool) ? null
+            : ((OptionAttribute)parameter.Rules).Placeholder ?? (parameter.Type == typeof(int) ? "NUMBER" : parameter.IsList ? "LIST" : parameter.Name.ToUpperInvariant());
         if (parameter.Values.Count > 0)
         {
             option.CompletionSources.Add([.. parameter.Values]);
@@ -88,20 +98,20 @@ internal sealed class OperationCommand : Command
         return option;
     }
 
-    private async Task<int> RunHereAsync(ParseResult parsed)
+    public async Task<int> RunHereAsync(ParseResult parsed, TextWriter output, TextWriter errors)
     {
-        var (request, printer) = (RequestOf(parsed), PrinterFor(parsed, Console.Out, Console.Error));
+        var (request, printer) = (RequestOf(parsed), PrinterFor(parsed, output, errors));
         var isChange = Operation.Effect == Effect.Changes && !request.OnlyLooks;
         using var interrupts = new Interrupts(Operation.Interruption, printer.Remarks);
         await using var cluster = new ClusterView(
             new ConfigurationFile(_config.File(parsed), _config.IsNamed(parsed)),
-            () => ClusterConfiguration.Load(isChange ? _config.AnnouncedFile(parsed) : _config.File(parsed), _config.Overrides(parsed)), null, Console.Error);
+            () => ClusterConfiguration.Load(isChange ? _config.AnnouncedFile(parsed) : _config.File(parsed), _config.Overrides(parsed)), null, errors);
         var call = new OperationCall
         {
             Operator = Operator,
             Cluster = cluster,
             Report = printer.Print,
-            Notes = Console.Error,
+            Notes = errors,
             Remarks = printer.Remarks,
             ReadPassword = PasswordPrompt.Read,
             Stop = interrupts.First,

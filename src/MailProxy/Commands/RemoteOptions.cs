@@ -15,7 +15,7 @@ internal sealed class RemoteOptions
     // The timeout is long because a remote command can be slow to start, for example if it reads a large file of users.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    private readonly Option<string?> _url = New<string?>("--api", $"Run the command on the proxy with this admin API, e.g. https://proxy-1.internal:8443. Default: {UrlVariable}.");
+    private readonly Option<string?> _url = New<string?>("--api", $"Run the command at the admin API with this URL. Files for it: --api-token-file, --api-authorities, --api-certificate, --api-key. Default: {UrlVariable}.");
     private readonly Option<FileInfo?> _token = New<FileInfo?>("--api-token-file", $"For --api: the file with the proxy's admin token. Default: {TokenVariable}.");
     private readonly Option<FileInfo?> _authorities =
         New<FileInfo?>("--api-authorities", $"For --api with https: PEM file with the CAs that sign the proxies' certificates. Default: {AuthoritiesVariable}.");
@@ -33,6 +33,10 @@ internal sealed class RemoteOptions
         root.Options.Add(_key);
     }
 
+    /// <summary>Leaves these options out of the help. For a command that can run remotely, <c>--api</c> stays, and names the others.</summary>
+    public void ShortenHelp(bool isRemote) =>
+        (_url.Hidden, _token.Hidden, _authorities.Hidden, _certificate.Hidden, _key.Hidden) = (!isRemote, true, true, true, true);
+
     /// <summary>Returns the URL of the admin API, or null if the command runs locally.</summary>
     public string? Url(ParseResult parsed)
     {
@@ -42,16 +46,17 @@ internal sealed class RemoteOptions
     }
 
     /// <returns>The command's exit code.</returns>
-    public async Task<int> RunAsync(ParseResult parsed, string text, string[] args, CancellationToken cancellationToken)
+    public async Task<int> RunAsync(ParseResult parsed, string text, string[] args, TextWriter output, TextWriter errors)
     {
+        var failure = RemoteCommands.Find(parsed)?.Operation.FailureCode ?? 1;
         if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
         {
-            return await CommandOutput.RefuseAsync($"--api: '{text}' is not a URL like https://proxy-1.internal:8443.");
+            return await CommandOutput.RefuseAsync($"--api: '{text}' is not a URL like https://proxy-1.internal:8443.", failure);
         }
 
         if (RemoteCommands.Refusal(parsed) is { } refusal)
         {
-            return await CommandOutput.RefuseAsync(refusal);
+            return await CommandOutput.RefuseAsync(refusal, failure);
         }
 
         var input = "";
@@ -76,11 +81,11 @@ internal sealed class RemoteOptions
                 certificate is null ? null : PemFiles.LoadWithKey(certificate, FileOf(parsed, _key, KeyVariable) ?? certificate),
                 Patience));
             var command = new AdminCommand(WithoutOwn(args), input, OperationCommand.Operator);
-            return await client.RunAsync(url, command, Console.Out, Console.Error, cancellationToken);
+            return await client.RunAsync(url, command, output, errors, failure, CancellationToken.None);
         }
         catch (CertificateFileException exception)
         {
-            return await CommandOutput.RefuseAsync(exception.Message);
+            return await CommandOutput.RefuseAsync(exception.Message, failure);
         }
     }
 

@@ -1,5 +1,6 @@
 using MailProxy.Certificates.Acme;
 using MailProxy.Http;
+using MailProxy.Proxy.History;
 using MailProxy.Proxy.Milter;
 using MailProxy.Proxy.Sessions;
 using MailProxy.Proxy.Submission;
@@ -97,6 +98,10 @@ public sealed class ProxyConfig : INodeConfig
     [RestartOnly]
     public AccessLogOptions AccessLog { get; set; } = new();
 
+    /// <summary>What became of the latest mail, on this proxy's disk.</summary>
+    [RestartOnly]
+    public HistoryOptions History { get; set; } = new();
+
     /// <summary>What is logged. The log always goes to standard output.</summary>
     public LogOptions Log { get; set; } = new();
 
@@ -118,6 +123,8 @@ public sealed class ProxyConfig : INodeConfig
         ConfigPaths.Resolve(Http, folder);
         ConfigPaths.Resolve(Admin, folder);
         ConfigPaths.Resolve(AccessLog, folder);
+        ConfigPaths.Resolve(History, folder);
+        Routing.LockFile = Routing.LockFile.Length == 0 ? "" : Path.GetFullPath(Routing.LockFile, folder);
     }
 
     /// <summary>Returns notes on valid settings that may not be what the operator wants, one sentence each.</summary>
@@ -209,6 +216,7 @@ public sealed class ProxyConfig : INodeConfig
         errors.AddRange(Drain.Validate(nameof(Drain)));
         errors.AddRange(Telemetry.Validate(nameof(Telemetry)));
         errors.AddRange(AccessLog.Validate(nameof(AccessLog)));
+        errors.AddRange(SettingRanges.Validate(History, nameof(History)));
         if (Http.Tls && !HasCertificates)
         {
             errors.Add($"{nameof(Http)}:Tls: HTTPS needs a certificate; name it in {nameof(Tls)}:Certificate.");

@@ -57,6 +57,10 @@ public sealed class StoreConfig : INodeConfig
     [RestartOnly]
     public ConsulOptions Consul { get; set; } = new();
 
+    /// <summary>The store's figures for Prometheus.</summary>
+    [RestartOnly]
+    public StoreMetricsOptions Metrics { get; set; } = new();
+
     /// <summary>What is logged. The log always goes to standard output.</summary>
     public LogOptions Log { get; set; } = new();
 
@@ -145,6 +149,7 @@ public sealed class StoreConfig : INodeConfig
         }
 
         errors.AddRange(Moves.Validate(nameof(Moves)));
+        errors.AddRange(Metrics.Validate(nameof(Metrics)));
         errors.AddRange(Consul.Validate(nameof(Consul)));
         return errors;
     }

@@ -1,4 +1,5 @@
 using MailProxy.Dev.Agent;
+using MailProxy.Dev.Demo;
 using MailProxy.Http.Hosting;
 
 namespace MailProxy.Dev;
@@ -82,11 +83,26 @@ internal sealed class DevCluster : INode
         using var consul = new ClusterAdmin(configs.ConsulClient(), TimeProvider.System);
         await Task.WhenAll(processes.Select(store => store.RegisteredAsync(consul, cancellationToken)));
 
-        _parts.Push(await ProxyHost.StartAsync(configs.Proxy(), loggers, ownsLoggers: false, TimeProvider.System, cancellationToken));
+        foreach (var proxy in settings.IsDemo ? [configs.Proxy(), configs.SecondProxy()] : new[] { configs.Proxy() })
+        {
+            _parts.Push(await ProxyHost.StartAsync(proxy, loggers, ownsLoggers: false, TimeProvider.System, cancellationToken));
+        }
+
         DevNodeFile.Write(files.ProxyConfiguration, configs.Proxy());
+        if (settings.IsDemo)
+        {
+            _parts.Push(new DemoTraffic([.. _parts.OfType<ProxyHost>().Select(PortsOf)]));
+        }
+
         await DevConsole.WarmUpAsync(settings, loggers.CreateLogger<ProxyNode>(), cancellationToken);
         (loggers as LeveledLoggerFactory)?.Flush();
         Console.WriteLine(DevBanner.Text(settings, files, processes));
+    }
+
+    private static DemoPorts PortsOf(ProxyHost proxy)
+    {
+        int Port(string name) => ((IPEndPoint)proxy.Bound.First(entry => entry.Listener.Name == name).Bound).Port;
+        return new(Port("imap"), Port("pop3"), Port("submission"), Port("mx"));
     }
 
     private static async Task<EmbeddedConsulAgent> StartAgentAsync(

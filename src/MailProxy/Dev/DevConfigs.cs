@@ -46,10 +46,21 @@ internal sealed class DevConfigs(DevSettings settings, DevFiles files)
         Limits = new() { ConnectionsPerAddress = DevConnections },
         Admin = new() { Port = settings.Port(7083), TokenFile = files.AdminToken, CommandFile = files.ProxyConfiguration, IsOpen = true },
 
+        History = new() { Folder = Path.Combine(files.Folder, "history"), MaxOctets = 50_000_000 },
+
         // The deadline is short, because Ctrl-C waits until all sessions have ended.
         Drain = new() { Grace = TimeSpan.Zero, Deadline = TimeSpan.FromSeconds(10) },
         Http = new() { Listen = Address(7080), Admin = Address(7081), AgentCheck = Address(7082) },
     };
+
+    /// <summary>The second proxy of the demo. The system chooses its mail ports.</summary>
+    public ProxyConfig SecondProxy()
+    {
+        var config = Proxy();
+        (config.Node.Name, config.Admin.Port, config.Http) = ("proxy-2", settings.Port(7084), new());
+        config.Listeners.ForEach(listener => listener.Port = 0);
+        return config;
+    }
 
     /// <summary>The configuration of a store. The first store has number 1.</summary>
     public StoreConfig Store(int number) => new()

@@ -1,3 +1,5 @@
+using MailProxy.Dev.Demo;
+
 namespace MailProxy.Dev;
 
 /// <summary>The files in the folder <c>--data</c>: certificates, users, Consul's keys and the stores' mail. The first start creates these files.</summary>
@@ -69,8 +71,13 @@ internal sealed class DevFiles
         {
             // The file is written under another name and then renamed, so that an interrupted start leaves no incomplete file.
             var draft = files.Users + ".new";
-            File.WriteAllText(draft, UsersDocument(settings.Stores));
+            File.WriteAllText(draft, UsersDocument(settings.Stores, settings.IsDemo ? DemoTraffic.Users : []));
             File.Move(draft, files.Users);
+        }
+
+        if (settings.IsDemo && !File.ReadAllText(files.Users).Contains(DemoTraffic.Users[0], StringComparison.Ordinal))
+        {
+            throw new IOException($"{files.Users} does not have the users of --demo, and is left as it is. Name an empty folder by --data.");
         }
 
         WriteToken(files.AdminToken);
@@ -108,17 +115,17 @@ internal sealed class DevFiles
         }
     }
 
-    private static string UsersDocument(int stores) => JsonSerializer.Serialize(
+    private static string UsersDocument(int stores, IReadOnlyList<string> more) => JsonSerializer.Serialize(
         new
         {
             domains = Domains,
-            users = FirstUsers.Select((name, index) => new
+            users = FirstUsers.Concat(more).Select((name, index) => new
             {
                 name,
                 password = Pbkdf2Writer.Write("secret"u8, DevRounds),
 
                 // Alice and Bob are on store-1. Carol is on store-2 if the cluster has a second store, so that both stores have users.
-                home = DevConfigs.StoreName(Math.Min(stores, index < 2 ? 1 : 2)),
+                home = DevConfigs.StoreName(index < FirstUsers.Length ? Math.Min(stores, index < 2 ? 1 : 2) : (index * 7 % 11 % stores) + 1),
             }),
             aliases = new Dictionary<string, string[]> { ["team@example.org"] = FirstUsers },
         },

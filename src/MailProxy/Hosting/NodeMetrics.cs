@@ -7,7 +7,15 @@ internal sealed class NodeMetrics : IDisposable
 {
     private readonly Meter _meter = new("MailProxy.Node");
 
+    /// <summary>For a store.</summary>
+    public NodeMetrics(CertificateWatch certificates) => _meter.CreateObservableGauge(
+        "mailproxy.certificate.remaining",
+        () => certificates.Remaining.Select(one => new Measurement<double>(one.Time.TotalSeconds, Tag("mailproxy.certificate", one.Name))),
+        "s", "Time until a certificate expires.");
+
+    /// <summary>For a proxy.</summary>
     public NodeMetrics(Func<bool> isReady, IRouter router, IUserDirectory directory, CertificateWatch certificates)
+        : this(certificates)
     {
         _meter.CreateObservableGauge("mailproxy.node.ready", () => isReady() ? 1 : 0, null, "1 if the node is ready for users, else 0.");
         _meter.CreateObservableGauge("mailproxy.stores", () => CountStores(router), "{store}", "Stores by state.");
@@ -15,10 +23,6 @@ internal sealed class NodeMetrics : IDisposable
             "mailproxy.users.throttled", () => directory.HeldBack(static _ => true).Count, "{user}", "Users and addresses whose logins are delayed or refused.");
         _meter.CreateObservableGauge("mailproxy.users.held", () => router.Moves.Held, "{user}", "Users on hold, whose logins wait.");
         _meter.CreateObservableGauge("mailproxy.users.moving", () => router.Moves.Moving, "{user}", "Users who are being moved to another store.");
-        _meter.CreateObservableGauge(
-            "mailproxy.certificate.remaining",
-            () => certificates.Remaining.Select(one => new Measurement<double>(one.Time.TotalSeconds, Tag("mailproxy.certificate", one.Name))),
-            "s", "Time until a certificate expires.");
     }
 
     public void Dispose() => _meter.Dispose();

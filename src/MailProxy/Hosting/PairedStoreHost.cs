@@ -1,3 +1,4 @@
+using MailProxy.Http.Metrics;
 using MailProxy.Store.Pairs;
 
 namespace MailProxy.Hosting;
@@ -12,6 +13,7 @@ internal sealed class PairedStoreHost : INode
     private readonly ConsulPairBook _book;
     private readonly ServerTlsFiles? _tls;
     private readonly WaitingNode _waiting;
+    private readonly MetricsListener? _metrics;
     private volatile StoreHost? _host;
     private ServingNode? _serving;
 
@@ -23,6 +25,7 @@ internal sealed class PairedStoreHost : INode
         var logger = _loggers.CreateLogger<StoreHost>();
         _tls = config.UsesTls ? new ServerTlsFiles(config.Tls, logger, TimeProvider.System) : null;
         _waiting = Waiting(config, _tls?.Tls, _book, logger);
+        _metrics = config.Metrics.EndPoint is { } endPoint ? new(endPoint, _loggers) : null;
         Failed = RunAsync(config, source, logger);
     }
 
@@ -56,6 +59,7 @@ internal sealed class PairedStoreHost : INode
         await Failed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await (_host?.DisposeAsync() ?? ValueTask.CompletedTask);
         await (_serving?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await (_metrics?.DisposeAsync() ?? ValueTask.CompletedTask);
         _tls?.Dispose();
         _book.Dispose();
         _loggers.Dispose();
@@ -67,6 +71,7 @@ internal sealed class PairedStoreHost : INode
         try
         {
             OpenFiles.CheckStore(logger);
+            await (_metrics?.StartAsync(_stop.Token) ?? Task.CompletedTask);
             _serving = await _waiting.WaitForTurnAsync(_stop.Token);
             _host = await StoreHost.StartAsync(config, source, _loggers, ownsLoggers: false, TimeProvider.System, _stop.Token, _serving);
             await Task.WhenAny(_host.Failed, _serving.Lost).WaitAsync(_stop.Token);

@@ -3,7 +3,10 @@ using MailProxy.Hosting.Draining;
 using MailProxy.Hosting.Systemd;
 using MailProxy.Http;
 using MailProxy.Http.Health;
+using MailProxy.Proxy.Accounts;
+using MailProxy.Proxy.History;
 using MailProxy.Proxy.Sessions;
+using MailProxy.Proxy.Traffic;
 using MailProxy.Routing.Consul.Feeds;
 using MailProxy.Routing.Consul.Registration;
 using MailProxy.Routing.Health;
@@ -27,6 +30,7 @@ internal sealed class ProxyHost : INode
     private readonly IMailTransport _transport;
     private readonly LinuxTransport? _httpTransport;
     private readonly SwitchingDirectory _directory;
+    private readonly LockingDirectory _logins;
     private readonly IRoutingSource _routing;
     private readonly ProxyNode _proxy;
     private readonly HttpTier _http;
@@ -58,6 +62,8 @@ internal sealed class ProxyHost : INode
             _ => StartRouting());
         var known = parts.Add(config.Admin.IsOn && _routing is RoutingService ? new KnownProxies(config.Consul, time) : null, proxies => proxies!.Start());
         var accessLog = parts.Add(AccessLog.Create(config.AccessLog, config.Node.Name, time));
+        var history = parts.Add(config.History.Folder.Length == 0 ? null : new MailHistory(config.History, config.Node.Name, time));
+        _logins = new LockingDirectory(_directory, _routing.Router);
 
         // The transports come before everything that opens connections. HTTP gets a separate transport with separate threads, because a web request can take
         // much longer than a mail command and would delay mail sessions.
@@ -74,14 +80,16 @@ internal sealed class ProxyHost : INode
         _drain = new NodeDrain(_proxy.Sessions, _listeners, time, _logger);
         _reload = new ProxyReload(
             config, source, new ReloadParts(_tls, tokens, access, _routing, _directory, shared, _proxy, _listeners, () => IsDraining, loggers), time, _logger);
-        _checks = Checks(certificates, shared, accessLog);
+        _checks = Checks(certificates, shared, () => accessLog?.Notice ?? history?.Notice);
 
         // The health checks and the admin API start first, so that they can tell why the node is not ready yet.
         _http = parts.Add(CreateHttp(tokens, shared), (http, stop) => http.StartAsync(stop), isEarly: true);
+        var watch = AddWatches(accessLog, history);
         if (access is not null)
         {
-            _commands = OperatorApi.ExtensionFor(config.Admin, source?.File, () => _reload.Running, new(_directory, _routing), access, loggers, time);
-            _admin = parts.Add(CreateAdmin(access, known), (admin, stop) => admin.StartAsync(stop), isEarly: true);
+            var audit = new AuditTrail(config.Node.Name, time);
+            _commands = OperatorApi.ExtensionFor(config.Admin, source?.File, () => _reload.Running, new(_directory, _routing), access, audit, loggers, time);
+            _admin = parts.Add(CreateAdmin(access, known, watch!, audit), (admin, stop) => admin.StartAsync(stop), isEarly: true);
         }
 
         parts.Add(new NodeMetrics(() => IsReady && !IsDraining, _routing.Router, _directory, certificates));
@@ -197,7 +205,7 @@ internal sealed class ProxyHost : INode
         var health = _parts.Add(new StoreHealthMonitor(_config.Stores.Health, _logger, _time, Random.Shared));
         var limits = shared is null ? null : new SharedLimits(shared);
         var proxy = _parts.Add(new ProxyNode(
-            ProxyReload.SettingsOf(_config, _tls, tokens), _transport, _directory, _routing.Router, _logger, _time, Random.Shared, limits, health, limits,
+            ProxyReload.SettingsOf(_config, _tls, tokens), _transport, _logins, _routing.Router, _logger, _time, Random.Shared, limits, health, limits,
             relays));
         if (accessLog is not null)
         {
@@ -212,8 +220,27 @@ internal sealed class ProxyHost : INode
         return proxy;
     }
 
+    // Returns null if the node has neither an admin API nor metrics, so that nobody can ask for its problems.
+    private NodeWatch? AddWatches(AccessLog? accessLog, MailHistory? history)
+    {
+        var isAsked = _config.Admin.IsOn || !string.IsNullOrEmpty(_config.Http.Admin) || _config.Telemetry.Collector.Length > 0;
+        var traffic = isAsked ? new TrafficTally(_time) { LastLogins = _config.Admin.IsOn ? new(_time) : null } : null;
+        _proxy.RecordTraffic(traffic, history is null ? null : history.Add);
+        _parts.Add(new LockWatch(_routing.Router, _proxy.Sessions, _http.KickUser, _logger, _time));
+        _parts.Add(
+            new AccountWatch(_proxy, _directory, () => _http.Requests(null).Select(request => request.User!), _http.KickUser, _logger, _time),
+            accounts => accounts.Start());
+        IEnumerable<(string, long)> Dropped() =>
+        [
+            ("log", (_loggers as LeveledLoggerFactory)?.DroppedLately ?? 0), ("access log", accessLog?.DroppedLately ?? 0), ("mail history", history?.DroppedLately ?? 0),
+        ];
+        return _parts.Add(
+            traffic is null ? null : new NodeWatch(new(_config.Node.Name, _proxy, _directory, _routing, traffic, history, _checks, Dropped, _time)),
+            watch => watch!.Start());
+    }
+
     // In the order of the lines of /readyz?verbose.
-    private IReadinessCheck[] Checks(CertificateWatch certificates, RedisCounts? shared, AccessLog? accessLog) =>
+    private IReadinessCheck[] Checks(CertificateWatch certificates, RedisCounts? shared, Func<string?> records) =>
     [
         new ReadinessCheck("listeners", () => _isBound ? null : "not bound yet"),
         new ReadinessCheck("drain", () => IsDraining ? "this node is draining" : null),
@@ -225,12 +252,12 @@ internal sealed class ProxyHost : INode
         new ReadinessCheck("stores", () => Isolation, () => _proxy.Health.Notice),
         new ReadinessCheck("relays", () => null, () => _proxy.RelayNotice),
         .. shared is null ? Array.Empty<ReadinessCheck>() : [new ReadinessCheck("shared counts", () => null, () => shared.Notice)],
-        new ReadinessCheck("log", () => null, () => (_loggers as LeveledLoggerFactory)?.Notice ?? accessLog?.Notice),
+        new ReadinessCheck("log", () => null, () => (_loggers as LeveledLoggerFactory)?.Notice ?? records()),
     ];
 
     private HttpTier CreateHttp(StoreTokenSigner? tokens, RedisCounts? shared) => new(
         _config.Http,
-        _directory,
+        _logins,
         _routing.Router,
         new StoreHttpClientSettings(_tls.Stores.Identity.SettingsFor, (store, user) => StoreTokenFile.Source(_reload.Running.Stores, tokens)(store, user))
         { Hold = () => _reload.Running.Limits.Hold, Claims = _proxy.Claims },
@@ -244,15 +271,16 @@ internal sealed class ProxyHost : INode
         shared?.SignOuts,
         _httpTransport);
 
-    private AdminServer CreateAdmin(AdminAccess access, KnownProxies? known) => new(
+    private AdminServer CreateAdmin(AdminAccess access, KnownProxies? known, NodeWatch watch, AuditTrail audit) => new(
         new IPEndPoint(IPAddress.Parse(_config.Admin.Address), _config.Admin.Port),
         () => access.Token,
         access.Tls,
         new ProxyAdmin(
             _config.Node.Name, _proxy, _directory, _drain, _checks, () => _isStopped, PlanFor, () => _reload.RunAsync(isAsked: true), _routing.Router, _http,
-            known, _tls, _transport),
+            known, _tls, _transport, watch.Node.Traffic.LastLogins!),
         _loggers,
-        _commands);
+        _commands,
+        new WatchEndpoints(watch, audit, _loggers.CreateLogger("MailProxy.Admin")).Map);
 
     private async Task StartAsync(bool ownsProcess, CancellationToken cancellationToken)
     {
@@ -314,6 +342,7 @@ internal sealed class ProxyHost : INode
                 _config.Node.Name, _config.Routing.Servers, _config.Routing.LastGood, _proxy.ServerProbe, _proxy.UncountedUsersOf);
         }
 
+        (_routing as StaticRouting)?.LoadLocks();
         _routing.Start();
     }
 

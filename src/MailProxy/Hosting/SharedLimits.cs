@@ -21,5 +21,5 @@ internal sealed class SharedLimits(RedisCounts counts) : ISharedSessions, IShare
     public void Leave(SessionPlace place) => counts.Sessions.Leave(place.Session);
 
     public ValueTask<bool?> TakeAsync(SubmissionCount what, string user, int limit) =>
-        counts.Rates.TakeAsync(what == SubmissionCount.Messages ? "messages" : "recipients", user, limit);
+        counts.Rates.TakeAsync(what.ToString().ToLowerInvariant(), user, limit);
 }

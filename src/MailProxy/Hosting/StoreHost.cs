@@ -1,3 +1,4 @@
+using MailProxy.Http.Metrics;
 using MailProxy.Routing.Consul.Registration;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Transfer;
@@ -133,6 +134,12 @@ internal sealed class StoreHost : INode
             OpenFiles.CheckStore(_logger);
         }
 
+        // A node of a pair has its listener already while it is the standby.
+        if (_pair is null && _config.Metrics.EndPoint is { } metrics)
+        {
+            await _parts.Add(new MetricsListener(metrics, _loggers)).StartAsync(cancellationToken);
+        }
+
         _engine = _pair?.Engine ?? _parts.Add(await StoreEngine.OpenAsync(_config.Store, new MimeKitMessageAnalyzer(), _logger, _time, cancellationToken));
         _tokens = _parts.Add(StoreTokenFile.Verifier(_config.Access, _config.Node.Name, _logger, _time));
         var access = new StoreAccess(_config.Access, _tokens);
@@ -159,6 +166,12 @@ internal sealed class StoreHost : INode
         }
 
         _parts.Add(DeskServer.TryStart(_engine));
+        if (_config.Metrics.EndPoint is not null)
+        {
+            _parts.Add(new NodeMetrics(_certificates));
+            _parts.Add(new EngineMetrics(_engine, () => _servers.Sum(server => server.Count), _pair is null ? null : () => _pair.Trouble is null));
+        }
+
         _registration = Register();
         _reload.Follow();
         _logger.LogInformation("Store {Name} serves {Ports}", _config.Node.Name, string.Join(", ", _ports.Select(port => $"{port.Key} {port.Value}")));
@@ -216,7 +229,8 @@ internal sealed class StoreHost : INode
         StoreId = _config.Node.Name,
         Address = _config.Node.ReachableAddress,
         Ports = ports,
-        Trouble = () => _engine!.Examine() ?? OpenFiles.Trouble ?? _pair?.Trouble,
+        Trouble = () => string.Join(" | ", new[] { _engine!.Examine(), OpenFiles.Trouble, _pair?.Trouble, _certificates?.Notice }.OfType<string>()) is { Length: > 0 } all
+            ? all : null,
         Term = _pair?.Term ?? 0,
         Listening = [.. _servers.Select(server => (IPEndPoint)server.BoundEndPoint)],
         Tls = TlsMode(),

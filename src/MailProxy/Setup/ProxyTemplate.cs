@@ -3,6 +3,8 @@ namespace MailProxy.Setup;
 /// <summary>The text of a first proxy.json, with comments for the operator who changes it later.</summary>
 internal static class ProxyTemplate
 {
+    private const string Limits = ", \"MessagesPerHour\": 300, \"RecipientsPerHour\": 500";
+
     // The proxy gets one of these listeners only if the store offers a service from that listener's Services.
     private static readonly (string Protocol, int Port, string Tls, string[] Services)[] Listeners =
     [
@@ -25,6 +27,7 @@ internal static class ProxyTemplate
         var directory = answers.Users == InitAnswers.UsersFile
             ? """{ "Provider": "file", "File": { "Path": "users.json" } }"""
             : $$"""{ "Provider": "http", "HttpAuth": { "Urls": [ {{Quoted(answers.Users)}} ] } }""";
+        string Data(string name) => Quoted(folder.KeepsData(SetupFolder.Proxy, name) ? name : $"/var/lib/mailproxy/{name}");
         return $$"""
             // One proxy in front of one store, written by mailproxy init. {{FirstSetup.SharedFolder}}docs/settings.md lists all settings.
             // After a change, run: systemctl reload mailproxy-proxy
@@ -45,6 +48,7 @@ internal static class ProxyTemplate
               // "static": the stores are listed here, and no Consul is needed.
               "Routing": {
                 "Mode": "static",
+                "LockFile": {{Data("locks")}},
                 "Stores": [
                   { "Id": "{{store.Id}}", "Address": {{Quoted(answers.StoreAddress)}}, "Ports": { {{ports}} }, "Tls": "{{store.Tls}}" }
                 ]
@@ -52,6 +56,12 @@ internal static class ProxyTemplate
 
               // How the proxy logs in at the store: {{FirstSetup.SharedFolder}}docs/stores.md
               "Stores": {{store.Section}},
+
+              // For submission listeners: limits for each user, so that a stolen account cannot send much. The proxy takes users' mail itself, to count it.
+              "Submission": { "Mode": "{{(store.Ports.ContainsKey("lmtp") ? "relay" : "splice")}}"{{(store.Ports.ContainsKey("lmtp") ? Limits : "")}} },
+
+              // What became of each recipient, for "mailproxy mail". It takes 500 MB at most.
+              "History": { "Folder": {{Data("history")}} },
 
               // For the web console and for commands such as "mailproxy user why", on this machine only.
               "Admin": { "Port": 8083, "TokenFile": "admin.token" },

@@ -34,17 +34,23 @@ public sealed class ConsoleJobTests
         Assert.All(await Task.WhenAll(cluster.Users.Select(user => cluster.Consul.ReadAsync($"users/{user}"))), pin => Assert.DoesNotMatch("held|moving", pin));
     }
 
-    private static async Task DrainInTheConsoleAsync(InstalledCluster cluster)
+    internal static async Task<IPage> SignInAsync(IBrowser browser, InstalledCluster cluster, string node, string path)
     {
-        using var playwright = await Playwright.CreateAsync();
-        await using var browser = await Chromium.LaunchAsync(playwright);
-        var page = await browser.NewPageAsync(new() { BaseURL = cluster.UrlOf(First), IgnoreHTTPSErrors = true });
+        var page = await browser.NewPageAsync(new() { BaseURL = cluster.UrlOf(node), IgnoreHTTPSErrors = true });
         page.SetDefaultTimeout(Chromium.PatienceMilliseconds);
-        await page.GotoAsync("/console/stores");
+        await page.GotoAsync(path);
         await page.GetByLabel("Your name").FillAsync("Ann");
         await page.GetByLabel("Token").FillAsync(Token);
         await page.RunAndWaitForWebSocketAsync(() => page.GetByRole(AriaRole.Button, new() { Name = "Sign in" }).ClickAsync());
         await page.Locator("main[aria-busy=false]").WaitForAsync();
+        return page;
+    }
+
+    private static async Task DrainInTheConsoleAsync(InstalledCluster cluster)
+    {
+        using var playwright = await Playwright.CreateAsync();
+        await using var browser = await Chromium.LaunchAsync(playwright);
+        var page = await SignInAsync(browser, cluster, First, "/console/stores");
         await page.Locator("section.card", new() { HasText = "store-1" }).GetByRole(AriaRole.Button, new() { Name = "Move all users away" }).ClickAsync();
         await page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Move them" }).ClickAsync();
         await page.GetByText("which goes on if you leave").WaitForAsync();

@@ -1,6 +1,5 @@
 using System.Net;
-using System.Net.Http.Json;
-using System.Text.Json.Nodes;
+using System.Text.Json;
 using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Routing.Tests.Contract;
 
@@ -11,6 +10,7 @@ internal sealed class GuardedConsul : IAsyncDisposable
 {
     private readonly ConsulProcess _agent = new(Guid.NewGuid().ToString(), join: null);
     private readonly HttpClient _http = new();
+    private readonly Dictionary<string, string> _rulesByToken = [];
 
     public string Address => _agent.Options.Address!;
 
@@ -28,11 +28,28 @@ internal sealed class GuardedConsul : IAsyncDisposable
     /// <summary>Makes a token with these rules, and writes it into a file.</summary>
     public async Task IssueAsync(string file, string rules)
     {
-        var name = Guid.NewGuid().ToString();
-        await PutAsync("acl/policy", JsonContent.Create(new { Name = name, Rules = rules }));
-        var token = await PutAsync("acl/token", JsonContent.Create(new { Policies = new[] { new { Name = name } } }));
-        await File.WriteAllTextAsync(file, $"{JsonNode.Parse(token)!["SecretID"]}\n");
+        var token = Guid.NewGuid().ToString();
+        await AllowAsync(token, _rulesByToken[token] = rules);
+        await File.WriteAllTextAsync(file, $"{token}\n");
     }
+
+    public Task KillAsync() => _agent.KillAsync();
+
+    public Task StartAgainAsync() => _agent.StartAsync();
+
+    /// <summary>Starts Consul again without its data. The tokens work again, as after an operator has made them anew.</summary>
+    public async Task LoseDataAsync()
+    {
+        await _agent.KillAsync();
+        _agent.Wipe();
+        await _agent.StartAsync();
+        foreach (var (token, rules) in _rulesByToken)
+        {
+            await AllowAsync(token, rules);
+        }
+    }
+
+    public async Task DeleteAsync(string key) => (await _http.DeleteAsync($"kv/mailproxy/{key}")).EnsureSuccessStatusCode().Dispose();
 
     public Task WriteAsync(string key, string value) => PutAsync($"kv/mailproxy/{key}", new StringContent(value));
 
@@ -42,7 +59,7 @@ internal sealed class GuardedConsul : IAsyncDisposable
     public Task<string> KeysAsync(string folder) => GetAsync($"kv/mailproxy/{folder}/?keys");
 
     public Task RegisterAsync(string store, Dictionary<string, string> meta) =>
-        PutAsync("agent/service/register", new StringContent(System.Text.Json.JsonSerializer.Serialize(
+        PutAsync("agent/service/register", new StringContent(JsonSerializer.Serialize(
             new { ID = store, Name = "mail-store", Address = "127.0.0.1", Meta = meta })));
 
     public Task<byte[]> SaveAsync() => _http.GetByteArrayAsync("snapshot");
@@ -53,6 +70,13 @@ internal sealed class GuardedConsul : IAsyncDisposable
     {
         _http.Dispose();
         await _agent.DisposeAsync();
+    }
+
+    private async Task AllowAsync(string token, string rules)
+    {
+        var name = Guid.NewGuid().ToString();
+        await PutAsync("acl/policy", new StringContent(JsonSerializer.Serialize(new { Name = name, Rules = rules })));
+        await PutAsync("acl/token", new StringContent(JsonSerializer.Serialize(new { SecretID = token, Policies = new[] { new { Name = name } } })));
     }
 
     private async Task<string> GetAsync(string path)

@@ -42,19 +42,23 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
 
     private bool HasOtherStores { get; init; }
 
+    private Action<JsonNode, string>? Change { get; init; }
+
     public string Authority => File("stores-ca.pem");
 
     public string Logs => string.Join('\n', Nodes.Select(node => $"== {node.Key}\n{string.Join('\n', node.Value.Output.Split('\n').TakeLast(25))}"));
 
     /// <summary>Starts the cluster, and gives all slots to store-1.</summary>
     /// <param name="hasOtherStores">True to give the nodes the proxies' account and doveadm's password too.</param>
-    public static async Task<InstalledCluster> StartAsync(int users, bool hasOtherStores = false)
+    /// <param name="change">Changes the configuration of the node with the given name.</param>
+    public static async Task<InstalledCluster> StartAsync(int users, bool hasOtherStores = false, Action<JsonNode, string>? change = null)
     {
         Assert.SkipWhen(ConsulProcess.Binary is null, "needs a real Consul: set CONSUL_BINARY, or put consul into PATH");
         var cluster = new InstalledCluster
         {
             Users = [.. Enumerable.Range(1, users).Select(ManyCluster.NameOf), .. hasOtherStores ? OtherUsers : []],
             HasOtherStores = hasOtherStores,
+            Change = change,
         };
         try
         {
@@ -97,6 +101,8 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
     public Task<string> CommandAsync(int exit, params string[] arguments) => EndAsync(StartCommand(arguments), exit);
 
     public Task RestartProxyAsync() => (Nodes[Public] = MailProxyProcess.Start("proxy", "--config", File($"{Public}.json"))).SeeAsync(" serves ");
+
+    public Task RestartStoreAsync(string store) => (Nodes[store] = MailProxyProcess.Start("store", "--config", File($"{store}.json"))).SeeAsync(" serves ");
 
     /// <summary>Sends a request to a path below <c>/api/v1</c>.</summary>
     public async Task<(HttpStatusCode Status, JsonNode Body)> AskAsync(string node, HttpMethod method, string path)
@@ -169,7 +175,7 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
 
         foreach (var (name, certificate) in new[]
         {
-            ("tls", _authority.Server()), ("admin", _authority.Server()), ("proxy-client", _authority.Client(Public)),
+            ("tls", _authority.Server()), ("store-2", _authority.Server()), ("admin", _authority.Server()), ("proxy-client", _authority.Client(Public)),
             ("store-client", _authority.Client("store-2.mail.example.org")),
         })
         {
@@ -219,6 +225,7 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
         }
 
         adapt(config, name);
+        Change?.Invoke(config, name);
         System.IO.File.WriteAllText(File($"{name}.json"), config.ToJsonString());
         Nodes[name] = MailProxyProcess.Start(kind, "--config", File($"{name}.json"));
     }
@@ -228,6 +235,7 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
     private void PublicProxy(JsonNode config, string name)
     {
         config["Routing"]!["LastGood"]!["File"] = File("routing.json");
+        config["History"]!["Folder"] = File("history");
         config["Http"]!["Listen"] = $"127.0.0.1:{Port(7080)}";
         config["Http"]!["Admin"] = $"127.0.0.1:{Port(7081)}";
         config["Http"]!["AgentCheck"] = $"127.0.0.1:{Port(7082)}";

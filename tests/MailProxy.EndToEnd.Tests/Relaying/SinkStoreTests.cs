@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Net;
 using System.Text.Json.Nodes;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Testing;
@@ -32,7 +30,7 @@ public sealed class SinkStoreTests : IDisposable
     {
         ForeignProgram.Require("swaks");
         ForeignProgram.Require("smtp-sink");
-        await using var store = await SinkAsync(fault);
+        await using var store = await SmtpSink.StartAsync(HeldPort.Take(), ["-L", .. fault.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
         await using var node =
             await RelayingNode.StartAsync(_folder, stores: 0, configuration => configuration["Routing"]!["Stores"] = new JsonArray(new JsonObject
             {
@@ -43,21 +41,5 @@ public sealed class SinkStoreTests : IDisposable
             }));
         var sent = await node.SendAsync(Messages.Make("sink"), "me@example.net", "alice@example.org");
         Assert.Contains(sent.Output.Split('\n'), line => line.StartsWith('<') && line.Contains($" {told}", StringComparison.Ordinal));
-    }
-
-    private static async Task<Sink> SinkAsync(string fault)
-    {
-        string[] owner = Environment.UserName == "root" ? ["-u", "nobody"] : [];
-        var place = new IPEndPoint(IPAddress.Loopback, HeldPort.Take());
-        var sink = new Sink(new ProcessStartInfo(
-            ForeignProgram.Find("smtp-sink")!, [.. owner, "-L", .. fault.Split(' ', StringSplitOptions.RemoveEmptyEntries), $"inet:{place}", "100"]),
-            place.Port);
-        await Listener.AppearsAsync(place, sink);
-        return sink;
-    }
-
-    private sealed class Sink(ProcessStartInfo start, int port) : WatchedProcess(start)
-    {
-        public int Port => port;
     }
 }

@@ -75,7 +75,7 @@ internal sealed class MailSender : IAsyncDisposable
         return await ReadReplyAsync();
     }
 
-    private async Task<string> ReadReplyAsync()
+    public async Task<string> ReadReplyAsync()
     {
         while (true)
         {

@@ -13,6 +13,7 @@ internal sealed class RelayingNode : IAsyncDisposable
 {
     private readonly List<MailProxyProcess> _processes = [];
     private string _listeners = "";
+    private string _proxyFile = "";
 
     public MailProxyProcess Proxy => _processes[^1];
 
@@ -82,6 +83,13 @@ internal sealed class RelayingNode : IAsyncDisposable
         return messages;
     }
 
+    /// <summary>Kills the proxy, and starts it again. Its listeners get new ports.</summary>
+    public async Task RestartProxyAsync()
+    {
+        await Proxy.KillAsync();
+        await LaunchProxyAsync(_proxyFile);
+    }
+
     public async ValueTask DisposeAsync()
     {
         for (var i = _processes.Count - 1; i >= 0; i--)
@@ -149,7 +157,12 @@ internal sealed class RelayingNode : IAsyncDisposable
         configuration["Routing"]!["Stores"] = stores;
         configure(configuration);
         await File.WriteAllTextAsync(folder.File("proxy.json"), configuration.ToJsonString());
-        _processes.Add(MailProxyProcess.Start("proxy", "--config", folder.File("proxy.json")));
+        await LaunchProxyAsync(_proxyFile = folder.File("proxy.json"));
+    }
+
+    private async Task LaunchProxyAsync(string file)
+    {
+        _processes.Add(MailProxyProcess.Start("proxy", "--config", file));
         var line = await Proxy.SeeAsync("Proxy relaying serves");
         _listeners = line[line.IndexOf("serves ", StringComparison.Ordinal)..];
     }

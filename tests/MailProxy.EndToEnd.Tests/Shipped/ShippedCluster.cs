@@ -163,6 +163,7 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
         .Replace("0.0.0.0", Addresses[index], StringComparison.Ordinal)
         .Replace("\"127.0.0.1\", \"Port\"", $"\"{Addresses[index]}\", \"Port\"", StringComparison.Ordinal)
         .Replace("127.0.0.1:8500", _agent!.Endpoint.ToString(), StringComparison.Ordinal)
+        .Replace("/var/lib/mailproxy/history", _folder.File("history"), StringComparison.Ordinal)
         .Replace("/var/lib/mailproxy/routing.json", _folder.File($"routing-{index}.json"), StringComparison.Ordinal);
 
     private string MapBalancer(string text) =>

@@ -64,6 +64,39 @@ public sealed partial class DashboardTests(DevClusterFixture cluster)
         Assert.Empty(missing);
     }
 
+    [Fact]
+    public async Task Each_panel_of_the_reference_store_shows_its_own_figures()
+    {
+        ForeignProgram.Require("prometheus");
+        using var folder = new TempDirectory();
+        var (metrics, lmtp) = ($"127.0.0.1:{HeldPort.Take()}", HeldPort.Take());
+        ExampleFiles.Make(folder);
+        await File.WriteAllTextAsync(folder.File("store.json"), $$"""
+            {
+              "Node": { "Name": "store-1", "HostName": "store-1.test" }, "Store": { "Data": "mail" }, "Metrics": { "Listen": "{{metrics}}" },
+              "Listeners": [ { "Protocol": "lmtp", "Address": "127.0.0.1", "Port": {{lmtp}}, "Tls": "starttls" } ], "Consul": { "Address": "http://127.0.0.1:1" },
+              "Tls": { "Certificate": "tls.crt", "Key": "tls.key" }, "Access": { "MasterUser": "proxy", "MasterPasswordFile": "master.password", "AllowClearText": true }
+            }
+            """, TestContext.Current.CancellationToken);
+        await using var store = MailProxyProcess.Start("store", "--config", folder.File("store.json"));
+        await store.SeeAsync(" serves ");
+        await using var prometheus = await PrometheusServer.StartAsync(folder, metrics);
+        foreach (var (panel, query) in QueriesOf("reference-store"))
+        {
+            await Eventually.TrueAsync(
+                async () =>
+                {
+                    using var client = await PlainClient.ConnectAsync(lmtp);
+                    await client.SayAsync("LHLO x\r\nMAIL FROM:<>\r\nRCPT TO:<bob@example.org>\r\nDATA\r\n");
+                    await client.SeeAsync("354");
+                    await client.SayAsync($"Subject: {Guid.NewGuid()}\r\n\r\nhello\r\n.\r\n");
+                    await client.SeeAsync("250");
+                    return (await prometheus.QueryAsync(query)).Any(value => value > 0 || query.Contains("sessions{", StringComparison.Ordinal));
+                },
+                () => panel, everyMilliseconds: 500);
+        }
+    }
+
     [GeneratedRegex("- alert: (\\w+)")]
     private static partial Regex AlertName();
 

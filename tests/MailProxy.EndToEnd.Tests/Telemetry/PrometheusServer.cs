@@ -2,11 +2,12 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Telemetry;
 
-/// <summary>Debian's Prometheus, which scrapes a node's metrics every second.</summary>
+/// <summary>Debian's Prometheus, which scrapes nodes' metrics every second, with the shipped alerts.</summary>
 internal sealed class PrometheusServer : WatchedProcess
 {
     private readonly HttpClient _http = new();
@@ -15,14 +16,15 @@ internal sealed class PrometheusServer : WatchedProcess
     private PrometheusServer(ProcessStartInfo start, HeldPort port)
         : base(start) => _port = port;
 
-    /// <param name="target">The node's address for metrics, as <c>ip:port</c>.</param>
-    public static async Task<PrometheusServer> StartAsync(TempDirectory folder, string target)
+    /// <param name="targets">The nodes' addresses for metrics, as <c>ip:port</c>.</param>
+    public static async Task<PrometheusServer> StartAsync(TempDirectory folder, params string[] targets)
     {
         var port = new HeldPort();
         await File.WriteAllTextAsync(folder.File("prometheus.yml"), $$"""
-            global: { scrape_interval: 1s }
+            global: { scrape_interval: 1s, evaluation_interval: 5s }
+            rule_files: [ "{{ShippedFile.Path("deploy", "prometheus", "alerts.yml")}}" ]
             scrape_configs:
-              - { job_name: mailproxy, static_configs: [ { targets: [ "{{target}}" ] } ] }
+              - { job_name: mailproxy, static_configs: [ { targets: {{JsonSerializer.Serialize(targets)}} } ] }
             """);
         var server = new PrometheusServer(
             new ProcessStartInfo(
@@ -45,6 +47,18 @@ internal sealed class PrometheusServer : WatchedProcess
         [
             .. answer.RootElement.GetProperty("data").GetProperty("result").EnumerateArray()
                 .Select(series => double.Parse(series.GetProperty("value")[1].GetString()!, CultureInfo.InvariantCulture)).Where(value => !double.IsNaN(value)),
+        ];
+    }
+
+    /// <summary>Returns the name and the summary of each alert that fires.</summary>
+    public async Task<IReadOnlyList<string>> FiringAsync()
+    {
+        using var answer = JsonDocument.Parse(await _http.GetStringAsync(new Uri($"http://127.0.0.1:{_port.Port}/api/v1/alerts")));
+        return
+        [
+            .. from alert in answer.RootElement.GetProperty("data").GetProperty("alerts").EnumerateArray()
+               where alert.GetProperty("state").GetString() == "firing"
+               select $"{alert.GetProperty("labels").GetProperty("alertname")}: {alert.GetProperty("annotations").GetProperty("summary")}",
         ];
     }
 

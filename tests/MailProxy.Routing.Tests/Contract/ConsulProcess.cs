@@ -70,6 +70,9 @@ internal sealed class ConsulProcess : IAsyncDisposable
         }
     }
 
+    /// <summary>Deletes all data of an agent that does not run.</summary>
+    public void Wipe() => System.IO.Directory.Delete(Path.Combine(_folder.Path, "data"), recursive: true);
+
     /// <summary>Leaves the cluster, then stops.</summary>
     public async Task LeaveAsync()
     {

@@ -86,6 +86,9 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
                 return failed.Reason;
             }
 
+            var now = TimeProvider.System.GetUtcNow();
+            endpoint.CertificateEnd = connection.Tls()?.VerifiedPeerCertificate is { } shown && CertificateFitness.StageOf(shown, now) != CertificateStage.Good
+                ? CertificateFitness.DescribeEnd(shown, now) : null;
             isDone = goodbye.Length == 0 || await wire.SendAsync(goodbye, cancellationToken);
             return null;
         }

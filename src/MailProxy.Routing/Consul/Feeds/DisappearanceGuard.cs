@@ -5,7 +5,7 @@ namespace MailProxy.Routing.Consul.Feeds;
 /// class therefore asks for one of the missing keys by name. If the token lacks the right, that request fails with an error. If many keys disappear and leave
 /// an empty folder, Consul may have lost its data. The missing keys then count as deleted only after a while.
 /// </summary>
-internal sealed class DisappearanceGuard(string name, IConsulKv kv, TimeProvider time, ILogger logger)
+internal sealed class DisappearanceGuard(string name, IConsulKv kv, RouteLoss? loss, TimeProvider time, ILogger logger)
 {
     /// <summary>
     /// If a folder with at least this many entries suddenly becomes empty, Consul may have lost its data. The entries then stay in use for
@@ -15,6 +15,9 @@ internal sealed class DisappearanceGuard(string name, IConsulKv kv, TimeProvider
 
     /// <summary>The time for which a folder must be empty before its entries count as deleted.</summary>
     public static readonly TimeSpan ConfirmAfter = TimeSpan.FromSeconds(30);
+
+    /// <summary>The end of <see cref="Doubt"/> while Consul has lost its data.</summary>
+    public const string KeptAfterLoss = "Consul has lost entries; the known ones stay in use, and no change is applied";
 
     // While entries are missing, the watch asks Consul every second. If two answers are further apart than this, Consul was unreachable. Perhaps an operator
     // stopped Consul to import a backup. The wait for ConfirmAfter then starts again from zero.
@@ -44,6 +47,13 @@ internal sealed class DisappearanceGuard(string name, IConsulKv kv, TimeProvider
         {
             // The key exists: it was written again, or the answer came from a Consul server with old data. The next answer will show which of the two is true.
             return false;
+        }
+
+        if (lost > 0 && loss is not null && await loss.BelievesAsync(cancellationToken) is { } isGivenUp)
+        {
+            _doubt = isGivenUp ? null : $"{name}: {KeptAfterLoss}";
+            _lastDoubt = _doubtedSince = time.GetTimestamp();
+            return isGivenUp;
         }
 
         if (!nothingLeft || lost < Many)

@@ -23,6 +23,9 @@ internal interface IFeed
     /// <summary>Adds this feed's current values to a snapshot of the routes, which will be saved on disk. Thread-safe.</summary>
     void Save(RoutingSnapshot saved);
 
+    /// <summary>Asks Consul, and lists the keys that are in use although Consul lacks them. Thread-safe.</summary>
+    Task<IReadOnlyList<LostKey>> FindLostAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<LostKey>>([]);
+
     /// <summary>
     /// Lists the feed's problems for /readyz. This list does not mention an outage of Consul, which <see cref="FeedProblems.Of(IReadOnlyList{IFeed}, string)"/>
     /// reports once for all feeds.

@@ -27,7 +27,7 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
         _map = map;
         _context = context;
         _folder = $"{context.Prefix}/{map.Folder}/";
-        _guard = new DisappearanceGuard(map.Name, context.Consul.Kv, context.Time, context.Logger);
+        _guard = new DisappearanceGuard(map.Name, context.Consul.Kv, context.Loss, context.Time, context.Logger);
         _reader = new FolderReader<T>(map, _folder, context.Logger);
         _watch = new BlockingWatch<IReadOnlyList<KvPair>>(this, context.Watch, context.Time, context.Random, context.Logger);
     }
@@ -112,6 +112,17 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
         }
 
         return WatchVerdict.Believed;
+    }
+
+    public async Task<IReadOnlyList<LostKey>> FindLostAsync(CancellationToken cancellationToken)
+    {
+        var known = Volatile.Read(ref _known).Values;
+        var present = (await ReadAsync(default, cancellationToken)).Value.Select(_reader.NameOf).ToHashSet(StringComparer.Ordinal);
+        return
+        [
+            .. known.Where(entry => !present.Contains(entry.Key))
+                .Select(entry => new LostKey(_folder + entry.Key, Encoding.UTF8.GetBytes(_map.Write(entry.Value)))),
+        ];
     }
 
     private RoutingView Apply(RoutingView view, FolderContent<T> content) => _map.Apply(view, content) with { Loaded = view.Loaded | _map.Part };

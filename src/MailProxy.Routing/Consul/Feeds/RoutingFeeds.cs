@@ -30,6 +30,14 @@ internal static class RoutingFeeds
         "stores", "stores", Trimmed, StoreId.Problem, OperatorStateParser.TryParse, OperatorStateParser.Write, KeepsLastGood: true, ViewParts.OperatorStates,
         (view, states) => view with { OperatorStates = states.Values, UnreadableStates = states.Unreadable }, _ => RouteChange.Nobody);
 
+    // Any value is a lock. A proxy does not wait for the locks when it starts: they end the sessions that have begun meanwhile.
+    private static readonly KvMap<string> Locks = new(
+        "locks", "locks", Plain, UserProblem, TryReadNote, note => note, KeepsLastGood: true, ViewParts.None,
+        (view, locks) => view with { Locks = DomainForm.WithOtherNames(locks.Values, locks.Unreadable) }, _ => RouteChange.Nobody);
+
+    /// <summary>Creates the feed of the locked users, which only a proxy needs.</summary>
+    public static IFeed CreateLocks(FeedContext context) => new KvMapFeed<string>(Locks, context);
+
     public static IReadOnlyList<IFeed> Create(string storeService, FeedContext context) =>
     [
         new KvMapFeed<Pin>(Pins, context),
@@ -53,6 +61,12 @@ internal static class RoutingFeeds
     };
 
     private static string? DomainProblem(string domain) => domain.Contains('/') || domain.Any(char.IsControl) ? "this is not a domain" : null;
+
+    private static bool TryReadNote(ReadOnlySpan<byte> value, [MaybeNullWhen(false)] out string note, [NotNullWhen(false)] out string? problem)
+    {
+        (note, problem) = (PrintableText.Of(Encoding.UTF8.GetString(value)), null);
+        return true;
+    }
 
     private static bool TryParseStoreId(
         ReadOnlySpan<byte> value, [MaybeNullWhen(false)] out string store, [NotNullWhen(false)] out string? problem)

@@ -24,7 +24,7 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
     {
         _context = context;
         _key = $"{context.Prefix}/slots";
-        _guard = new DisappearanceGuard(Name, context.Consul.Kv, context.Time, context.Logger);
+        _guard = new DisappearanceGuard(Name, context.Consul.Kv, context.Loss, context.Time, context.Logger);
         _watch = new BlockingWatch<KvPair?>(this, context.Watch, context.Time, context.Random, context.Logger);
     }
 
@@ -94,6 +94,10 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
         return WatchVerdict.Believed;
     }
 
+    public async Task<IReadOnlyList<LostKey>> FindLostAsync(CancellationToken cancellationToken) =>
+        Volatile.Read(ref _known) is { } table && (await ReadAsync(default(ConsulQuery), cancellationToken)).Value is null
+            ? [new(_key, SlotTableParser.Write(table))] : [];
+
     private static RoutingView Apply(RoutingView view, SlotTable? table, string? problem) =>
         view with { Slots = table, UnusableSlots = table is null ? problem : null, Loaded = view.Loaded | ViewParts.Slots };
 
@@ -137,4 +141,7 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
     }
 }
 
-internal sealed record FeedContext(IConsulClient Consul, string Prefix, Router Router, WatchOptions Watch, TimeProvider Time, Random Random, ILogger Logger);
+internal sealed record FeedContext(IConsulClient Consul, string Prefix, Router Router, WatchOptions Watch, TimeProvider Time, Random Random, ILogger Logger)
+{
+    public RouteLoss? Loss { get; init; }
+}

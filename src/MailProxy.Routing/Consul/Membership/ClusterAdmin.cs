@@ -75,6 +75,29 @@ public sealed class ClusterAdmin : IDisposable
             JsonSerializer.SerializeToUtf8Bytes(new OperatorStateDocument { State = word }, RoutingJson.Default.OperatorStateDocument),
             cancellationToken);
 
+    /// <summary>Locks a user out, or ends that. Returns false if nothing had to change.</summary>
+    /// <param name="note">Who has locked the user; null to end the lock.</param>
+    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
+    public async Task<bool> SetLockAsync(string user, string? note, CancellationToken cancellationToken)
+    {
+        var key = _keys.Locks + user;
+        if (ConsulKey.Problem(key) is { } problem)
+        {
+            throw new ConsulException(ConsulFault.Permanent, problem);
+        }
+
+        // Consul 1.21.5 takes a key with an @ only in a transaction. Keys that were written by hand may have capitals.
+        var present = (await _consul.Kv.KeysAsync(_keys.Locks, default, cancellationToken)).Value
+            .Where(other => other.Trim().Equals(key, StringComparison.OrdinalIgnoreCase)).ToList();
+        var steps = note is null ? present.ConvertAll(other => new TxnKvOperation { Verb = "delete", Key = other })
+            : present.Count == 0 ? [new() { Verb = "set", Key = key, Value = Encoding.UTF8.GetBytes(note) }] : [];
+        return steps.Count > 0 && (await _consul.Txn.ApplyAsync(steps, cancellationToken)).Errors switch
+        {
+            [var error, ..] => throw new ConsulException(ConsulFault.Permanent, PrintableText.Of(error.What)),
+            _ => true,
+        };
+    }
+
     public void Dispose() => _consul.Dispose();
 
     private static ProxyListing Listing(string node, KvPair pair)

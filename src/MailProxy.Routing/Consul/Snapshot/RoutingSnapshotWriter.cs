@@ -20,10 +20,13 @@ internal sealed class RoutingSnapshotWriter(
 
     private readonly RoutingSnapshotFile _file = new(keep.File);
     private RoutingView? _written;
+    private string? _writtenMark;
     private long _writtenAt;
     private volatile string? _writeFault;
     private RoutingSnapshot? _seed;
     private volatile bool _isInUse;
+
+    public RouteLoss? Loss { private get; init; }
 
     /// <summary>Lists the problems with saving or using the file, for /readyz.</summary>
     public IEnumerable<string> Problems
@@ -73,6 +76,7 @@ internal sealed class RoutingSnapshotWriter(
         else
         {
             _seed = saved;
+            Loss?.Mark = saved.Origin;
             foreach (var feed in feeds)
             {
                 feed.Seed(saved);
@@ -109,7 +113,7 @@ internal sealed class RoutingSnapshotWriter(
     {
         var view = router.View;
         if (view.Loaded != ViewParts.All || feeds.Any(feed => !feed.Status.IsConfirmed || feed.Status.Age > ConfirmedWithin)
-            || (ReferenceEquals(view, _written) && time.GetElapsedTime(_writtenAt) < ConfirmEvery))
+            || (ReferenceEquals(view, _written) && _writtenMark == Loss?.Mark && time.GetElapsedTime(_writtenAt) < ConfirmEvery))
         {
             return;
         }
@@ -119,6 +123,7 @@ internal sealed class RoutingSnapshotWriter(
             Prefix = consul.Prefix,
             StoreService = consul.StoreServiceName,
             Datacenter = consul.Datacenter,
+            Origin = _writtenMark = Loss?.Mark,
             ConfirmedAt = time.GetUtcNow() - feeds.Max(feed => feed.Status.Age),
         };
         foreach (var feed in feeds)
@@ -168,7 +173,7 @@ internal sealed class RoutingSnapshotWriter(
             }
 
             router.Publish(
-                view => feeds.Where(feed => !view.Loaded.HasFlag(feed.Part)).Aggregate(view, (next, feed) => feed.FillIn(next)), RouteChange.Anybody);
+                view => feeds.Where(feed => (view.Loaded & feed.Part) == 0).Aggregate(view, (next, feed) => feed.FillIn(next)), RouteChange.Anybody);
         }
     }
 }

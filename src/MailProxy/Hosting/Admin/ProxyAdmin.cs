@@ -1,8 +1,9 @@
 using System.Runtime.CompilerServices;
 using MailProxy.Hosting.Draining;
-using MailProxy.Http.Health;
 using MailProxy.Http;
+using MailProxy.Http.Health;
 using MailProxy.Proxy.SessionList;
+using MailProxy.Proxy.Traffic;
 
 namespace MailProxy.Hosting.Admin;
 
@@ -21,7 +22,8 @@ internal sealed class ProxyAdmin(
     HttpTier http,
     KnownProxies? known,
     ProxyCertificates certificates,
-    IMailTransport transport) : IAdminNode
+    IMailTransport transport,
+    LastLogins lastLogins) : IAdminNode
 {
     // The maximum number of stores that the proxy tests for one status report. It tests only stores without sessions, which are rare in a large cluster.
     private const int MostTested = 20;
@@ -55,10 +57,12 @@ internal sealed class ProxyAdmin(
         };
     }
 
-    public AdminSessionPage Sessions(string? user, string? after, int limit)
+    public AdminSessionPage Sessions(string? user, string? after, int limit) => Sessions(user, after, limit, new(null, null, null));
+
+    public AdminSessionPage Sessions(string? user, string? after, int limit, AdminSessionFilter filter)
     {
-        var page = proxy.Sessions.Page(user, after, limit);
-        var requests = http.Requests(user);
+        var page = proxy.Sessions.Page(user, after, limit, filter.IsEmpty ? null : session => filter.Matches(Describe(session)));
+        var requests = http.Requests(user).Where(filter.Matches).ToList();
         var last = page.Next is null ? requests.Take(LiveSessions.PageLimit) : [];
         return new AdminSessionPage(name, [.. page.Sessions.Select(Describe), .. last], page.Total + requests.Count, page.Next);
     }
@@ -73,8 +77,15 @@ internal sealed class ProxyAdmin(
 
     public Task<string> NameAsync(string typed, CancellationToken cancellationToken) => _users.NameAsync(typed, cancellationToken);
 
-    public Task<AdminUser> UserAsync(string name, string? protocol, IPAddress? client, CancellationToken cancellationToken) =>
-        _users.LookAsync(name, protocol, client, cancellationToken);
+    public async Task<AdminUser> UserAsync(string name, string? protocol, IPAddress? client, CancellationToken cancellationToken)
+    {
+        var user = await _users.LookAsync(name, protocol, client, cancellationToken);
+        return user with
+        {
+            Last = [.. lastLogins.Of(user.Name).Select(login => new AdminLogin(login.Time, login.Protocol, login.Client))],
+            Locked = router.Locks.GetValueOrDefault(user.Name.ToLowerInvariant()),
+        };
+    }
 
     public AdminCluster Cluster() => new(
         name,
@@ -83,7 +94,16 @@ internal sealed class ProxyAdmin(
         Math.Round(router.ViewAge.TotalSeconds, 1));
 
     public AdminLogins Logins() =>
-        new(name, [.. proxy.Logins.Read().Select(minute => new AdminLoginMinute(minute.Minute, minute.Served, minute.Failed))]);
+        new(name, [.. proxy.Logins.Read().Select(minute => new AdminLoginMinute(minute.Minute, minute.Served, minute.Failed))])
+        {
+            Clients =
+            [
+                .. proxy.RefusedLogins.Of(login => login.Reason is "bad_credentials" or "throttled" && DateTimeOffset.UtcNow - login.Last < TimeSpan.FromHours(1), int.MaxValue)
+                    .GroupBy(login => $"{login.Client?.Address}")
+                    .Select(same => new AdminGuesser(same.Key, same.Sum(one => one.Count), same.DistinctBy(one => one.Name).Count(), same.Max(one => one.Last)))
+                    .OrderByDescending(guesser => guesser.Logins).Take(20),
+            ],
+        };
 
     public async IAsyncEnumerable<AdminTraceLine> TraceAsync(
         AdminTraceFilter filter, Func<Task> whenWatching, [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -3,7 +3,7 @@ using MailProxy.Operations.Parameters;
 namespace MailProxy.Hosting.Api;
 
 /// <summary>Logs each command that changes something: who ran it, and the state before and after.</summary>
-internal sealed class AuditLog(IRouter router, IDirectoryProvider directory, ILogger logger)
+internal sealed class AuditLog(IRouter router, IDirectoryProvider directory, AuditTrail trail, ILogger logger)
 {
     // How long to wait until this node sees the new state after a command. Changes normally arrive from Consul within a second.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
@@ -15,6 +15,7 @@ internal sealed class AuditLog(IRouter router, IDirectoryProvider directory, ILo
         var subject = operation.Parameters is [{ Rules: ArgumentAttribute } first, ..] ? first.ValueIn(request) as string : null;
         return (operation.Command.Split(' ')[0], subject) switch
         {
+            _ when request is Operations.Users.LockRequest => null,
             ("user", { } user) => await StoreOfAsync(user),
             ("stores", { } store) => router.Stores.FirstOrDefault(known => known.Id == store)?.State.ToString().ToLowerInvariant(),
             _ => null,
@@ -33,6 +34,12 @@ internal sealed class AuditLog(IRouter router, IDirectoryProvider directory, ILo
         logger.LogInformation(
             "Audit: {Operator} at {Client} ran '{Command}': before {Before}, after {After}, exit code {ExitCode}",
             caller.Name, caller.Address, $"{operation.WordsOf(request)} --json", before ?? "-", after ?? "-", exit);
+
+        // Each proxy that was searched has a line of its own.
+        if (operation.Effect != Effect.ShowsMail)
+        {
+            trail.Add(caller.Name, caller.Address, operation.WordsOf(request), (exit == 0 ? "done" : "failed") + (before == after ? "" : $", from {before} to {after}"));
+        }
     }
 
     private async Task<string?> StoreOfAsync(string user)

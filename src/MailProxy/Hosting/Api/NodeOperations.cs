@@ -20,7 +20,7 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
     /// <summary>Returns the reason why a client with this role may not ask for this, or null.</summary>
     public static string? Refusal(Request request, AdminRole role) =>
         OperationTable.For(request) is var operation && role == AdminRole.Reader && operation.IsAudited(request)
-            ? $"this token may only look, and '{operation.Command}' changes something: use the one in Admin:TokenFile" : null;
+            ? $"this token may only look, and '{operation.Command}' {(operation.Effect == Effect.ShowsMail ? "shows who writes to whom" : "changes something")}: use the one in Admin:TokenFile" : null;
 
     /// <summary>Runs an operation that <see cref="Refusal"/> has allowed.</summary>
     /// <param name="hangUp">Cancelled when the client has disconnected. An operation that is no job then ends as after Ctrl-C.</param>

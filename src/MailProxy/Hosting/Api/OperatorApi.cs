@@ -24,14 +24,15 @@ internal sealed class OperatorApi(NodeOperations operations)
     /// <param name="running">Returns the configuration with which the node runs.</param>
     /// <param name="access">The tokens of the clients.</param>
     public static AdminExtension? ExtensionFor(
-        AdminOptions options, string? file, Func<ProxyConfig> running, RunningParts parts, AdminAccess access, ILoggerFactory loggers, TimeProvider time)
+        AdminOptions options, string? file, Func<ProxyConfig> running, RunningParts parts, AdminAccess access, AuditTrail trail, ILoggerFactory loggers,
+        TimeProvider time)
     {
         if ((options.CommandFile ?? file) is not { } named)
         {
             return null;
         }
 
-        var audit = new AuditLog(parts.Routing.Router, parts.Directory, loggers.CreateLogger("MailProxy.Admin"));
+        var audit = new AuditLog(parts.Routing.Router, parts.Directory, trail, loggers.CreateLogger("MailProxy.Admin"));
         var operations = new NodeOperations(named, running, parts, audit, time);
         var signIn = new ConsoleSignIn(() => access.Token, () => access.ReadToken, time);
         return new AdminExtension(
@@ -166,7 +167,7 @@ internal sealed class OperatorApi(NodeOperations operations)
 
         // An operation that only looks has the exit code 1 if a proxy did not answer. Its JSON is returned anyway, because the JSON reports that problem.
         var told = answer is Ended ? last ?? answer : answer;
-        if (told is MoveAnswer { Value: MoveProblem } || (answer.ExitCode != 0 && operation.IsAudited(request)))
+        if (told is MoveAnswer { Value: MoveProblem } || (answer.ExitCode != 0 && operation.IsAudited(request) && operation.Effect != Effect.ShowsMail))
         {
             var detail = told is MoveAnswer { Value: MoveProblem failed } ? failed.Error : operation.JsonOf(told) ?? "";
             await RefuseAsync(context, StatusCodes.Status409Conflict, detail, answer.ExitCode);

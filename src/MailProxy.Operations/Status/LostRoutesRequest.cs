@@ -1,0 +1,31 @@
+using System.Text;
+using MailProxy.Routing.Consul.Feeds;
+
+namespace MailProxy.Operations.Status;
+
+public sealed record LostRoutesRequest : Request<LostRoutesAnswer>
+{
+    [Option("Ask this proxy only.")]
+    public string? Node { get; init; }
+}
+
+public sealed record LostRoutesAnswer(IReadOnlyList<LostKey> Value) : Answer<IReadOnlyList<LostKey>>(Value)
+{
+    internal IReadOnlyList<UnansweredProxy> Unanswered { get; init; } = [];
+
+    internal override IReadOnlyList<UnansweredProxy> Silent => Unanswered;
+
+    internal override string ToText() => Value.Count == 0 ? "No proxy uses a route that Consul has lost."
+        : string.Join('\n', Value.Select(lost => ControlCharacters.Escape($"{lost.Key} {Encoding.UTF8.GetString(lost.Value)}")));
+}
+
+public sealed record AcceptLossRequest : Request<AcceptedLoss>;
+
+/// <param name="Nodes">The proxies that had lost routes.</param>
+public sealed record AcceptedLoss(IReadOnlyList<string> Nodes, IReadOnlyList<UnansweredProxy> Unanswered) : Answer
+{
+    internal override IReadOnlyList<UnansweredProxy> Silent => Unanswered;
+
+    internal override string ToText() =>
+        Nodes.Count == 0 ? "No proxy uses a route that Consul has lost." : $"{string.Join(", ", Nodes)} now use only the routes that Consul has.";
+}

@@ -1,0 +1,91 @@
+using MailProxy.Moves.Jobs;
+using MailProxy.Moves.Room;
+using MailProxy.Operations.Mail;
+using MailProxy.Operations.Stores;
+using static MailProxy.Operations.Status.ProblemKinds;
+
+namespace MailProxy.Operations.Status;
+
+/// <summary>Makes the cluster's one list of problems from what the proxies have found, the jobs, and the stores' room.</summary>
+internal static class ProblemList
+{
+    // A store is soon full if less than a tenth of its room is left, or less than this.
+    private const long LittleRoom = 1_000_000_000;
+
+    private const int MostNames = 3;
+
+    // The move of a large mailbox takes minutes, and a drain reports it only at its end.
+    private static readonly TimeSpan JobPatience = TimeSpan.FromMinutes(15);
+
+    // Another node takes up the job of a dead one within this time.
+    private static readonly TimeSpan TakeUpPatience = TimeSpan.FromMinutes(2);
+
+    public static StatusAnswer Of(
+        IReadOnlyList<NodeAnswer<NodeFindings>> answers, IReadOnlyList<JobListing> jobs, IReadOnlyDictionary<string, StoreRoom> rooms, DateTimeOffset now)
+    {
+        var nodes = answers.Values();
+        var seen = nodes.SelectMany(node => Isolate(node, nodes).Select(finding => (Finding: finding, Node: (string?)node.Node)))
+            .Concat(OfSilence(answers).Concat(OfSenders(nodes)).Concat(OfJobs(jobs, now)).Concat(OfRooms(rooms)).Select(finding => (finding, (string?)null)))
+            .ToLookup(one => (one.Item1.Kind, one.Item1.Subject));
+        bool Has(ProblemKind kind, string subject) => seen.Contains((kind.Name, subject));
+        bool IsExplained(string kind, string store) =>
+            ((kind == StoreDefersMail.Name || kind == StoreFailsLogins.Name || kind == ServerDown.Name) && (Has(StoreDown, store) || Has(StoreOffline, store)))
+            || ((kind == StoreDefersMail.Name || kind == StoreFilling.Name) && Has(StoreFull, store));
+        List<ClusterProblem> problems =
+        [
+            .. seen.Where(group => !IsExplained(group.Key.Kind, group.Key.Subject))
+                .Select(group => Word([.. group.Select(one => one.Item1)], [.. group.Select(one => one.Item2).OfType<string>().Distinct()], nodes.Count))
+                .OrderByDescending(problem => problem.Severity).ThenBy(problem => problem.Since ?? now).ThenBy(problem => problem.What, StringComparer.Ordinal),
+        ];
+        return new(problems.Count == 0 ? Severity.Ok : problems[0].Severity, answers.Count, nodes.Select(node => node.Stores).DefaultIfEmpty().Max(), problems);
+    }
+
+    // What a newer proxy reports, and this version does not know, is a warning.
+    private static ClusterProblem Word(List<Finding> findings, List<string> seenBy, int nodes)
+    {
+        var first = findings[0];
+        var kind = ByName.GetValueOrDefault(first.Kind) ?? new(first.Kind, Severity.Warning, $"{first.Kind} {{0}}", "Not known.", "Ask with a newer version.");
+        var some = seenBy.Count == 0 || seenBy.Count == nodes || kind.IsOfProxy ? ""
+            : $" (seen by {string.Join(", ", seenBy.Take(MostNames))}{(seenBy.Count > MostNames ? $" and {seenBy.Count - MostNames} more" : "")})";
+        return new(
+            kind.Severity, kind.Name, first.Subject, kind.What.Replace("{0}", first.Subject, StringComparison.Ordinal), first.Detail + some,
+            kind.Who.Replace("{0}", first.Subject, StringComparison.Ordinal), findings.Min(finding => finding.Since),
+            kind.Remedy.Replace("{0}", ShellWord.Of(first.Subject), StringComparison.Ordinal), seenBy);
+    }
+
+    // If one proxy reaches no store and another reaches some, the fault is that proxy's.
+    private static IEnumerable<Finding> Isolate(NodeFindings node, IReadOnlyList<NodeFindings> all)
+    {
+        static bool ReachesSome(NodeFindings one) =>
+            one.Findings.Count(finding => finding.Kind == StoreDown.Name || finding.Kind == StoreOffline.Name) < one.Stores;
+        var down = node.Findings.Where(finding => finding.Kind == StoreDown.Name).ToList();
+        var told = node.Findings.FirstOrDefault(finding => finding.Kind == ProxyIsolated.Name);
+        return told is null && (down.Count == 0 || ReachesSome(node) || !all.Any(ReachesSome)) ? node.Findings :
+        [
+            down.Count == 0 ? told! : ProxyIsolated.At(node.Node, $"{down[0].Subject}, {down[0].Detail}", down.Max(finding => finding.Since)),
+            .. node.Findings.Where(finding => finding != told && ByName.GetValueOrDefault(finding.Kind) is not { IsOfStore: true }),
+        ];
+    }
+
+    private static IEnumerable<Finding> OfSilence(IReadOnlyList<NodeAnswer<NodeFindings>> answers) => answers.Values().Count == 0
+        ? [NoProxy.At("", answers is [var first, ..] ? $"{first.Proxy.Node}: {first.Problem}" : "Consul lists none")]
+        : answers.Unanswered().Select(proxy => ProxySilent.At(proxy.Node, proxy.Problem));
+
+    private static IEnumerable<Finding> OfSenders(IReadOnlyList<NodeFindings> nodes) =>
+        nodes.Select(node => node.AlarmRecipients).Where(count => count > 0).DefaultIfEmpty(int.MaxValue).Min() is var alarm
+            ? SendersAnswer.Add(nodes.SelectMany(node => node.Senders)).Where(sender => sender.Recipients >= alarm && !sender.IsLocked)
+                .Select(sender => HeavySender.At(sender.User, $"{sender.Recipients} recipients in other domains within an hour, last from {sender.Client}", sender.Since))
+            : [];
+
+    private static IEnumerable<Finding> OfJobs(IReadOnlyList<JobListing> jobs, DateTimeOffset now) =>
+        from listing in jobs
+        let job = listing.Job
+        let since = listing.IsDriven ? job.Advanced ?? job.Seen : job.Seen
+        where job.State == JobStates.NeedsOperator || (job.State == JobStates.Running && now - since > (listing.IsDriven ? JobPatience : TakeUpPatience))
+        select JobStuck.At(job.Id, $"'{job.Command}' is {(listing.IsInterrupted ? "run by no node" : job.State)}. {job.Last.Split('\n')[0]}", since);
+
+    private static IEnumerable<Finding> OfRooms(IReadOnlyDictionary<string, StoreRoom> rooms) =>
+        from room in rooms
+        where room.Value.FreeOctets < Math.Max(LittleRoom, (room.Value.Octets ?? 0) / 9)
+        select StoreFilling.At(room.Key, $"{RoomOperations.Size(room.Value.FreeOctets)} are left");
+}

@@ -1,0 +1,38 @@
+using MailProxy.Moves.Jobs;
+using MailProxy.Moves.Room;
+
+namespace MailProxy.Operations.Status;
+
+/// <summary><c>mailproxy status</c>.</summary>
+internal static class StatusOperation
+{
+    // The proxies report a Consul that hangs, so its jobs and rooms are not waited for.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    public static async Task<StatusAnswer> LookAsync(OperationCall call, StatusRequest _)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
+        limit.CancelAfter(Patience);
+        var asking = call.Cluster.Proxies.AskAsync(null, AskAsync, call.Stop);
+        var (jobs, rooms) = (JobsAsync(call.Cluster, limit.Token), RoomsAsync(call.Cluster, limit.Token));
+        await Task.WhenAll(jobs, rooms).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return ProblemList.Of(
+            await asking, jobs.IsCompletedSuccessfully ? await jobs : [], rooms.IsCompletedSuccessfully ? await rooms : new Dictionary<string, StoreRoom>(),
+            DateTimeOffset.UtcNow);
+    }
+
+    // A proxy answers before its probes of hung servers have ended, so it is asked again.
+    private static async Task<AdminAnswer<NodeFindings>> AskAsync(AdminClient client, Uri node, CancellationToken stop) =>
+        await client.GetAsync<NodeFindings>(node, "/v1/problems", stop) is var first && first.Value is { IsLooking: true }
+            ? await client.GetAsync<NodeFindings>(node, "/v1/problems", stop) : first;
+
+    private static async Task<IReadOnlyList<JobListing>> JobsAsync(ClusterView cluster, CancellationToken stop)
+    {
+        using var ledger = cluster.Settings.Routing.Mode == RoutingMode.Consul ? new JobLedger(cluster.Settings.Consul, TimeProvider.System) : null;
+        return ledger is null ? [] : await ledger.ListAsync(stop);
+    }
+
+    private static async Task<IReadOnlyDictionary<string, StoreRoom>> RoomsAsync(ClusterView cluster, CancellationToken stop) =>
+        await cluster.RoomsAsync([.. (await (cluster.Proxies.Consul?.StoresAsync(stop) ?? Task.FromResult<IReadOnlyList<StoreListing>>([])))
+            .Select(store => store.Node).OfType<StoreNode>()], stop);
+}

@@ -1,0 +1,3 @@
+namespace MailProxy.Operations.Status;
+
+public sealed record TrafficRequest : Request<TrafficAnswer>;

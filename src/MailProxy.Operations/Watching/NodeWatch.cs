@@ -1,0 +1,84 @@
+using System.Diagnostics.Metrics;
+using MailProxy.Operations.Mail;
+using MailProxy.Operations.Status;
+
+namespace MailProxy.Operations.Watching;
+
+/// <summary>Keeps a proxy's problems and traffic, for its admin API and its metrics.</summary>
+internal sealed class NodeWatch : IAsyncDisposable
+{
+    // Somebody who spreads mail over many proxies is still among each one's busiest senders.
+    private const int ToldSenders = 20;
+
+    // A command waits 5 s for a proxy's answer.
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(3.5);
+
+    private readonly BackgroundLoop _loop = new();
+    private readonly Meter _meter = new("MailProxy.Problems");
+    private readonly NodeProbes _probes;
+    private readonly ProblemFinder _finder;
+
+    public NodeWatch(WatchedNode node)
+    {
+        (Node, Samples, _probes) = (node, new(node), new(node, _loop.Token));
+        _finder = new(node, _probes);
+    }
+
+    public WatchedNode Node { get; }
+
+    public TrafficSamples Samples { get; }
+
+    public void Start()
+    {
+        _meter.CreateObservableGauge("mailproxy.problems", ObserveProblems, "{problem}", "1 for each problem that this proxy sees, by kind and store.");
+        _meter.CreateObservableGauge(
+            "mailproxy.senders.recipients", ObserveSenders, "{recipient}", "Recipients in other domains in the last hour, of the busiest users who are not locked.");
+        _meter.CreateObservableGauge(
+            "mailproxy.senders.alarm", () => Node.Proxy.Settings.Submission.AlarmRecipients, "{recipient}", "The setting Submission:AlarmRecipients.");
+        _loop.Run(async () =>
+        {
+            const int Step = TrafficSamples.StepSeconds * 1_000;
+            while (true)
+            {
+                // A timer may end a little early, so the rest of a step is no step of its own.
+                var left = Step - ((Node.Time.GetUtcNow().ToUnixTimeMilliseconds() + 500) % Step) + 500;
+                await Task.Delay(TimeSpan.FromMilliseconds(left), Node.Time, _loop.Token);
+                Samples.Take();
+                _finder.Find();
+            }
+        });
+    }
+
+    public async Task<NodeFindings> LookAsync(CancellationToken stop)
+    {
+        var probing = _probes.RefreshAsync();
+        await probing.WaitAsync(LongestWait, Node.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return new(
+            Node.Name, !probing.IsCompleted, Node.Routing.Router.Stores.Count, _finder.Find(), Senders(ToldSenders),
+            Node.Proxy.Settings.Submission.AlarmRecipients);
+    }
+
+    /// <summary>Lists the busiest senders. Locked ones come in addition, so that they hide nobody.</summary>
+    public List<SenderLine> Senders(int count)
+    {
+        var locks = Node.Routing.Router.Locks;
+        return [.. Node.Proxy.Senders.Top(count + locks.Count).Select(sender => SenderLine.Of(sender, locks.ContainsKey(sender.User.ToLowerInvariant())))];
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _meter.Dispose();
+        return _loop.DisposeAsync();
+    }
+
+    // A scrape never waits for a probe: it gets the last results, and has new ones fetched for the next.
+    private IEnumerable<Measurement<int>> ObserveProblems()
+    {
+        _ = _probes.RefreshAsync();
+        return _finder.Find().Select(finding => new Measurement<int>(
+            1, new("mailproxy.problem", finding.Kind), new("mailproxy.store", ProblemKinds.ByName[finding.Kind].IsOfStore ? finding.Subject : "")));
+    }
+
+    private IEnumerable<Measurement<int>> ObserveSenders() => Senders(ToldSenders).Where(sender => !sender.IsLocked).DistinctBy(sender => sender.Code)
+        .Select(sender => new Measurement<int>(sender.Recipients, new KeyValuePair<string, object?>("mailproxy.sender", sender.Code)));
+}

@@ -1,0 +1,108 @@
+using MailProxy.Operations.Mail;
+using MailProxy.Operations.Status;
+using static MailProxy.Operations.Status.ProblemKinds;
+
+namespace MailProxy.Operations.Watching;
+
+/// <summary>Finds the problems that one proxy can see, and remembers since when it has seen each. It waits for nothing. Thread-safe.</summary>
+internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
+{
+    // A move holds its user for a minute at most, unless it has a longer --timeout.
+    private static readonly TimeSpan LongHold = TimeSpan.FromSeconds(75);
+
+    private readonly Lock _gate = new();
+    private Dictionary<(string Kind, string Subject), DateTimeOffset> _since = [];
+    private Dictionary<string, DateTimeOffset> _held = [];
+
+    public IReadOnlyList<Finding> Find()
+    {
+        lock (_gate)
+        {
+            var (now, probed) = (node.Time.GetUtcNow(), probes.Results);
+            var found = OfStores(probed, now).Concat(OfServices(probed, now)).Concat(OfRoutes(probed, now)).Concat(OfNode()).OfType<Finding>()
+                .GroupBy(finding => (finding.Kind, finding.Subject)).ToList();
+            _since = found.ToDictionary(same => same.Key, same => same.Select(one => one.Since).Append(_since.GetValueOrDefault(same.Key, now)).Min()!.Value);
+            return found.ConvertAll(same => same.First() with
+            {
+                Detail = PrintableText.Of(string.Join("; ", same.Select(one => one.Detail).Distinct().Take(same.Key.Kind == ProxyWarns.Name || same.Key.Kind == RoutingWarns.Name ? 3 : 1)), 600),
+                Since = _since[same.Key],
+            });
+        }
+    }
+
+    private static Finding? Of(FaultRun run, ProblemKind kind, string subject, DateTimeOffset now) =>
+        run.Look(now) is { } fault ? kind.At(subject, $"{fault.Count} failures in a row, the last: {fault.Detail}", fault.Since) : null;
+
+    private IEnumerable<Finding?> OfStores(ProbeResults probed, DateTimeOffset now)
+    {
+        // A directory may name servers that no list of stores has.
+        var stores = node.Routing.Router.Stores;
+        var listed = stores.Select(store => store.Id).ToHashSet();
+        return
+        [
+            .. stores.SelectMany(store => StoreFindings.Of(store, probed)),
+            .. node.Proxy.Health.Down.Where(down => !listed.Contains(down.Store)).Select(down => StoreDown.At(down.Store, down.Reason, down.Since)),
+            .. node.Traffic.Stores.Select(store => Of(store.Value.Mail, StoreDefersMail, store.Key, now)),
+            .. node.Traffic.Stores.Select(store => Of(store.Value.Logins, StoreFailsLogins, store.Key, now)),
+        ];
+    }
+
+    private IEnumerable<Finding?> OfServices(ProbeResults probed, DateTimeOffset now)
+    {
+        var directory = node.Directory.Unreadiness is { } reason ? DirectoryDown.At("", reason)
+            : probed.Directory is { } fault ? DirectoryDown.At("", fault.Reason, fault.Since) : Of(node.Traffic.Directory, DirectoryDown, "", now);
+        return
+        [
+            directory ?? (node.Directory.Notice is { } notice ? DirectoryWarns.At("", notice) : null),
+            Of(node.Traffic.Relay.Mail, RelayFails, "", now), Of(node.Traffic.Milters, MilterFails, "", now), Of(node.Traffic.Other.Logins, NoRoute, "", now),
+        ];
+    }
+
+    private IEnumerable<Finding?> OfRoutes(ProbeResults probed, DateTimeOffset now)
+    {
+        _held = node.Routing.Router.HeldUsers.ToDictionary(user => user, user => _held.GetValueOrDefault(user, now));
+        var held = _held.Where(user => now - user.Value > LongHold).OrderBy(user => user.Value).ToList();
+        yield return held.Count == 0 ? null : UsersHeld.At(
+            "", string.Join(", ", held.Take(5).Select(user => user.Key)) + (held.Count > 5 ? $" and {held.Count - 5} more" : ""), held[0].Value);
+        if (node.Routing is not RoutingService consul)
+        {
+            yield break;
+        }
+
+        yield return consul.LostSince is { } since ? RoutesLost.At("", "'mailproxy routes lost' lists them", since) : null;
+        var problems = consul.OtherProblems.ToList();
+        if ((problems.Find(problem => problem.StartsWith("no answer from", StringComparison.Ordinal)) ?? probed.Consul?.Reason) is { } silence)
+        {
+            yield return ConsulDown.At("", silence, probed.Consul?.Since);
+            yield break;
+        }
+
+        foreach (var problem in problems)
+        {
+            yield return RoutingWarns.At("", problem);
+        }
+    }
+
+    private IEnumerable<Finding?> OfNode() =>
+    [
+        .. node.Checks.Select(check => (check.Name, check.Unreadiness, check.Detail) switch
+        {
+            ("drain", { } reason, _) => ProxyDrained.At(node.Name, reason),
+            ("stores", { } reason, _) => ProxyIsolated.At(node.Name, reason),
+            (not "directory", { } reason, _) => ProxyNotReady.At(node.Name, $"{check.Name}: {reason}"),
+            ("certificates", _, { } notice) => ProxyCertificate.At(node.Name, notice),
+            ("configuration" or "shared counts" or "relays", _, { } notice) => ProxyWarns.At(node.Name, $"{check.Name}: {notice}"),
+            ("log", _, { } notice) => LinesDropped.At(node.Name, notice),
+            _ => null,
+        }),
+        .. node.Dropped().Where(lines => lines.Count > 0).Select(lines => LinesDropped.At(node.Name, $"{lines.Count} lines of the {lines.What} were dropped")),
+    ];
+}
+
+/// <summary>The answer to <c>GET /v1/problems</c>.</summary>
+/// <param name="IsLooking">True if probes are still running, so that a second request may bring more.</param>
+/// <param name="Stores">The number of stores that the proxy knows.</param>
+/// <param name="Senders">The users who sent most through this proxy.</param>
+/// <param name="AlarmRecipients">The proxy's <c>Submission:AlarmRecipients</c>.</param>
+internal sealed record NodeFindings(
+    string Node, bool IsLooking, int Stores, IReadOnlyList<Finding> Findings, IReadOnlyList<SenderLine> Senders, int AlarmRecipients);

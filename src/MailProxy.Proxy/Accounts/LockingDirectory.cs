@@ -1,0 +1,20 @@
+namespace MailProxy.Proxy.Accounts;
+
+/// <summary>Refuses the logins of locked users, whatever the directory says. Only the right password reveals the lock. Mail for them still arrives.</summary>
+/// <param name="inner">The caller disposes it.</param>
+public sealed class LockingDirectory(IDirectoryProvider inner, IRouter router) : DelegatingDirectory(inner)
+{
+    public override ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken)
+    {
+        // An answer from the cache is returned without await, because await would allocate memory.
+        var asking = Inner.AuthenticateAsync(request, cancellationToken);
+        return asking.IsCompletedSuccessfully ? new(Judge(asking.Result)) : JudgeAsync(asking);
+    }
+
+    private async ValueTask<AuthenticationResult> JudgeAsync(ValueTask<AuthenticationResult> asking) => Judge(await asking);
+
+    private AuthenticationResult Judge(AuthenticationResult result) =>
+        router.Locks is { Count: > 0 } locks && result is { Outcome: AuthenticationOutcome.Authenticated, User: { } user }
+        && (locks.GetValueOrDefault(user.Name.ToLowerInvariant()) ?? locks.GetValueOrDefault(result.Actor?.Name.ToLowerInvariant() ?? "")) is { } note
+            ? new(AuthenticationOutcome.Disabled, user, $"locked: {note}") : result;
+}

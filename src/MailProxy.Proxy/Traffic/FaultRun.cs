@@ -1,0 +1,31 @@
+namespace MailProxy.Proxy.Traffic;
+
+/// <summary>Counts the failures of one service since its last success. Thread-safe.</summary>
+public sealed class FaultRun
+{
+    // One or two failures may come from a restart or a lost packet.
+    private const int Many = 3;
+
+    // Without a further attempt, nobody knows whether the fault lasts. Senders usually try again within 5 minutes.
+    private static readonly TimeSpan Memory = TimeSpan.FromMinutes(6);
+
+    private volatile LastingFault? _run;
+
+    /// <summary>Returns null unless the last attempts have all failed.</summary>
+    public LastingFault? Look(DateTimeOffset now) => _run is { Count: >= Many } run && now - run.Last < Memory ? run : null;
+
+    // Two failures at the same moment may count as one.
+    internal void Add(DateTimeOffset now, string detail) =>
+        _run = _run is { } run && now - run.Last < Memory ? new(run.Count + 1, run.Since, now, detail) : new(1, now, now, detail);
+
+    internal void End()
+    {
+        if (_run is not null)
+        {
+            _run = null;
+        }
+    }
+}
+
+/// <param name="Detail">The reason for the last failure.</param>
+public sealed record LastingFault(int Count, DateTimeOffset Since, DateTimeOffset Last, string Detail);

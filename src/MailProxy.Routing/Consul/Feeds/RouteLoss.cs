@@ -1,0 +1,129 @@
+namespace MailProxy.Routing.Consul.Feeds;
+
+/// <summary>
+/// Tells a Consul that has lost its data from one in which an operator has deleted keys. The proxies keep a mark in Consul. If that mark is gone or was
+/// created again, the routes that Consul lacks stay in use, until they are all back or an operator gives them up.
+/// </summary>
+/// <param name="feeds">Returns the feeds whose keys are kept.</param>
+internal sealed class RouteLoss(IConsulKv kv, ConsulKeys keys, Func<IReadOnlyList<IFeed>> feeds, TimeProvider time, ILogger logger) : IWatchSource<KvPair?>
+{
+    // Saved in place of the mark during a loss. No mark equals it, so the loss outlasts a restart.
+    private const string LostMark = "lost";
+
+    private readonly Lock _gate = new();
+    private string? _mark;
+    private DateTimeOffset? _since;
+    private bool _isAccepted;
+
+    public string Name => "origin";
+
+    /// <summary>The mark of the Consul from which the routes came, as it is saved with them. Null if none is known.</summary>
+    public string? Mark
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _since is null ? _mark : LostMark;
+            }
+        }
+
+        set => _mark = value;
+    }
+
+    /// <summary>When this proxy found that Consul has lost routes. Null if it has not.</summary>
+    public DateTimeOffset? Since
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _isAccepted ? null : _since;
+            }
+        }
+    }
+
+    /// <summary>Says whether keys that have disappeared count as deleted. Returns null if Consul has not lost its data.</summary>
+    public async ValueTask<bool?> BelievesAsync(CancellationToken stop)
+    {
+        if (Mark is { } known and not LostMark && MarkOf((await ReadAsync(default, stop)).Value) is var present && (present == known || present == Mark))
+        {
+            return null;
+        }
+
+        lock (_gate)
+        {
+            if (_mark is null)
+            {
+                return null;
+            }
+
+            Begin();
+            return _isAccepted;
+        }
+    }
+
+    /// <summary>Gives the lost routes up. Returns false if there are none.</summary>
+    public bool Accept()
+    {
+        lock (_gate)
+        {
+            return _isAccepted = _since is not null;
+        }
+    }
+
+    /// <summary>Lists the keys that this proxy uses and Consul lacks.</summary>
+    public async Task<IReadOnlyList<LostKey>> FindAsync(CancellationToken stop) =>
+        [.. (await Task.WhenAll(feeds().Select(feed => feed.FindLostAsync(stop)))).SelectMany(lost => lost)];
+
+    public Task<ConsulAnswer<KvPair?>> ReadAsync(ConsulQuery query, CancellationToken cancellationToken) => kv.GetAsync(keys.Origin, query, cancellationToken);
+
+    public async ValueTask<WatchVerdict> TakeAsync(ConsulAnswer<KvPair?> answer, CancellationToken cancellationToken)
+    {
+        var present = MarkOf(answer.Value);
+        if (Mark is { } known && known != present && (await FindAsync(cancellationToken)).Count > 0)
+        {
+            lock (_gate)
+            {
+                Begin();
+            }
+
+            return WatchVerdict.Doubted;
+        }
+
+        if (present is null)
+        {
+            await kv.CasAsync(keys.Origin, Encoding.ASCII.GetBytes(Guid.NewGuid().ToString("N")), 0, cancellationToken);
+            present = MarkOf((await ReadAsync(default, cancellationToken)).Value);
+        }
+
+        lock (_gate)
+        {
+            if (_since is not null)
+            {
+                logger.LogInformation("This proxy no longer uses routes that Consul lacks: {Reason}", _isAccepted ? "an operator gave them up" : "they are back");
+            }
+
+            (_mark, _since, _isAccepted) = (present, null, false);
+        }
+
+        return WatchVerdict.Believed;
+    }
+
+    // An import brings back the value, but not the index. It may lack routes that are newer than the backup.
+    private static string? MarkOf(KvPair? pair) =>
+        pair is null ? null : string.Create(CultureInfo.InvariantCulture, $"{pair.CreateIndex} {Convert.ToHexString(pair.Value ?? [])}");
+
+    // The caller must hold the lock.
+    private void Begin()
+    {
+        if (_since is null)
+        {
+            _since = time.GetUtcNow();
+            logger.LogWarning("Consul has lost routes. They stay in use until they are back, or until an operator runs 'mailproxy routes accept-loss'");
+        }
+    }
+}
+
+/// <summary>A route that Consul lacks, in the form of <c>consul kv import</c>.</summary>
+public sealed record LostKey(string Key, byte[] Value);

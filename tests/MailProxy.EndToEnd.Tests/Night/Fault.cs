@@ -1,0 +1,74 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using MailProxy.EndToEnd.Tests.Installed;
+using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
+using Xunit;
+
+namespace MailProxy.EndToEnd.Tests.Night;
+
+/// <summary>A real fault in a running cluster.</summary>
+/// <param name="Says">What <c>status</c> and the console must say.</param>
+/// <param name="Exit">The exit code of <c>status</c>.</param>
+/// <param name="Alert">A regular expression for the alert's name and summary.</param>
+internal sealed record Fault(string Name, string Says, int Exit, string Alert, Func<Task> MakeAsync, Func<Task> RepairAsync)
+{
+    public static IReadOnlyList<Fault> AllOf(NightCluster night)
+    {
+        var (cluster, thief) = (night.Cluster, night.Cluster.Users[0]);
+        return
+        [
+            new("store killed", "store-2 is down", 2, "^StoreDown.*store-2", () => cluster.Nodes["store-2"].KillAsync(), () => cluster.RestartStoreAsync("store-2")),
+            new("store frozen", "store-1 is down", 2, "^StoreDown.*store-1", Do(() => cluster.Nodes["store-1"].Freeze()), Do(() => cluster.Nodes["store-1"].Thaw())),
+            new("Consul empty", "Consul has lost routes", 2, "^RoutesLost", cluster.Consul.LoseDataAsync, () => ImportLostRoutesAsync(cluster)),
+            new("disk", "The disk of store-2 is full", 2, "^StoreFull.*store-2", () => night.ResizeDiskAsync("900m"), () => night.ResizeDiskAsync("8g")),
+            new(
+                "certificate", "A certificate of store-2 ends", 1, "^StoreCertificateExpires.*store-2", () => RenewAsync(cluster, days: 4),
+                () => RenewAsync(cluster, days: 90)),
+            new("directory hung", "The directory does not answer", 2, "^DirectoryFails", Do(() => night.Directory!.Freeze()), Do(() => night.Directory!.Thaw())),
+            new("Consul away", "Consul does not answer", 1, "^RoutesOld", cluster.Consul.KillAsync, cluster.Consul.StartAgainAsync),
+            new("relay refusing", "The relay takes no mail", 2, "^RelayFails", () => night.RestartRelayAsync("-r", "rcpt"), () => night.RestartRelayAsync()),
+            new(
+                "proxy isolated", "proxy-1 reaches no store", 2, "^ProxyReachesNoStore", () => TrustAsync(cluster, new TestAuthority()),
+                () => TrustAsync(cluster, cluster.Issuer)),
+            new(
+                "400 strangers", $"{thief} sends to many strangers", 2, "^HeavySender",
+                () => Task.WhenAll(Enumerable.Range(0, 8).Select(_ => night.SubmitAsync(thief, 50))), () => cluster.RunAsOperatorAsync(0, "user", "lock", thief)),
+        ];
+    }
+
+    private static Func<Task> Do(Action action) => () => Task.Run(action);
+
+    // The runbook's command.
+    private static async Task ImportLostRoutesAsync(InstalledCluster cluster)
+    {
+        var recipe = Shipped.PageBlock.Read("runbooks.md", "Consul's bad nights").Single().Text;
+        (await ForeignProgram.RunAsync("bash", ["-euc", $$"""
+            set -o pipefail
+            mailproxy() { {{string.Join(' ', MailProxyProcess.Command)}} "$@" --config {{cluster.File("proxy-1.json")}}; }
+            consul() { {{Routing.Tests.Contract.ConsulProcess.Binary}} "$@"; }
+            export CONSUL_HTTP_ADDR={{cluster.Consul.Address}} CONSUL_HTTP_TOKEN_FILE={{cluster.File("operator.token")}}
+            {{recipe}}
+            """])).Expect(0);
+        Assert.Equal("store-2", await cluster.Consul.ReadAsync($"users/{cluster.Users[^1]}"));
+    }
+
+    private static async Task RenewAsync(InstalledCluster cluster, int days)
+    {
+        using var certificate = cluster.Issuer.Issuer.IssueServer(
+            "localhost", ["localhost"], [System.Net.IPAddress.Loopback], DateTimeOffset.UtcNow.AddDays(-60), DateTimeOffset.UtcNow.AddDays(days));
+        await File.WriteAllTextAsync(cluster.File("store-2.key"), certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
+        await File.WriteAllTextAsync(cluster.File("store-2.crt"), certificate.ExportCertificatePem());
+        cluster.Nodes["store-2"].HangUp();
+    }
+
+    private static async Task TrustAsync(InstalledCluster cluster, TestAuthority authority)
+    {
+        var (file, name) = (cluster.File("proxy-1.json"), $"{Guid.NewGuid():N}.pem");
+        await File.WriteAllTextAsync(cluster.File(name), authority.Issuer.Root.ExportCertificatePem());
+        var config = JsonNode.Parse(await File.ReadAllTextAsync(file))!;
+        config["Stores"]!["Tls"]!["Authorities"] = name;
+        await File.WriteAllTextAsync(file, config.ToJsonString());
+        cluster.Nodes[InstalledCluster.Public].HangUp();
+    }
+}

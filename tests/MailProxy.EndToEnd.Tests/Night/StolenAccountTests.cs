@@ -1,0 +1,99 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using MailProxy.EndToEnd.Tests.Moves;
+using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.EndToEnd.Tests.Shipped;
+using MailProxy.Testing;
+using Xunit;
+
+namespace MailProxy.EndToEnd.Tests.Night;
+
+public sealed class StolenAccountTests
+{
+    private const string Alice = "alice@example.org";
+    private const string Carol = "carol@example.org";
+
+    [Fact]
+    public async Task The_runbook_finds_the_sender_and_a_lock_stops_all_but_mail_for_the_user()
+    {
+        await using var proxy = await WatchedProxy.StartAsync(new { Submission = new { Mode = "relay", AlarmRecipients = 3 } });
+        using var imap = await PlainClient.SelectAsync(proxy.Node.Port("imap"), Alice);
+        using var other = await PlainClient.SelectAsync(proxy.Node.Port("imap"), Carol);
+        await using var thief = await MailSender.ConnectAsync(proxy.Node.Port("submission"));
+        var auth = $"AUTH PLAIN {Convert.ToBase64String(Encoding.ASCII.GetBytes($"\0{Alice}\0secret"))}";
+        Assert.StartsWith("235", await thief.CommandAsync(auth), StringComparison.Ordinal);
+        await thief.CommandAsync($"MAIL FROM:<{Alice}>");
+        foreach (var name in "abc")
+        {
+            await thief.CommandAsync($"RCPT TO:<{name}@far.example>");
+        }
+
+        Assert.StartsWith($"CRITICAL: {Alice} sends to many strangers |", await proxy.RunAsync(2, "status"), StringComparison.Ordinal);
+        var said = new List<string>();
+        foreach (var line in PageBlock.Read("runbooks.md", "A stolen account").Single().Text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        {
+            said.Add(await proxy.RunAsync(0, line.Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries)[1..]));
+        }
+
+        Assert.Matches($"(?s){Alice} +3 .*submission.*127.0.0.1.*c@far.example.*is locked", string.Join('\n', said));
+        Assert.StartsWith("* BYE", await imap.RestAsync(), StringComparison.Ordinal);
+        Assert.StartsWith("421", await thief.ReadReplyAsync(), StringComparison.Ordinal);
+        await using var again = await MailSender.ConnectAsync(proxy.Node.Port("submission"));
+        Assert.StartsWith("5", await again.CommandAsync(auth), StringComparison.Ordinal);
+        Assert.StartsWith("a NO", await proxy.LogInAsync("ALICE@example.org"), StringComparison.Ordinal);
+        Assert.Equal(await proxy.LogInAsync(Carol, "wrong"), await proxy.LogInAsync(Alice, "wrong"));
+        await MailSender.SendAsync(proxy.Node.Port("mx"), "me@example.net", [Alice], Messages.Make("meanwhile"));
+        await other.SayAsync("z NOOP\r\n");
+        await other.SeeAsync("z OK");
+        await proxy.RunAsync(0, "status");
+
+        await proxy.Node.RestartProxyAsync();
+        Assert.StartsWith("a NO", await proxy.LogInAsync(Alice), StringComparison.Ordinal);
+        Assert.Equal(403, (await proxy.AskAsync(HttpMethod.Post, $"/api/v1/users/{Alice}/unlock", WatchedProxy.ReadToken)).Status);
+        await proxy.RunAsync(0, "user", "unlock", Alice);
+        Assert.Contains("meanwhile", Assert.Single(await proxy.Node.InboxAsync(Alice)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Sessions_of_a_disabled_or_deleted_account_end_and_right_logins_have_a_limit()
+    {
+        await using var proxy = await WatchedProxy.StartAsync(new { Limits = new { AccountCheck = "00:00:01", LoginsPerHour = 3 } });
+        using var alice = await PlainClient.SelectAsync(proxy.Node.Port("imap"), Alice);
+        using var bob = await PlainClient.SelectAsync(proxy.Node.Port("imap"), "bob@example.org");
+        using var carol = await PlainClient.SelectAsync(proxy.Node.Port("imap"), Carol);
+        var file = JsonNode.Parse(await File.ReadAllTextAsync(proxy.Folder.File("users.json"), TestContext.Current.CancellationToken))!.AsObject();
+        file["users"]![0]!["disabled"] = true;
+        file["users"]!.AsArray().RemoveAt(1);
+        file.Remove("aliases");
+        await File.WriteAllTextAsync(proxy.Folder.File("users.json"), file.ToJsonString(), TestContext.Current.CancellationToken);
+        Assert.StartsWith("* BYE", await alice.RestAsync(), StringComparison.Ordinal);
+        Assert.StartsWith("* BYE", await bob.RestAsync(), StringComparison.Ordinal);
+        await carol.SayAsync("z NOOP\r\n");
+        await carol.SeeAsync("z OK");
+        foreach (var answer in new[] { "a OK", "a OK", "a NO [LIMIT]" })
+        {
+            Assert.StartsWith(answer, await proxy.LogInAsync(Carol), StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task An_old_session_ends_but_not_while_the_directory_is_down()
+    {
+        Assert.SkipUnless(PostgresServer.IsInstalled, "needs PostgreSQL");
+        await using var database = await PostgresServer.StartAsync();
+        await database.ExecuteAsync(ShippedFile.Read("config", "sql", "postgresql.sql"));
+        await database.ExecuteAsync(
+            $"INSERT INTO mailproxy.domains VALUES ('example.org'); INSERT INTO mailproxy.users VALUES ('{Alice}', '{{PLAIN}}secret', 'store-1')");
+        await using var proxy = await WatchedProxy.StartAsync(
+            new { Directory = new { Provider = "postgresql", Sql = new { ConnectionString = database.Owner } }, Limits = new { SessionAge = "00:00:02" } });
+        Assert.StartsWith("a OK", await proxy.LogInAsync(Alice), StringComparison.Ordinal);
+        await database.KillAsync();
+        using var alice = await PlainClient.SelectAsync(proxy.Node.Port("imap"), Alice);
+        await Eventually.TrueAsync(
+            async () => (double?)(await proxy.AskAsync(HttpMethod.Get, "/v1/sessions")).Body["sessions"]![0]!["seconds"] > 6, everyMilliseconds: 200);
+        await alice.SayAsync("z NOOP\r\n");
+        await alice.SeeAsync("z OK");
+        await database.LaunchAsync();
+        Assert.StartsWith("* BYE", await alice.RestAsync(), StringComparison.Ordinal);
+    }
+}
