@@ -120,6 +120,21 @@ internal sealed class ProxyNodes : IDisposable
         }));
     }
 
+    /// <summary>Does the same as <see cref="AskAsync"/>. If Consul lists no proxy, as it may after a restore, asks the proxy of this configuration.</summary>
+    public async Task<IReadOnlyList<NodeAnswer<T>>> AskAnyAsync<T>(
+        Func<AdminClient, Uri, CancellationToken, Task<AdminAnswer<T>>> ask, CancellationToken cancellationToken)
+        where T : class
+    {
+        var answers = await AskAsync(null, ask, cancellationToken);
+        if (answers.Count > 0 || Own.Admin is null || (await ask(_client, Own.Admin, cancellationToken)).Value is not { } own)
+        {
+            return answers;
+        }
+
+        await _notes.WriteLineAsync($"Consul lists no proxy, so only {Own.Node} was asked.");
+        return [new(Own, own, null)];
+    }
+
     /// <summary>Does the same as <see cref="AskAsync"/>, but needs at least one proxy.</summary>
     /// <exception cref="OperationException">No proxy runs, or none has the given name.</exception>
     public async Task<IReadOnlyList<NodeAnswer<T>>> AskSomeAsync<T>(

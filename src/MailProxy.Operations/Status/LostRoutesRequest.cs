@@ -27,5 +27,5 @@ public sealed record AcceptedLoss(IReadOnlyList<string> Nodes, IReadOnlyList<Una
     internal override IReadOnlyList<UnansweredProxy> Silent => Unanswered;
 
     internal override string ToText() =>
-        Nodes.Count == 0 ? "No proxy uses a route that Consul has lost." : $"{string.Join(", ", Nodes)} now use only the routes that Consul has.";
+        Nodes.Count == 0 ? "No proxy uses a route that Consul has lost." : $"The lost routes are given up at {string.Join(", ", Nodes)}.";
 }

@@ -49,7 +49,7 @@ internal static class ProblemKinds
 
     public static ProblemKind RoutesLost { get; } = new(
         "routes_lost", Critical, "Consul has lost routes", "Nobody while these proxies run: they keep the routes. A new proxy would not have them.",
-        "Import the backup, or run: mailproxy routes lost --json | consul kv import -");
+        "Give the output of 'mailproxy routes lost --json' to 'consul kv import -'. A backup is older than these routes.");
 
     public static ProblemKind RoutingWarns { get; } = new(
         "routing_warns", Warning, "The routes need repair", "Users who depend on what is named here.", "Correct it in Consul.");

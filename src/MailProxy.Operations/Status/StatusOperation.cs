@@ -13,7 +13,7 @@ internal static class StatusOperation
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
         limit.CancelAfter(Patience);
-        var asking = call.Cluster.Proxies.AskAsync(null, AskAsync, call.Stop);
+        var asking = call.Cluster.Proxies.AskAnyAsync(AskAsync, call.Stop);
         var (jobs, rooms) = (JobsAsync(call.Cluster, limit.Token), RoomsAsync(call.Cluster, limit.Token));
         await Task.WhenAll(jobs, rooms).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return ProblemList.Of(

@@ -20,7 +20,8 @@ public sealed record LockAnswer(string User, bool IsLocked, bool IsChanged, IRea
 
     internal override string ToText() => ControlCharacters.Escape(
         (IsLocked ? $"{User} {(IsChanged ? "is locked" : "was locked already")}: no logins, no sending, and sessions end. Mail for the user still arrives."
-            : IsChanged ? $"{User} is no longer locked." : $"{User} was not locked.")
+            : Unanswered.Count > 0 ? $"Consul has no lock of {User} now, but not every proxy has followed."
+        : IsChanged ? $"{User} is no longer locked." : $"{User} was not locked.")
         + (Confirmed.Count == 0 ? " No proxy has confirmed it." : $" Confirmed by {string.Join(", ", Confirmed)}."));
 }
 

@@ -106,7 +106,7 @@ internal sealed class WatchEndpoints(NodeWatch watch, AuditTrail audit, ILogger 
         for (var began = Node.Time.GetTimestamp(); Node.Routing.Router.Locks.ContainsKey(user) == note is null;)
         {
             await (Node.Time.GetElapsedTime(began) < LockPatience
-                ? Task.Delay(20, context.RequestAborted) : throw new OperationException("the change has not reached this proxy from Consul"));
+                ? Task.Delay(20, context.RequestAborted) : throw new OperationException("the change has not reached this proxy from Consul. See 'mailproxy status'"));
         }
 
         // The user may have a new password by the time of the unlock. The old one must not work from the cache.

@@ -43,8 +43,10 @@ public sealed class AccountWatch(
     internal async Task RoundAsync(CancellationToken stop)
     {
         var checksAll = Limits.AccountCheck > TimeSpan.Zero;
-        var sessions = proxy.Sessions.Entries(null).Where(entry => entry.Context.User is not null && (checksAll || IsOld(entry)));
-        var users = sessions.Select(entry => entry.Context.User).OfType<string>().Concat(checksAll ? requests() : []).Distinct().ToList();
+        var sessions = proxy.Sessions.Entries(null).Where(entry => entry.Context.User is not null && (checksAll || IsOld(entry))).ToList();
+        var byMaster = sessions.Where(entry => entry.Context.Master is not null).ToLookup(entry => entry.Context.Master!);
+        var users = sessions.SelectMany(entry => new[] { entry.Context.User, entry.Context.Master }).OfType<string>().Concat(checksAll ? requests() : [])
+            .Distinct().ToList();
         var (began, asked) = (time.GetTimestamp(), 0);
         foreach (var some in users.Chunk(Math.Min(AtOnce, Limits.AccountChecksPerSecond)))
         {
@@ -55,13 +57,14 @@ public sealed class AccountWatch(
 
             // After a slow answer, the lost time is not made up in a burst.
             (began, asked) = early < -ShortestPause ? (time.GetTimestamp(), some.Length) : (began, asked + some.Length);
-            await Task.WhenAll(some.Select(user => CheckAsync(user, stop)));
+            await Task.WhenAll(some.Select(user => CheckAsync(user, [.. byMaster[user]], stop)));
         }
     }
 
     private bool IsOld(SessionEntry entry) => Limits.SessionAge > TimeSpan.Zero && entry.Context.Elapsed >= Limits.SessionAge;
 
-    private async Task CheckAsync(string user, CancellationToken stop)
+    /// <param name="asOthers">The sessions in which this user acts as another one.</param>
+    private async Task CheckAsync(string user, List<SessionEntry> asOthers, CancellationToken stop)
     {
         // Only a name that the directory has accepted with a password shows that an account is gone.
         var entries = proxy.Sessions.Entries(user);
@@ -75,11 +78,12 @@ public sealed class AccountWatch(
 
         var verdict = Limits.AccountCheck == TimeSpan.Zero || (result.User?.Name ?? user) != user ? null
             : result.Outcome == AuthenticationOutcome.Disabled ? "the account is disabled"
-            : result.Outcome == AuthenticationOutcome.NoSuchUser && own is not null ? "the account is gone" : null;
+            : result.Outcome == AuthenticationOutcome.NoSuchUser && (own is not null || asOthers.Count > 0) ? "the account is gone" : null;
         if (verdict is not null)
         {
             // Otherwise the cache would let the mail program in again.
             directory.Forget(user);
+            entries.AddRange(asOthers);
             entries.ForEach(entry => entry.End(ProxyFailure.SessionExpired, DeadlineCause.Kicked, verdict));
             AccountLog.Ended(logger, entries.Count + endRequests(user), user, verdict);
         }

@@ -40,7 +40,8 @@ public sealed class MailHistory : IDisposable
     {
         query = query.Plain();
         var (found, began, buffer) = (new List<MailRecord>(), _time.GetTimestamp(), GC.AllocateUninitializedArray<byte>(HistoryFiles.LargestFile));
-        var needle = Encoding.UTF8.GetBytes(new[] { query.MessageId, query.To, query.From }.OrderBy(text => text?[0] == '@').FirstOrDefault(text => text is not null) ?? "\t");
+        var needle = Encoding.UTF8.GetBytes(new[] { query.MessageId, query.To, query.From }.OrderBy(text => text?[0] == '@')
+            .FirstOrDefault(text => text is not (null or MailQuery.Bounces)) ?? "\t");
         var (files, reached) = (_files.List().ConvertAll(one => one.File), (DateTimeOffset?)null);
         foreach (var file in files.Where(file => !(file.LastWriteTimeUtc.AddMinutes(1) < query.Since)).TakeWhile(_ => found.Count <= query.Limit))
         {

@@ -1,22 +1,27 @@
 namespace MailProxy.Proxy.History;
 
-/// <summary>What a search of the history looks for. An address matches as a whole, and <c>@example.org</c> matches a domain.</summary>
+/// <summary>What a search of the history looks for. An address matches as a whole, by its local part, or by <c>@example.org</c>.</summary>
 /// <param name="To">The recipient, or the mailbox to which it leads.</param>
 /// <param name="From">The envelope's sender, or the user who logged in.</param>
 public sealed record MailQuery(string? To, string? From, string? MessageId, DateTimeOffset? Since, DateTimeOffset? Until, int Limit)
 {
+    internal const string Bounces = "<>";
+
     /// <summary>Returns the query with its texts as the history has them.</summary>
-    internal MailQuery Plain() => this with { To = Plain(To)?.ToLowerInvariant(), From = Plain(From)?.ToLowerInvariant(), MessageId = Plain(MessageId) };
+    internal MailQuery Plain() =>
+        this with { To = Plain(To)?.ToLowerInvariant(), From = From == Bounces ? From : Plain(From)?.ToLowerInvariant(), MessageId = Plain(MessageId) };
 
     internal bool Includes(DateTimeOffset time) => !(time < Since || time > Until);
 
     internal bool Matches(MailRecord record) =>
-        (To is null || Is(record.Recipient, To) || Is(record.Mailbox, To)) && (From is null || Is(record.Sender, From) || Is(record.User, From))
+        (To is null || Is(record.Recipient, To) || Is(record.Mailbox, To)) && (From is null || Is(record.Sender, From) || Is(record.User, From)
+            || (From == Bounces && record.Sender.Length == 0))
         && (MessageId is null || record.MessageId == MessageId || record.Message == MessageId);
 
     private static string? Plain(string? text) => text?.Trim().TrimStart('<').TrimEnd('>') is { Length: > 0 } plain ? HistoryLine.FieldOf(plain) : null;
 
-    private static bool Is(string address, string wanted) => wanted[0] == '@' ? address.EndsWith(wanted, StringComparison.Ordinal) : address == wanted;
+    private static bool Is(string address, string wanted) => wanted[0] == '@' ? address.EndsWith(wanted, StringComparison.Ordinal)
+        : address == wanted || (address.IndexOf('@', StringComparison.Ordinal) == wanted.Length && address.StartsWith(wanted, StringComparison.Ordinal));
 }
 
 /// <param name="Records">The newest first.</param>

@@ -3,6 +3,22 @@ namespace MailProxy.Proxy.Relay;
 /// <summary>Tells the fate of each recipient of one session: to the log, the history, the metrics and the tallies.</summary>
 internal sealed class MailTrail(SessionContext session, RelayServices services)
 {
+    // A larger group that is put off gets one line, not one for each member.
+    private const int MostMembers = 100;
+
+    /// <summary>Tells a refusal of MAIL, at which no recipient is known yet. Returns the reply's line.</summary>
+    public string Refused(string sender, RelayReply reply)
+    {
+        if (session.Listener.Protocol != MailProtocol.Mx || services.Strangers.Takes(session.Client))
+        {
+            Write(new(
+                services.Time.GetUtcNow(), reply.IsTemporary ? MailFate.Deferred : MailFate.Refused, "", "", sender,
+                session.User ?? "", "", "", session.Listener.Name, session.Client?.Address.ToString() ?? "", $"{reply.Code} {reply.Text}", "", "at MAIL FROM"));
+        }
+
+        return reply.Line;
+    }
+
     /// <summary>Call this with the answer to each RCPT.</summary>
     public void Asked(RelayTransaction transaction, Recipient recipient, RelayReply reply)
     {
@@ -54,7 +70,16 @@ internal sealed class MailTrail(SessionContext session, RelayServices services)
     private static bool IsServersFault(Delivery? delivery, FailureReport? fault) => fault is not null
         ? FailureTable.Of(fault.Failure).IsTemporary
             && fault.Failure is not (ProxyFailure.UserHeld or ProxyFailure.DirectoryUnavailable or ProxyFailure.NoRoute)
-        : delivery?.Said is { Code: >= 400 } said && (said.Code < 500 || delivery.IsSmarthost) && said.Lines[^1] is not [_, '.', '1' or '2', '.', ..];
+        : delivery?.Said is { Code: >= 400 } said && (said.Code < 500 || delivery.IsSmarthost)
+            && said.Lines[^1] is not ([_, '.', '1', '.', ..] or [_, '.', '2', '.', not '0', ..]);
+
+    // Dovecot answers 4.2.0 for one broken mailbox, and for a full disk. A relay refuses one user's spam, and everything if it is set up wrongly.
+    private string? SuspectOf(Delivery? delivery, RelayTransaction transaction) => delivery?.Said switch
+    {
+        { Code: >= 500 } when transaction.HasMessage => session.User,
+        { Lines: [.., [_, '.', '2', ..]] } => delivery.Mailbox,
+        _ => null,
+    };
 
     private void Tell(RelayTransaction transaction, Recipient recipient, Delivery? delivery, MailFate fate, RelayReply? heard, string messageId)
     {
@@ -78,7 +103,7 @@ internal sealed class MailTrail(SessionContext session, RelayServices services)
             }
             else if (IsServersFault(delivery, fault))
             {
-                tally.Mail.Add(now, detail);
+                tally.Mail.Add(now, detail, fault is null ? SuspectOf(delivery, transaction) : null);
             }
         }
 
@@ -92,6 +117,15 @@ internal sealed class MailTrail(SessionContext session, RelayServices services)
         var record = new MailRecord(
             now, fate, recipient.Address, delivery?.Mailbox ?? "", transaction.Envelope.Sender, session.User ?? "", messageId, transaction.Envelope.Attempt,
             session.Listener.Name, session.Client?.Address.ToString() ?? "", heard is null ? "" : $"{heard.Code} {heard.Text}", store, detail);
+        var members = recipient.Found?.Users is { Count: > 0 and <= MostMembers } users && !transaction.HasMessage ? users : null;
+        foreach (var mailbox in members?.Select(user => user.Name) ?? [record.Mailbox])
+        {
+            Write(record with { Mailbox = mailbox });
+        }
+    }
+
+    private void Write(MailRecord record)
+    {
         RelayLog.Settled(services.Logger, record);
         services.RecordMail?.Invoke(record);
     }

@@ -197,25 +197,28 @@ internal sealed class RelayDialogue(
         var (envelope, refusal) = _parser.ParseMail(command.Argument);
         if (envelope is null)
         {
-            return CountJunk(refusal!.Line);
+            return RefuseSender(Encoding.UTF8.GetString(command.Argument).Split('<', '>').ElementAtOrDefault(1) ?? "", refusal!);
         }
 
         if (_rules is not null && await _rules.JudgeSenderAsync(envelope.Sender) is { } denied)
         {
-            return denied.IsTemporary ? denied.Line : CountJunk(denied.Line);
+            return RefuseSender(envelope.Sender, denied);
         }
 
         _milters = MilterChain.For(session, services, _policy, _helo);
         if (_milters is not null && await _milters.OpenAsync(envelope) is { } refused)
         {
             await ResetAsync();
-            return refused.IsTemporary ? refused.Line : CountJunk(refused.Line);
+            return RefuseSender(envelope.Sender, refused);
         }
 
         envelope = envelope with { Attempt = string.Create(CultureInfo.InvariantCulture, $"{session.Id}.{++_messages}") };
         _transaction = new RelayTransaction(envelope, session, services, _policy, settings.Deadline, _helo);
         return "250 2.1.0 OK\r\n";
     }
+
+    private string RefuseSender(string sender, RelayReply reply) =>
+        new MailTrail(session, services).Refused(sender, reply) is var line && reply.IsTemporary ? line : CountJunk(line);
 
     private async ValueTask<string> RecipientAsync(SmtpCommand command)
     {

@@ -32,10 +32,10 @@ public sealed class LiveSessions
     }
 
     /// <summary>
-    /// Ends all sessions of a user, and returns their number. Each client gets a goodbye message. The connection is closed after <c>Limits:Goodbye</c>, even if
-    /// the client has not read this message.
+    /// Ends all sessions of a user, also those as other users, and returns their number. Each client gets a goodbye message. The connection is closed after
+    /// <c>Limits:Goodbye</c>, even if the client has not read this message.
     /// </summary>
-    public int KickUser(string user) => Kick(Entries(user));
+    public int KickUser(string user) => Kick(Entries(user).Concat(Entries(null).Where(entry => entry.Context.Master == user && entry.Context.User != user)));
 
     /// <summary>Ends the session with this id. Returns 0 if there is no such session, otherwise 1.</summary>
     public int KickSession(string id) => SessionIds.TryParse(id, out var number) ? Kick(Entries(null).Where(entry => entry.Context.Number == number)) : 0;

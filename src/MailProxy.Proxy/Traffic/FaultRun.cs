@@ -12,11 +12,12 @@ public sealed class FaultRun
     private volatile LastingFault? _run;
 
     /// <summary>Returns null unless the last attempts have all failed.</summary>
-    public LastingFault? Look(DateTimeOffset now) => _run is { Count: >= Many } run && now - run.Last < Memory ? run : null;
+    public LastingFault? Look(DateTimeOffset now) => _run is { Count: >= Many, OnlyUser: null } run && now - run.Last < Memory ? run : null;
 
-    // Two failures at the same moment may count as one.
-    internal void Add(DateTimeOffset now, string detail) =>
-        _run = _run is { } run && now - run.Last < Memory ? new(run.Count + 1, run.Since, now, detail) : new(1, now, now, detail);
+    /// <summary>Two failures at the same moment may count as one.</summary>
+    /// <param name="user">The user whose mailbox or message may be the cause. Such failures count only if another user has them too.</param>
+    internal void Add(DateTimeOffset now, string detail, string? user = null) => _run = _run is { } run && now - run.Last < Memory
+        ? new(run.Count + 1, run.Since, now, detail, user == run.OnlyUser ? user : null) : new(1, now, now, detail, user);
 
     internal void End()
     {
@@ -28,4 +29,4 @@ public sealed class FaultRun
 }
 
 /// <param name="Detail">The reason for the last failure.</param>
-public sealed record LastingFault(int Count, DateTimeOffset Since, DateTimeOffset Last, string Detail);
+public sealed record LastingFault(int Count, DateTimeOffset Since, DateTimeOffset Last, string Detail, string? OnlyUser);

@@ -8,7 +8,10 @@ internal static class MailProxyCommand
     public static async Task<int> RunAsync(string[] args)
     {
         var remote = new RemoteOptions();
-        var parsed = Create(remote).Parse(args);
+
+        // The parser would read a file for "--to @example.org".
+        var hasDomain = args.Zip(args.Skip(1)).Any(pair => pair is ("--to" or "--from", ['@', ..]));
+        var parsed = Create(remote).Parse(args, hasDomain ? new ParserConfiguration { ResponseFileTokenReplacer = null } : null);
         var (command, url) = (RemoteCommands.Find(parsed), parsed.Errors.Count == 0 ? remote.Url(parsed) : null);
         if (url is null && (parsed.Errors.Count > 0 || command is null || parsed.Action != command.Action))
         {

@@ -17,15 +17,23 @@ public sealed class MailSearchTests
         for (var i = 0; i <= 30; i++)
         {
             await using var sender = await MailSender.ConnectAsync(proxy.Node.Port("mx"));
-            var (from, to, code) = i < 30 ? ($"late{i}@example.net", "bob@example.org", "451") : ("me@example.net", "nobody@example.org", "550");
+            var (from, to, code) = i < 30 ? ($"late{i}@example.net", i == 0 ? "bob+shop@example.org" : "bob@example.org", "451") : ("me@example.net", "nobody@example.org", "550");
             Assert.StartsWith(code, await sender.DeliverAsync(from, [to], Message), StringComparison.Ordinal);
         }
 
-        await Eventually.TrueAsync(async () => (await FindAsync(proxy, "")).Count == 33 && proxy.Node.Proxy.CountOf("late") >= 30, () => proxy.Node.Proxy.Output);
+        await using (var large = await MailSender.ConnectAsync(proxy.Node.Port("mx")))
+        {
+            Assert.StartsWith("552", await large.CommandAsync("MAIL FROM:<> SIZE=999999999"), StringComparison.Ordinal);
+        }
+
+        await Eventually.TrueAsync(async () => (await FindAsync(proxy, "")).Count == 34 && proxy.Node.Proxy.CountOf("late") >= 30, () => proxy.Node.Proxy.Output);
         await proxy.Node.RestartProxyAsync();
         Assert.Equal(["Delivered alice@example.org store-1", "Delivered bob@example.org store-2"], await FindAsync(proxy, "message-id=%3COne@Example.net%3E"), StringComparer.OrdinalIgnoreCase);
         Assert.Equal(31, (await FindAsync(proxy, "to=BOB@example.org&since=1h")).Count);
         Assert.Equal(3, (await FindAsync(proxy, "from=me@example.net")).Count);
+        Assert.Single(await FindAsync(proxy, "from=%3C%3E"));
+        Assert.Single(await FindAsync(proxy, "to=alice"));
+        Assert.Contains("nobody@example.org", await proxy.RunAsync(0, "mail", "--from", "@example.net", "--since", "2h"), StringComparison.Ordinal);
         Assert.Empty(await FindAsync(proxy, "to=ob@example.org"));
         Assert.Empty(await FindAsync(proxy, "until=1h"));
         Assert.Matches("deferred +late7@example.net +bob@example.org +store-2 .*451 4.*\nrelaying knows the mail since", await proxy.RunAsync(0, "mail", "--from", "late7@example.net"));
@@ -46,6 +54,24 @@ public sealed class MailSearchTests
         File.Delete(proxy.Folder.File("history"));
         await MailSender.SendAsync(proxy.Node.Port("mx"), "me@example.net", ["carol@example.org"], Message);
         await Eventually.TrueAsync(async () => (await FindAsync(proxy, "")).Count == 2);
+    }
+
+    // Dovecot gives this answer for a full disk, and for one broken mailbox.
+    [Fact]
+    public async Task A_store_that_fails_inside_is_a_problem_once_two_users_have_met_it()
+    {
+        ForeignProgram.Require("smtp-sink");
+        await using var store = await Relaying.SmtpSink.StartAsync(HeldPort.Take(), "-L", "-r", "rcpt", "-b", "451 4.2.0 Internal error occurred");
+        await using var proxy = await WatchedProxy.StartAsync(
+            new { Routing = new { Mode = "static", Stores = new[] { new { Id = "store-1", Address = "127.0.0.1", Ports = new { lmtp = store.Port }, Tls = "none" } } } });
+        foreach (var user in new[] { "alice", "alice", "alice", "carol" })
+        {
+            Assert.Empty((await proxy.AskAsync(HttpMethod.Get, "/api/v1/status")).Body["problems"]!.AsArray());
+            await using var sender = await MailSender.ConnectAsync(proxy.Node.Port("mx"));
+            Assert.StartsWith("451", await sender.DeliverAsync("me@example.net", [$"{user}@example.org"], Message), StringComparison.Ordinal);
+        }
+
+        Assert.Contains("store-1 takes no mail", await proxy.RunAsync(2, "status"), StringComparison.Ordinal);
     }
 
     private static async Task<List<string>> FindAsync(WatchedProxy proxy, string query) =>

@@ -27,13 +27,25 @@ public sealed class StatusTests
         Assert.Contains("Confirmed by operations-1, operations-2, proxy-1.", await cluster.RunAsOperatorAsync(0, "user", "lock", locked), StringComparison.Ordinal);
         await faults[2].MakeAsync();
         await SeeAsync(night, faults[2]);
-        await cluster.Nodes[InstalledCluster.Public].KillAsync();
-        await cluster.RestartProxyAsync();
-        await Eventually.TrueAsync(async () => (await cluster.RunAsync(0, "routes", "lost", "--node", InstalledCluster.Public)).Contains(pinned, StringComparison.Ordinal));
         await cluster.DeliverAsync(pinned, "pin");
         await cluster.DeliverAsync(locked, "slot");
         Assert.Equal(["pin"], await cluster.IdsAsync(pinned));
         await Assert.ThrowsAsync<AuthenticationException>(() => MailClients.ImapAsync(cluster, locked));
+        await cluster.RunAsOperatorAsync(0, "user", "lock", cluster.Users[2]);
+        await Assert.ThrowsAsync<AuthenticationException>(() => MailClients.ImapAsync(cluster, cluster.Users[2]));
+
+        // An old backup has all pins, but one with its earlier store.
+        foreach (var user in cluster.Users.Skip(20))
+        {
+            await cluster.Consul.WriteAsync($"users/{user}", user == pinned ? "store-1" : "store-2");
+        }
+
+        Assert.Contains($"{pinned} store-2", await cluster.RunAsync(0, "routes", "lost"), StringComparison.Ordinal);
+        Assert.Equal(["pin"], await cluster.IdsAsync(pinned));
+        await cluster.Nodes[InstalledCluster.Public].KillAsync();
+        await cluster.RestartProxyAsync();
+        await Eventually.TrueAsync(async () => (await cluster.AskAsync(InstalledCluster.Public, HttpMethod.Get, "/proxies")).Body.AsArray().Count == 3);
+        Assert.Equal(["pin"], await cluster.IdsAsync(pinned));
         await faults[2].RepairAsync();
         await SeeAsync(night, null);
         await cluster.RunAsOperatorAsync(0, "user", "unlock", locked);
@@ -43,6 +55,27 @@ public sealed class StatusTests
         await cluster.Consul.DeleteAsync($"users/{pinned}");
         await Eventually.TrueAsync(async () => (await cluster.IdsAsync(pinned)).Count == 0, everyMilliseconds: 200);
         await SeeAsync(night, null);
+    }
+
+    [Fact]
+    public async Task A_proxy_that_was_stopped_while_an_operator_gave_lost_routes_up_follows_consul()
+    {
+        await using var night = await NightCluster.StartAsync(isFull: false);
+        var (cluster, pinned) = (night.Cluster, night.Cluster.Users[^1]);
+        await cluster.DeliverAsync(pinned, "pin");
+        await Eventually.TrueAsync(() => File.Exists(cluster.File("routing.json")) && File.ReadAllText(cluster.File("routing.json")).Contains(pinned, StringComparison.Ordinal));
+        await cluster.Nodes[InstalledCluster.Public].KillAsync();
+        await cluster.Consul.LoseDataAsync();
+        await cluster.Consul.WriteAsync("domains/example.org", "store-1");
+        await Eventually.TrueAsync(
+            async () => (await cluster.AskAsync(InstalledCluster.First, HttpMethod.Get, "/status")).Body["problems"]?.AsArray()
+                .Any(problem => (string?)problem!["kind"] == "routes_lost" && problem["seenBy"]!.AsArray().Count == 2) == true,
+            everyMilliseconds: 500);
+        await cluster.CommandAsync(0, "routes", "accept-loss");
+        await Eventually.TrueAsync(async () => (await cluster.Consul.ReadAsync("proxies/.origin")).StartsWith("settled", StringComparison.Ordinal));
+        await cluster.RestartProxyAsync();
+        await SeeAsync(night, null);
+        await Eventually.TrueAsync(async () => (await cluster.IdsAsync(pinned)).Count == 0, everyMilliseconds: 200);
     }
 
     private static async Task SeeAsync(NightCluster night, Fault? fault)

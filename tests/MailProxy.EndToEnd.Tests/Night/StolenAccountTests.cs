@@ -77,6 +77,26 @@ public sealed class StolenAccountTests
     }
 
     [Fact]
+    public async Task An_administrators_sessions_as_other_users_end_by_a_kick_and_with_the_account()
+    {
+        await using var proxy = await WatchedProxy.StartAsync(new { Limits = new { AccountCheck = "00:00:01" } });
+        var file = JsonNode.Parse(await File.ReadAllTextAsync(proxy.Folder.File("users.json"), TestContext.Current.CancellationToken))!;
+        file["users"]![2]!["mayActAs"] = new JsonArray("*");
+        await File.WriteAllTextAsync(proxy.Folder.File("users.json"), file.ToJsonString(), TestContext.Current.CancellationToken);
+        await proxy.Node.RestartProxyAsync();
+        file["users"]![2]!["disabled"] = true;
+        foreach (var isKick in new[] { true, false })
+        {
+            using var session = await PlainClient.ConnectAsync(proxy.Node.Port("imap"));
+            await session.SayAsync($"a AUTHENTICATE PLAIN {Convert.ToBase64String(Encoding.ASCII.GetBytes($"{Alice}\0{Carol}\0secret"))}\r\n");
+            await session.SeeAsync("a OK");
+            await (isKick ? proxy.AskAsync(HttpMethod.Post, $"/v1/sessions/kick?user={Carol}")
+                : File.WriteAllTextAsync(proxy.Folder.File("users.json"), file.ToJsonString(), TestContext.Current.CancellationToken));
+            Assert.StartsWith("* BYE", await session.RestAsync(), StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
     public async Task An_old_session_ends_but_not_while_the_directory_is_down()
     {
         Assert.SkipUnless(PostgresServer.IsInstalled, "needs PostgreSQL");

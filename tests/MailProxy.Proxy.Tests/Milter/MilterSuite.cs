@@ -125,7 +125,7 @@ public abstract class MilterSuite(RigTransport on) : MilterRig(on)
         await SendAsync(client, Message);
         await client.ExpectAsync("250 2.0.0 *");
         await store.AssertCutAsync();
-        Assert.Single(rig.Log.Entries, entry => entry.Text.Contains("discard", StringComparison.Ordinal));
+        Assert.Single(rig.Log.Entries, entry => entry.Text.Contains("on message: discard", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -66,7 +66,7 @@ public sealed class RefusedLoginTests
     [Theory]
     [InlineData("nobody@example.org", "550 5.1.1 *", "no_such_user")]
     [InlineData("someone@example.net", "550 5.7.1 *", "relay_denied")]
-    public async Task A_refused_recipient_has_one_line_too(string recipient, string heard, string told)
+    public async Task A_refused_recipient_has_one_line_beside_that_of_its_fate(string recipient, string heard, string told)
     {
         await using var rig = new ProxyRig(RigTransport.Portable);
         var client = await rig.ConnectAsync(MailProtocol.Mx);
@@ -79,7 +79,7 @@ public sealed class RefusedLoginTests
         await client.ExpectAsync(heard);
         await client.EndAsync();
         await rig.Log.SeeAsync("session ");
-        var line = Assert.Single(rig.Log.Entries, entry => entry.Level >= LogLevel.Information);
+        var line = Assert.Single(rig.Log.Entries, entry => entry.Level >= LogLevel.Information && !entry.Text.StartsWith("mx mail ", StringComparison.Ordinal));
         Assert.Matches($@"^mx recipient <{recipient}> from 127\.0\.0\.1:\d+ in \S+: {told} \(", line.Text);
     }
 

@@ -35,6 +35,14 @@ internal sealed class DisappearanceGuard(string name, IConsulKv kv, RouteLoss? l
     /// <summary>Records that no entry is missing. Call this when an answer has all entries again.</summary>
     public void Reset() => _doubt = null;
 
+    /// <summary>Decides whether an entry's new value is believed. After a loss, it may come from an old backup.</summary>
+    public async ValueTask<bool> BelievesChangeAsync(CancellationToken cancellationToken)
+    {
+        var isBelieved = loss is null || await loss.BelievesAsync(cancellationToken) != false;
+        _doubt = isBelieved ? null : $"{name}: {KeptAfterLoss}";
+        return isBelieved;
+    }
+
     /// <summary>Decides whether the missing entries were deleted.</summary>
     /// <param name="probeKey">The key to ask Consul for, as a test. Any key in the folder of the missing entries will do.</param>
     /// <param name="lost">The number of missing entries.</param>

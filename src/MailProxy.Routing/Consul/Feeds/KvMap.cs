@@ -22,4 +22,8 @@ internal sealed record KvMap<T>(
     ViewParts Part,
     Func<RoutingView, FolderContent<T>, RoutingView> Apply,
     Func<IReadOnlyCollection<string>, RouteChange> Moves)
-    where T : notnull;
+    where T : notnull
+{
+    /// <summary>True if a key does no harm by being old, and must apply at once, even while Consul has lost others.</summary>
+    public bool IsUrgent { get; init; }
+}

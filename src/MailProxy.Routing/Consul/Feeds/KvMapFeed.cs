@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging.Abstractions;
+
 namespace MailProxy.Routing.Consul.Feeds;
 
 /// <summary>
@@ -91,19 +93,23 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
         }
         else if (!await _guard.BelievesAsync(ProbeKey(lost), lost.Count, nothingLeft, cancellationToken))
         {
+            if (_map.IsUrgent)
+            {
+                var all = _known.Values.UnionBy(_reader.Read(answer.Value, _known).Values, entry => entry.Key).ToDictionary(StringComparer.Ordinal);
+                Publish(_known with { Values = all }, _known.Differences(_known with { Values = all }));
+            }
+
             return WatchVerdict.Doubted;
         }
 
         var next = _reader.Read(answer.Value, _known);
         var changed = _known.Differences(next);
-        if (!_loaded || changed.Count > 0)
+        if (changed.Exists(name => IsOverwritten(name, _known, next)) && !await _guard.BelievesChangeAsync(cancellationToken))
         {
-            var moved = !_loaded ? RouteChange.Anybody : _map.Moves(changed);
-            Volatile.Write(ref _known, next);
-            _loaded = true;
-            _context.Router.Publish(view => Apply(view, next), moved);
+            return WatchVerdict.Doubted;
         }
 
+        Publish(next, changed);
         var content = (answer.Value.Count, Newest: nothingLeft ? 0 : answer.Value.Max(pair => pair.ModifyIndex));
         if (content != _taken)
         {
@@ -116,13 +122,28 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
 
     public async Task<IReadOnlyList<LostKey>> FindLostAsync(CancellationToken cancellationToken)
     {
-        var known = Volatile.Read(ref _known).Values;
-        var present = (await ReadAsync(default, cancellationToken)).Value.Select(_reader.NameOf).ToHashSet(StringComparer.Ordinal);
+        var (known, pairs) = (Volatile.Read(ref _known), (await ReadAsync(default, cancellationToken)).Value);
+        var present = pairs.Select(_reader.NameOf).ToHashSet(StringComparer.Ordinal);
+        var read = new FolderReader<T>(_map, _folder, NullLogger.Instance).Read(pairs, known);
         return
         [
-            .. known.Where(entry => !present.Contains(entry.Key))
+            .. known.Values.Where(entry => !present.Contains(entry.Key) || IsOverwritten(entry.Key, known, read))
                 .Select(entry => new LostKey(_folder + entry.Key, Encoding.UTF8.GetBytes(_map.Write(entry.Value)))),
         ];
+    }
+
+    private bool IsOverwritten(string name, FolderContent<T> known, FolderContent<T> next) =>
+        !_map.IsUrgent && known.Values.TryGetValue(name, out var before) && next.Values.TryGetValue(name, out var now) && !before.Equals(now);
+
+    private void Publish(FolderContent<T> next, List<string> changed)
+    {
+        if (!_loaded || changed.Count > 0)
+        {
+            var moved = !_loaded ? RouteChange.Anybody : _map.Moves(changed);
+            Volatile.Write(ref _known, next);
+            _loaded = true;
+            _context.Router.Publish(view => Apply(view, next), moved);
+        }
     }
 
     private RoutingView Apply(RoutingView view, FolderContent<T> content) => _map.Apply(view, content) with { Loaded = view.Loaded | _map.Part };

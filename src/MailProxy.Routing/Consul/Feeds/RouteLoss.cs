@@ -2,7 +2,7 @@ namespace MailProxy.Routing.Consul.Feeds;
 
 /// <summary>
 /// Tells a Consul that has lost its data from one in which an operator has deleted keys. The proxies keep a mark in Consul. If that mark is gone or was
-/// created again, the routes that Consul lacks stay in use, until they are all back or an operator gives them up.
+/// created again, the known routes stay in use, until Consul has them all again, or an operator gives them up.
 /// </summary>
 /// <param name="feeds">Returns the feeds whose keys are kept.</param>
 internal sealed class RouteLoss(IConsulKv kv, ConsulKeys keys, Func<IReadOnlyList<IFeed>> feeds, TimeProvider time, ILogger logger) : IWatchSource<KvPair?>
@@ -10,10 +10,14 @@ internal sealed class RouteLoss(IConsulKv kv, ConsulKeys keys, Func<IReadOnlyLis
     // Saved in place of the mark during a loss. No mark equals it, so the loss outlasts a restart.
     private const string LostMark = "lost";
 
+    // Begins a mark that a proxy wrote after a loss, when the routes were back or given up. A proxy that was stopped meanwhile has older routes than Consul.
+    private const string Settled = "settled ";
+
     private readonly Lock _gate = new();
     private string? _mark;
     private DateTimeOffset? _since;
     private bool _isAccepted;
+    private bool _isSaved;
 
     public string Name => "origin";
 
@@ -28,7 +32,7 @@ internal sealed class RouteLoss(IConsulKv kv, ConsulKeys keys, Func<IReadOnlyLis
             }
         }
 
-        set => _mark = value;
+        set => (_mark, _isSaved) = (value, value is not (null or LostMark));
     }
 
     /// <summary>When this proxy found that Consul has lost routes. Null if it has not.</summary>
@@ -43,10 +47,10 @@ internal sealed class RouteLoss(IConsulKv kv, ConsulKeys keys, Func<IReadOnlyLis
         }
     }
 
-    /// <summary>Says whether keys that have disappeared count as deleted. Returns null if Consul has not lost its data.</summary>
+    /// <summary>Says whether keys that have disappeared or changed are believed. Returns null if Consul has not lost its data.</summary>
     public async ValueTask<bool?> BelievesAsync(CancellationToken stop)
     {
-        if (Mark is { } known and not LostMark && MarkOf((await ReadAsync(default, stop)).Value) is var present && (present == known || present == Mark))
+        if (Mark is { } known and not LostMark && Meet((await ReadAsync(default, stop)).Value) is var present && (present == known || present == Mark))
         {
             return null;
         }
@@ -72,7 +76,7 @@ internal sealed class RouteLoss(IConsulKv kv, ConsulKeys keys, Func<IReadOnlyLis
         }
     }
 
-    /// <summary>Lists the keys that this proxy uses and Consul lacks.</summary>
+    /// <summary>Lists the keys that this proxy uses, and that Consul lacks or has with another value.</summary>
     public async Task<IReadOnlyList<LostKey>> FindAsync(CancellationToken stop) =>
         [.. (await Task.WhenAll(feeds().Select(feed => feed.FindLostAsync(stop)))).SelectMany(lost => lost)];
 
@@ -80,8 +84,8 @@ internal sealed class RouteLoss(IConsulKv kv, ConsulKeys keys, Func<IReadOnlyLis
 
     public async ValueTask<WatchVerdict> TakeAsync(ConsulAnswer<KvPair?> answer, CancellationToken cancellationToken)
     {
-        var present = MarkOf(answer.Value);
-        if (Mark is { } known && known != present && (await FindAsync(cancellationToken)).Count > 0)
+        var (present, known) = (Meet(answer.Value), Mark);
+        if (known is not null && known != present && (await FindAsync(cancellationToken)).Count > 0)
         {
             lock (_gate)
             {
@@ -91,9 +95,10 @@ internal sealed class RouteLoss(IConsulKv kv, ConsulKeys keys, Func<IReadOnlyLis
             return WatchVerdict.Doubted;
         }
 
-        if (present is null)
+        if (present is null || (known is not null && known != present && !IsSettledAfter(known, answer.Value)))
         {
-            await kv.CasAsync(keys.Origin, Encoding.ASCII.GetBytes(Guid.NewGuid().ToString("N")), 0, cancellationToken);
+            var value = Encoding.ASCII.GetBytes($"{(known is null ? "" : Settled)}{Guid.NewGuid():N}");
+            await kv.CasAsync(keys.Origin, value, answer.Value?.ModifyIndex ?? 0, cancellationToken);
             present = MarkOf((await ReadAsync(default, cancellationToken)).Value);
         }
 
@@ -113,6 +118,19 @@ internal sealed class RouteLoss(IConsulKv kv, ConsulKeys keys, Func<IReadOnlyLis
     // An import brings back the value, but not the index. It may lack routes that are newer than the backup.
     private static string? MarkOf(KvPair? pair) =>
         pair is null ? null : string.Create(CultureInfo.InvariantCulture, $"{pair.CreateIndex} {Convert.ToHexString(pair.Value ?? [])}");
+
+    private static bool IsSettledAfter(string known, KvPair? pair) => pair?.Value is { } value
+        && Encoding.ASCII.GetString(value).StartsWith(Settled, StringComparison.Ordinal)
+        && !known.EndsWith(Convert.ToHexString(value), StringComparison.Ordinal);
+
+    private string? Meet(KvPair? pair)
+    {
+        lock (_gate)
+        {
+            (_mark, _isSaved) = (_isSaved && IsSettledAfter(_mark!, pair) ? MarkOf(pair) : _mark, false);
+            return MarkOf(pair);
+        }
+    }
 
     // The caller must hold the lock.
     private void Begin()

@@ -33,7 +33,8 @@ internal static class RoutingFeeds
     // Any value is a lock. A proxy does not wait for the locks when it starts: they end the sessions that have begun meanwhile.
     private static readonly KvMap<string> Locks = new(
         "locks", "locks", Plain, UserProblem, TryReadNote, note => note, KeepsLastGood: true, ViewParts.None,
-        (view, locks) => view with { Locks = DomainForm.WithOtherNames(locks.Values, locks.Unreadable) }, _ => RouteChange.Nobody);
+        (view, locks) => view with { Locks = DomainForm.WithOtherNames(locks.Values, locks.Unreadable) }, _ => RouteChange.Nobody)
+    { IsUrgent = true };
 
     /// <summary>Creates the feed of the locked users, which only a proxy needs.</summary>
     public static IFeed CreateLocks(FeedContext context) => new KvMapFeed<string>(Locks, context);

@@ -70,6 +70,11 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
     {
         if (answer.Value is { } pair)
         {
+            if (IsOverwritten(pair) && !await _guard.BelievesChangeAsync(cancellationToken))
+            {
+                return WatchVerdict.Doubted;
+            }
+
             _guard.Reset();
             if (await ReadAsync(pair, cancellationToken) is { } table)
             {
@@ -95,8 +100,12 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
     }
 
     public async Task<IReadOnlyList<LostKey>> FindLostAsync(CancellationToken cancellationToken) =>
-        Volatile.Read(ref _known) is { } table && (await ReadAsync(default(ConsulQuery), cancellationToken)).Value is null
+        Volatile.Read(ref _known) is { } table && (await ReadAsync(default(ConsulQuery), cancellationToken)).Value is var pair
+        && (pair is null || IsOverwritten(pair))
             ? [new(_key, SlotTableParser.Write(table))] : [];
+
+    private bool IsOverwritten(KvPair pair) =>
+        Volatile.Read(ref _known) is { } known && SlotTableParser.TryParse(pair.Value, out var table, out _) && !known.Equals(table);
 
     private static RoutingView Apply(RoutingView view, SlotTable? table, string? problem) =>
         view with { Slots = table, UnusableSlots = table is null ? problem : null, Loaded = view.Loaded | ViewParts.Slots };
