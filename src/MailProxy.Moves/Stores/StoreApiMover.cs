@@ -21,7 +21,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
 
         if (source is { Serving: UserServing.Fenced, To: { } elsewhere })
         {
-            throw new MoveException($"{move.From} refers {move.User} to {elsewhere.Store}, but the route names {move.From}: correct the route first.");
+            throw new MoveException($"{move.From} refers {move.User} to {elsewhere.Store}, so the user has moved. If 'mailproxy route' still names {move.From}, correct the route first.");
         }
     }
 
