@@ -1,3 +1,4 @@
+using MailProxy.Directory.Pipeline;
 using MailProxy.Directory.Pipeline.Cache;
 using MailProxy.Directory.Pipeline.Chain;
 using MailProxy.Directory.Providers.Ldap;
@@ -41,9 +42,9 @@ public static class UserDirectoryFactory
 
     // The static provider has no cache, because it answers faster than a cache would.
     private static IDirectoryProvider Cached(ProviderOptions options, DirectoryCacheOptions cache, ILoggerFactory loggers, TimeProvider time) =>
-        CreateProvider(options, loggers, time) is var provider && (cache.IsOff || provider is StaticUserDirectory)
-            ? provider
-            : new CachingDirectory(options.Provider.ToLowerInvariant(), provider, cache, time);
+        CreateProvider(options, loggers, time) is var provider && provider is StaticUserDirectory ? provider
+        : cache.IsOff ? new QueuedDirectory(provider, time)
+        : new CachingDirectory(options.Provider.ToLowerInvariant(), new QueuedDirectory(provider, time), cache, time);
 
     private static IDirectoryProvider CreateProvider(ProviderOptions options, ILoggerFactory loggers, TimeProvider time) =>
         options.Provider.ToUpperInvariant() switch

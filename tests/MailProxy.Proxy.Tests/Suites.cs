@@ -180,6 +180,9 @@ public sealed class PortableGoodbyeTests() : GoodbyeSuite(RigTransport.Portable)
 
 public sealed class LinuxGoodbyeTests() : GoodbyeSuite(RigTransport.Linux);
 
+// The portable transport notices that a client has left only when it reads.
+public sealed class LinuxStormTests() : StormSuite(RigTransport.Linux);
+
 public sealed class MemoryStoreHealthTests() : StoreHealthSuite(RigTransport.Memory);
 
 public sealed class PortableStoreHealthTests() : StoreHealthSuite(RigTransport.Portable);

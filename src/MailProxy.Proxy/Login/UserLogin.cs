@@ -155,6 +155,11 @@ internal sealed class UserLogin(
             }
 
             _addresses = addresses.Value!;
+            if (!_addresses.TryTakeTurn() && await _addresses.WaitForTurnAsync(session.Connection, HasMoved) is { } busy)
+            {
+                return Fail(busy);
+            }
+
             if (home.Server is not null)
             {
                 _addresses.Server = new ServerLogin(services, User.Name, session.DirectoryHome, session.Route, WaitedForServer);
@@ -357,6 +362,7 @@ internal sealed class UserLogin(
     private void EndStoreLogin()
     {
         _turn.Dispose();
+        _addresses?.EndTurn();
         _credential?.Dispose();
         (_turn, _credential, _addresses) = (default, null, null);
         var (claim, mayStillWork) = (_claim, _storeMayStillWork);

@@ -13,14 +13,13 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
             // A session without a user carries incoming mail that an alias forwards to the smarthost. In that case, the proxy does not send the client's IP
             // address by XCLIENT, because smarthosts often accept mail only from IP addresses that they know.
             var hop = services.Smarthost!.Hop;
-            var opened = await ConnectAsync(node, hop with { TellsClient = hop.TellsClient && session.User is not null }, deadline);
+            var opened = await ConnectAsync(node, hop with { TellsClient = hop.TellsClient && session.User is not null }, mayReuse: false, deadline);
             services.Smarthost.NoteLogin(opened.Report);
             return opened;
         }
 
         var lmtp = new NextHop(services.Connector, IsLmtp: true, null, services.Settings.Stores.TellClientAddress);
-        if (mayReuse && services.IdleConnections.TryTake(node, session.Connection) is { } idle
-            && await BeginAsync(idle, lmtp, services.Settings.Limits.StoreLogin, null, deadline) is { IsDone: true } reopened)
+        if (mayReuse && await ReuseAsync(node, lmtp, deadline) is { IsDone: true } reopened)
         {
             return reopened;
         }
@@ -31,10 +30,14 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
             return Outcome<StoreTransaction>.Failed(services.Returning.Refusal(node));
         }
 
-        return await ConnectAsync(node, lmtp, deadline);
+        return await ConnectAsync(node, lmtp, mayReuse, deadline);
     }
 
-    private async ValueTask<Outcome<StoreTransaction>> ConnectAsync(StoreNode node, NextHop hop, SessionDeadline deadline)
+    private ValueTask<Outcome<StoreTransaction>> ReuseAsync(StoreNode node, NextHop hop, SessionDeadline deadline) =>
+        services.IdleConnections.TryTake(node, session.Connection) is { } idle
+            ? BeginAsync(idle, hop, services.Settings.Limits.StoreLogin, null, deadline) : default;
+
+    private async ValueTask<Outcome<StoreTransaction>> ConnectAsync(StoreNode node, NextHop hop, bool mayReuse, SessionDeadline deadline)
     {
         // A store may have several servers. The server is chosen by the session's id and not by a user's name, because one connection carries mail for many
         // users.
@@ -44,9 +47,35 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
             return begun.As<StoreTransaction>();
         }
 
+        try
+        {
+            if (!begun.Value.TryTakeTurn())
+            {
+                if (await begun.Value.WaitForTurnAsync(session.Connection, () => session.Connection.ConnectionClosed.IsCancellationRequested) is { } busy)
+                {
+                    return Outcome<StoreTransaction>.Failed(busy);
+                }
+
+                // Connections that have become idle meanwhile may hold all of the store's processes.
+                if (mayReuse && await ReuseAsync(node, hop, deadline) is { IsDone: true } reopened)
+                {
+                    return reopened;
+                }
+            }
+
+            return await TryAddressesAsync(node, hop, begun.Value, deadline);
+        }
+        finally
+        {
+            begun.Value.EndTurn();
+        }
+    }
+
+    private async ValueTask<Outcome<StoreTransaction>> TryAddressesAsync(StoreNode node, NextHop hop, ConnectAttempts attempts, SessionDeadline deadline)
+    {
         while (true)
         {
-            var connected = await hop.Connector.ConnectAsync(begun.Value, session.Connection, toldOf: null);
+            var connected = await hop.Connector.ConnectAsync(attempts, session.Connection, toldOf: null);
             if (!connected.IsDone)
             {
                 services.Routing.ServerFailed(node);
@@ -54,13 +83,13 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
             }
 
             var connection = new LmtpConnection(node, connected.Value);
-            var opened = await BeginAsync(connection, hop, begun.Value.GreetingLimit, begun.Value, deadline);
-            if (!hop.Connector.Judge(begun.Value, connected.Value.Endpoint, opened))
+            var opened = await BeginAsync(connection, hop, attempts.GreetingLimit, attempts, deadline);
+            if (!hop.Connector.Judge(attempts, connected.Value.Endpoint, opened))
             {
                 if (!opened.IsDone && opened.Failure is not (ProxyFailure.StoreLacksUtf8 or ProxyFailure.StoreLacksBinary))
                 {
                     // No recipient was named yet, so each session counts as another user.
-                    (begun.Value.IsGreeted ? DeliveryWatch.Of(connection, services) : null)?.Failed(session.Id, opened.Reason);
+                    (attempts.IsGreeted ? DeliveryWatch.Of(connection, services) : null)?.Failed(session.Id, opened.Reason);
                     services.Routing.ServerFailed(node);
                 }
 

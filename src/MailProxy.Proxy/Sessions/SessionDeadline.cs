@@ -46,6 +46,9 @@ internal sealed class SessionDeadline : IDisposable
     /// </summary>
     public SessionContext? Session { get; }
 
+    /// <summary>True if the client has closed its sending side. Most such clients have gone.</summary>
+    public bool IsHalfClosed => Volatile.Read(ref _isHalfClosed);
+
     public DeadlineCause Cause { get; private set; }
 
     /// <summary>

@@ -11,6 +11,7 @@ public sealed class EndpointHealth(string address, int port)
     private volatile bool _isDown;
     private volatile bool _isRetired;
     private volatile object? _learnt;
+    private TurnQueue? _turns;
     private int _failures;
     private volatile SilentUsers? _silent;
     private volatile bool _isSilent;
@@ -73,6 +74,9 @@ public sealed class EndpointHealth(string address, int port)
         get => _isRetired;
         set => _isRetired = value;
     }
+
+    internal TurnQueue Turns(StoreHealthOptions options, TimeProvider time) =>
+        _turns ?? Interlocked.CompareExchange(ref _turns, new(options.LoginsAtOnce, options.ReturnWaiting, time), null) ?? _turns;
 
     public override string ToString() => $"{address}:{port}";
 

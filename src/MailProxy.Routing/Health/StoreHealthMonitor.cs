@@ -36,6 +36,8 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
     /// <summary>If a store has not answered a login within this time, the caller must call <see cref="Unanswered"/>.</summary>
     public TimeSpan SilentAfter => options.SilentAfter;
 
+    public StoreQueues Queues => field ??= new(options, _metrics, time);
+
     public TimeSpan ProbeTimeout => options.ProbeTimeout;
 
     /// <summary>One line for <c>/readyz?verbose</c> that lists the addresses that are down. Null if no address is down.</summary>

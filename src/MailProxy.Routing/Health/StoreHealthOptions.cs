@@ -53,6 +53,14 @@ public sealed class StoreHealthOptions
     [Range(typeof(TimeSpan), "00:00:00.1", "00:10:00")]
     public TimeSpan ProbeTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>
+    /// So many logins, or new connections for mail, may always be under way at one address and port. While the store answers quickly, the proxy allows up to
+    /// 1,000. Further logins wait for their turn, for at most Limits:StoreLogin.
+    /// </summary>
+    /// <remarks>By default, Dovecot serves 100 logins or deliveries at a time, which three proxies then share.</remarks>
+    [Range(1, 1_000_000)]
+    public int LoginsAtOnce { get; set; } = 32;
+
     /// <summary>Maximum number of simultaneous logins at a store that has just come back. The number doubles every second.</summary>
     /// <remarks>
     /// After a restart, a store reads each mailbox's index from disk, and one disk can serve ten logins at a time. The setting has a second use. If a store

@@ -22,7 +22,8 @@ internal sealed class ConnectAttempts(
     // mailboxes.
     private static readonly TimeSpan SilentServer = TimeSpan.FromSeconds(1);
 
-    private readonly long _begun = time.GetTimestamp();
+    private long _begun = time.GetTimestamp();
+    private Turn _turn;
     private bool _isUnderWay;
     private bool _isUnanswered;
     private int _next;
@@ -47,6 +48,46 @@ internal sealed class ConnectAttempts(
 
     /// <summary>The time limit for the store's greeting. The limit is shorter while other addresses remain to be tried.</summary>
     public TimeSpan GreetingLimit => HasMore ? Share(1, time.GetTimestamp()) : limits.StoreGreeting;
+
+    /// <summary>True if the address has answered others in a queue since this attempt began. A timeout is then no sign that the address is down.</summary>
+    public bool IsBusy => Endpoint is { } endpoint && health?.Queues.Of(endpoint).WasBusySince(_begun) == true;
+
+    private EndpointHealth? Coming => HasMore ? candidates[_next].For(port.Service) : null;
+
+    /// <summary>Takes a turn at the first address, or returns false if the session must wait. The caller must call <see cref="EndTurn"/>.</summary>
+    public bool TryTakeTurn() => health is null || Coming is not { IsDown: false } endpoint || health.Queues.Of(endpoint).TryTake(_begun, out _turn);
+
+    /// <summary>Waits for a turn, and passes over addresses that go down meanwhile. Returns null if the session may connect.</summary>
+    /// <param name="isNeedless">Is called from other threads during the wait.</param>
+    public async Task<FailureReport?> WaitForTurnAsync(ConnectionContext client, Func<bool> isNeedless)
+    {
+        for (var began = _begun; Coming is { } endpoint; _next++)
+        {
+            var turn = await health!.Queues.WaitAsync(
+                node, endpoint, limits.StoreLogin - time.GetElapsedTime(began), () => deadline.IsHalfClosed || isNeedless(), deadline.Token);
+            await client.ReturnHomeAsync();
+            (_turn, _begun) = (turn ?? default, time.GetTimestamp());
+            if (turn is not null)
+            {
+                break;
+            }
+
+            if (!endpoint.IsDown)
+            {
+                var why = deadline.IsHalfClosed ? "the client left before its turn" : $"no turn within {time.GetElapsedTime(began).TotalSeconds:0} s";
+                return new(ProxyFailure.StoreUnreachable, $"it is busy with other logins or mail: {why}", null) { Store = node.Id };
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Lets the next session begin. Idempotent.</summary>
+    public void EndTurn(bool isAnswered = false)
+    {
+        _turn.End(isAnswered);
+        _turn = default;
+    }
 
     /// <summary>Returns the next address to try, or null if there are no more.</summary>
     public EndpointHealth? Next()
@@ -120,7 +161,7 @@ internal sealed class ConnectAttempts(
 
     public void Unanswered(string reason)
     {
-        if (!_isUnanswered && Endpoint is { } endpoint)
+        if (!_isUnanswered && !IsBusy && Endpoint is { } endpoint)
         {
             _isUnanswered = true;
             health?.Unanswered(node, port.Service, endpoint, key, reason);

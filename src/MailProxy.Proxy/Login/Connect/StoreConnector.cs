@@ -104,7 +104,7 @@ internal sealed class StoreConnector(
 
             if (isItsFault)
             {
-                Note(attempts, endpoint, outcome.Reason);
+                Note(attempts, endpoint, outcome.Report!);
             }
         }
 
@@ -125,13 +125,14 @@ internal sealed class StoreConnector(
         }
         else if (isWell == false)
         {
-            Note(attempts, endpoint, outcome.Reason);
+            Note(attempts, endpoint, outcome.Report!);
         }
         else if (outcome.Failure == ProxyFailure.StoreTimeout)
         {
             attempts.Unanswered(outcome.Reason);
         }
 
+        attempts.EndTurn(outcome.IsDone);
         return isWell == false && attempts.HasMore;
     }
 
@@ -165,8 +166,13 @@ internal sealed class StoreConnector(
     private static bool IsOurs(SocketError error) =>
         error is SocketError.TooManyOpenSockets or SocketError.NoBufferSpaceAvailable or SocketError.AddressNotAvailable or SocketError.AccessDenied;
 
-    private void Note(ConnectAttempts attempts, EndpointHealth endpoint, string detail) =>
-        health?.Failed(attempts.Node, attempts.Port.Service, endpoint, detail);
+    private void Note(ConnectAttempts attempts, EndpointHealth endpoint, FailureReport report)
+    {
+        if (report.Failure != ProxyFailure.StoreTimeout || !attempts.IsBusy)
+        {
+            health?.Failed(attempts.Node, attempts.Port.Service, endpoint, report.Reason);
+        }
+    }
 
     private static async ValueTask<Outcome<IReadOnlyList<EndPoint>>> ResolveAsync(ConnectAttempts attempts, EndpointHealth endpoint)
     {

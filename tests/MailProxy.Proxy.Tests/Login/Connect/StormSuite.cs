@@ -21,7 +21,8 @@ public abstract class StormSuite(RigTransport on)
         var last = await LogInAsync(await rig.ConnectAgainAsync());
         await WaitingAsync(rig, 2);
         await gone.EndAsync();
-        await Eventually.TrueAsync(() => rig.Node.Sessions.Entries(null).Count(entry => entry.Context.Connection.ConnectionClosed.IsCancellationRequested) == 1);
+        await Eventually.TrueAsync(
+            () => rig.Node.Sessions.Entries(null).Count(entry => entry.Context.Connection.ConnectionClosed.IsCancellationRequested) == 1);
         await LetInAsync(atStore);
         await store.AcceptImapLoginAsync();
         await first.ExpectAsync("a OK *");
@@ -89,7 +90,7 @@ public abstract class StormSuite(RigTransport on)
     private static Task WaitingAsync(ProxyRig rig, int count, MailProtocol protocol = MailProtocol.Imap)
     {
         var server = rig.Router.Route("alice@example.org", "store-1").Store!.Candidates[0];
-        var turns = rig.Node.Health.TurnsOf(server.For(protocol == MailProtocol.Imap ? StoreService.Imap : StoreService.Lmtp)!);
+        var turns = rig.Node.Health.Queues.Of(server.For(protocol == MailProtocol.Imap ? StoreService.Imap : StoreService.Lmtp)!);
         return Eventually.TrueAsync(() => turns.Waiting == count);
     }
 
