@@ -72,7 +72,8 @@ public sealed class ApiDocumentTests(DevClusterFixture cluster)
         string[] changes = ["/users/{user}/hold", "/users/{user}/release", "/users/{user}/flush", "/users/{user}/unblock", "/users/{user}/move?store=store-2"];
         (string Method, string Path)[] requests =
         [
-            .. looks.Select(one => (one.Method, one.Path.Replace("/preview", "/preview?store=store-2", StringComparison.Ordinal))),
+            .. looks.Select(one => (one.Method, one.Path.Replace("/preview", "/preview?store=store-2", StringComparison.Ordinal)
+                + (one.Path == "/api/v1/users" ? "?part=example" : ""))),
             .. changes.Select(path => ("post", $"/api/v1{path}")), ("get", "/api/v1/jobs"),
             ("post", "/api/v1/stores/{store}/drain?dry-run=true"), ("post", "/api/v1/stores/{store}/online"), ("delete", "/api/v1/users/{user}/sessions"),
         ];

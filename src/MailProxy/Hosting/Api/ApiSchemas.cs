@@ -73,6 +73,7 @@ internal sealed class ApiSchemas(OpenApiDocument document)
         : type == typeof(long) || type == typeof(ulong) ? new() { Type = JsonSchemaType.Integer, Format = "int64" }
         : type == typeof(double) ? new() { Type = JsonSchemaType.Number, Format = "double" }
         : type == typeof(DateTimeOffset) ? new() { Type = JsonSchemaType.String, Format = "date-time" }
+        : type == typeof(byte[]) ? new() { Type = JsonSchemaType.String, Format = "byte" }
         : type == typeof(string) || type == typeof(Uri) ? new() { Type = JsonSchemaType.String }
         : throw new InvalidOperationException($"The API's description has no schema for {type}.");
 
