@@ -64,6 +64,7 @@ public sealed class SettingChangesTests
         next.Access.AllowClearText = !next.Access.AllowClearText;
         next.Moves.MaxPulls = 9;
         next.Pair.Port = 9;
+        next.Metrics.Listen = "127.0.0.1:9";
         next.Pop3.LoginDelay = TimeSpan.FromMinutes(9);
         next.Consul.Prefix = "other";
         next.Log.Format = LogFormat.Json;

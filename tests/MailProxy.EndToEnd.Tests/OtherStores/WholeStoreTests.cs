@@ -51,7 +51,10 @@ public sealed class WholeStoreTests(MixedCluster stores) : IClassFixture<MixedCl
             await Cluster.DeliverAsync(users[^1], "one");
         }
 
-        Assert.Equal(string.Join('\n', users.Order(StringComparer.Ordinal)), (await stores.RunAsync(0, "servers", "users", "full", "127.0.0.1")).Trim());
+        // On a busy machine, the command also says that it waits for Consul.
+        Assert.Equal(
+            users.Order(StringComparer.Ordinal),
+            (await stores.RunAsync(0, "servers", "users", "full", "127.0.0.1")).Split('\n').Where(line => line.Contains('@', StringComparison.Ordinal)));
         await stores.RunAsync(0, "stores", "measure", "full");
         var room = RoomOf(JsonNode.Parse(await Cluster.RunAsync(0, "stores", "--json"))!, "full");
         Assert.Equal((6, 1L << 30), ((int)room["users"]!, (long)room["octets"]! + (long)room["freeOctets"]!));
