@@ -105,12 +105,17 @@ public sealed class StolenAccountTests
         await database.ExecuteAsync(
             $"INSERT INTO mailproxy.domains VALUES ('example.org'); INSERT INTO mailproxy.users VALUES ('{Alice}', '{{PLAIN}}secret', 'store-1')");
         await using var proxy = await WatchedProxy.StartAsync(
-            new { Directory = new { Provider = "postgresql", Sql = new { ConnectionString = database.Owner } }, Limits = new { SessionAge = "00:00:02" } });
-        Assert.StartsWith("a OK", await proxy.LogInAsync(Alice), StringComparison.Ordinal);
-        await database.KillAsync();
+            new { Directory = new { Provider = "postgresql", Sql = new { ConnectionString = database.Owner } }, Limits = new { AccountCheck = "00:00:01" } });
         using var alice = await PlainClient.SelectAsync(proxy.Node.Port("imap"), Alice);
-        await Eventually.TrueAsync(
-            async () => (double?)(await proxy.AskAsync(HttpMethod.Get, "/v1/sessions")).Body["sessions"]![0]!["seconds"] > 6, everyMilliseconds: 200);
+        await database.KillAsync();
+        await Eventually.TrueAsync(async () => $"{(await proxy.AskAsync(HttpMethod.Get, "/v1/problems")).Body}".Contains("directory_down", StringComparison.Ordinal));
+        var config = JsonNode.Parse(await File.ReadAllTextAsync(proxy.Folder.File("proxy.json"), TestContext.Current.CancellationToken))!;
+        config["Limits"]!["SessionAge"] = "00:00:01";
+        await File.WriteAllTextAsync(proxy.Folder.File("proxy.json"), config.ToJsonString(), TestContext.Current.CancellationToken);
+        Assert.Equal(200, (await proxy.AskAsync(HttpMethod.Post, "/v1/reload")).Status);
+        async Task<double> AgeAsync() => (double)(await proxy.AskAsync(HttpMethod.Get, "/v1/sessions")).Body["sessions"]![0]!["seconds"]!;
+        var later = await AgeAsync() + 3;
+        await Eventually.TrueAsync(async () => await AgeAsync() > later, everyMilliseconds: 200);
         await alice.SayAsync("z NOOP\r\n");
         await alice.SeeAsync("z OK");
         await database.LaunchAsync();
