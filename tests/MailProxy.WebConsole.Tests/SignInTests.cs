@@ -23,7 +23,7 @@ public sealed class SignInTests(ConsoleBrowser browser) : IClassFixture<ConsoleB
         await Assertions.Expect(page.Page.GetByRole(AriaRole.Alert)).ToHaveTextAsync("This is not the token of this proxy.");
         await SignInAsync(page, Token);
         await Assertions.Expect(page.Page.GetByRole(AriaRole.Heading, new() { Level = 1 })).ToHaveTextAsync("Stores");
-        await Assertions.Expect(page.Page.GetByText("Ann")).ToBeVisibleAsync();
+        await Assertions.Expect(page.Page.GetByText("Ann", new() { Exact = true })).ToBeVisibleAsync();
         await page.Page.GetByText("Sign out").ClickAsync();
         await Assertions.Expect(page.Page.GetByLabel("Token")).ToBeVisibleAsync();
     }
