@@ -71,7 +71,7 @@ internal static class ConfigurationLoader
         new ConfigurationChecker(root, typeof(T), errors, warnings).Check();
         var config = new T();
         Without(root, [.. errors.Select(SettingOrigins.PathOf)]).Bind(config);
-        config.ResolvePaths(Path.GetDirectoryName(file)!);
+        ConfigPaths.Resolve(config, Path.GetDirectoryName(file)!);
         return (config, new SettingOrigins(read, values));
     }
 

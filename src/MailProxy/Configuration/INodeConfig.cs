@@ -9,9 +9,6 @@ internal interface INodeConfig
     /// <summary>Warnings about valid settings that are probably a mistake, one sentence each.</summary>
     IList<string> Warnings { get; }
 
-    /// <summary>Makes relative file names absolute: puts the given folder before them.</summary>
-    void ResolvePaths(string folder);
-
     /// <summary>Returns all errors, each in the form <c>SETTING: what to do</c>.</summary>
     IEnumerable<string> Validate();
 }

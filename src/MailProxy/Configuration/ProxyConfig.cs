@@ -109,24 +109,6 @@ public sealed class ProxyConfig : INodeConfig
 
     internal bool HasCertificates => Tls.NamesCertificates || Acme.IsOn;
 
-    void INodeConfig.ResolvePaths(string folder)
-    {
-        ConfigPaths.Resolve(Acme, folder);
-        ConfigPaths.Resolve(Tls, folder);
-        ConfigPaths.Resolve(Authentication, folder);
-        ConfigPaths.Resolve(Directory, folder);
-        ConfigPaths.Resolve(Shared, folder);
-        ConfigPaths.Resolve(Consul, folder);
-        ConfigPaths.Resolve(Stores, folder);
-        ConfigPaths.Resolve(Relay, folder);
-        ConfigPaths.Resolve(Milter, folder);
-        ConfigPaths.Resolve(Http, folder);
-        ConfigPaths.Resolve(Admin, folder);
-        ConfigPaths.Resolve(AccessLog, folder);
-        ConfigPaths.Resolve(History, folder);
-        Routing.LockFile = Routing.LockFile.Length == 0 ? "" : Path.GetFullPath(Routing.LockFile, folder);
-    }
-
     /// <summary>Returns notes on valid settings that may not be what the operator wants, one sentence each.</summary>
     public IEnumerable<string> FindNotes() => ForwardNotes().Concat(NeedsNoConsul
         ? [$"{nameof(Routing)}:{nameof(Routing.Mode)}: the proxy listens once Consul has answered. If you have no Consul, set this to static: the auth_http service names the servers."]

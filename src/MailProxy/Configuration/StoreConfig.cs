@@ -68,15 +68,6 @@ public sealed class StoreConfig : INodeConfig
 
     IList<string> INodeConfig.Warnings { get; } = [];
 
-    void INodeConfig.ResolvePaths(string folder)
-    {
-        ConfigPaths.Resolve(Store, folder);
-        ConfigPaths.Resolve(Tls, folder);
-        ConfigPaths.Resolve(Access, folder);
-        ConfigPaths.Resolve(Moves, folder);
-        ConfigPaths.Resolve(Consul, folder);
-    }
-
     public IEnumerable<string> Validate()
     {
         var errors = SettingRanges.Validate(this).ToList();

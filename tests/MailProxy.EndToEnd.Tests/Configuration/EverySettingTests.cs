@@ -94,6 +94,36 @@ public sealed class EverySettingTests : IDisposable
         Assert.True(accepted > 50, $"only {accepted} were accepted");
     }
 
+    [Theory]
+    [InlineData(typeof(ProxyConfig))]
+    [InlineData(typeof(StoreConfig))]
+    public void A_relative_file_name_is_relative_to_the_configuration_file(Type type)
+    {
+        string[] endings = ["File", "Folder", "Path", "Authorities"];
+        var settings = Paths(type).Where(path => Array.Exists(endings, ending => path.EndsWith(ending, StringComparison.Ordinal))).ToList();
+        var file = _folder.File("node.json");
+        var tried = 0;
+        foreach (var path in settings)
+        {
+            File.WriteAllText(file, With(type, path, "some-name"));
+            object? value = type == typeof(ProxyConfig)
+                ? ConfigurationLoader.LoadWithoutValidation<ProxyConfig>(file, []) : ConfigurationLoader.LoadWithoutValidation<StoreConfig>(file, []);
+            foreach (var step in path.Split(':'))
+            {
+                value = value is System.Collections.IList list ? list.Cast<object>().FirstOrDefault() : value?.GetType().GetProperty(step)!.GetValue(value);
+            }
+
+            // Directory:File is a section.
+            if (value is string name)
+            {
+                Assert.Equal($"{path} = {_folder.File("some-name")}", $"{path} = {name}");
+                tried++;
+            }
+        }
+
+        Assert.True(tried > 8, $"only {tried} settings were tried");
+    }
+
     private static async Task TryAsync(INodeConfig config)
     {
         if (config is ProxyConfig proxy)
