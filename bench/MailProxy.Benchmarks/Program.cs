@@ -1,12 +1,15 @@
 using System.Globalization;
 using BenchmarkDotNet.Running;
 using MailProxy.Benchmarks;
+using MailProxy.Benchmarks.Scale;
 using MailProxy.Benchmarks.Servers;
 
 switch (args)
 {
     case ["consul", var port]:
         return await ScriptConsul.RunAsync(int.Parse(port, CultureInfo.InvariantCulture));
+    case ["scale", var forProxies, var forCommands]:
+        return await ScaleRun.RunAsync(forProxies, forCommands);
     case ["many-servers"]:
         return ManyServers.Run(Console.Out);
 }

@@ -43,6 +43,8 @@ public abstract class DelegatingDirectory(IDirectoryProvider inner) : IDirectory
 
     public virtual int Forget(string user) => Inner.Forget(user);
 
+    public virtual void ForgetWhere(Func<DirectoryUser, bool> isMeant) => Inner.ForgetWhere(isMeant);
+
     public virtual IReadOnlyList<HeldBack> HeldBack(Func<string, bool> isMeant) => Inner.HeldBack(isMeant);
 
     public virtual Task<int> UnblockAsync(string? user, IPAddress? client) => Inner.UnblockAsync(user, client);

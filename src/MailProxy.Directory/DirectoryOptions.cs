@@ -27,8 +27,10 @@ public sealed class DirectoryOptions : ProviderOptions
     /// <summary>True if one of the providers speaks nginx's auth_http protocol. Such a provider can return the address of a user's server.</summary>
     public bool NamesServers => IsChain ? Chain.Exists(link => link.IsHttp) : IsHttp;
 
-    public CredentialKinds Takes => (IsChain ? Chain.AsEnumerable<ProviderOptions>() : [this])
+    public CredentialKinds Takes => Providers
         .Aggregate(CredentialKinds.None, (all, provider) => all | (provider.IsOAuth ? CredentialKinds.Tokens : CredentialKinds.Passwords));
+
+    internal IEnumerable<ProviderOptions> Providers => IsChain ? Chain : [this];
 
     public override IEnumerable<string> Validate(string path)
     {
@@ -57,7 +59,7 @@ public sealed class DirectoryOptions : ProviderOptions
     /// </summary>
     public IEnumerable<(string Home, string Place)> FindHomes() => UsersFiles.SelectMany(file => file.Homes);
 
-    private IEnumerable<FileDirectoryOptions> UsersFiles => (IsChain ? Chain.AsEnumerable<ProviderOptions>() : [this])
+    private IEnumerable<FileDirectoryOptions> UsersFiles => Providers
         .Where(provider => provider.Provider.Equals("file", StringComparison.OrdinalIgnoreCase)).Select(provider => provider.File);
 
     /// <summary>

@@ -29,6 +29,12 @@ public interface IDirectoryProvider : IUserDirectory, IAsyncDisposable
     /// <summary>The names of all users, or null if this directory cannot list them.</summary>
     IEnumerable<string>? ListUsers() => null;
 
+    /// <summary>Deletes the cached answers that name such a user, also the last good ones. Answers that are on their way are not cached either.</summary>
+    void ForgetWhere(Func<DirectoryUser, bool> isMeant)
+    {
+        // Only a cache keeps answers.
+    }
+
     /// <summary>Looks up an address without cached answers. Operators' commands need this: a cached home may name a store that the user has left.</summary>
     ValueTask<LookupResult> LookUpAfreshAsync(string address, CancellationToken cancellationToken) => LookUpAsync(address, cancellationToken);
 }

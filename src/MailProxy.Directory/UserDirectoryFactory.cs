@@ -46,7 +46,7 @@ public static class UserDirectoryFactory
         : cache.IsOff ? new QueuedDirectory(provider, time)
         : new CachingDirectory(options.Provider.ToLowerInvariant(), new QueuedDirectory(provider, time), cache, time);
 
-    private static IDirectoryProvider CreateProvider(ProviderOptions options, ILoggerFactory loggers, TimeProvider time) =>
+    internal static IDirectoryProvider CreateProvider(ProviderOptions options, ILoggerFactory loggers, TimeProvider time) =>
         options.Provider.ToUpperInvariant() switch
         {
             "FILE" => new FileUserDirectory(options.File, loggers.CreateLogger<FileUserDirectory>(), time, options.Delimiters),

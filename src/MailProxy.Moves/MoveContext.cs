@@ -36,6 +36,16 @@ internal sealed class MoveContext(
 
     public IRouter Router => _routing.Router;
 
+    public required Pins.PinTools PinTools { get; init; }
+
+    /// <summary>Returns the store that the other rules name for a user with this home.</summary>
+    public string? StoreWithoutPin(string user, string? home) => _routing.Pins.StoreWithoutPin(user, home);
+
+    /// <summary>Returns the user with exactly this name as the directory has them now, or null if it has none.</summary>
+    /// <exception cref="MoveException">The directory gave no answer.</exception>
+    public async Task<DirectoryUser?> RereadAsync(string user, CancellationToken stop) =>
+        (await LookUpAsync(user, stop)).Users.FirstOrDefault(found => found.Name == user) is { } one ? one with { Home = one.Home is "" ? null : one.Home } : null;
+
     /// <exception cref="MoveException">The routes could not be loaded from Consul.</exception>
     public async Task StartAsync(CancellationToken stop)
     {
@@ -69,7 +79,7 @@ internal sealed class MoveContext(
     };
 
     /// <summary>Returns the store, or null if Consul does not list it.</summary>
-    public StoreNode? NodeOf(string store) => Router.Stores.FirstOrDefault(node => node.Id == store);
+    public StoreNode? NodeOf(string store) => _routing.View.Stores.GetValueOrDefault(store);
 
     /// <summary>Returns the store at the user's server. On shared storage, only one server of a store may open the user's mail.</summary>
     public StoreNode ServerOf(string store, string user, string? pinned)

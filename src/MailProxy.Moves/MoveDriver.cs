@@ -12,6 +12,8 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
     private string _reason = "";
     private bool _isCopyLeft;
 
+    public PullTurns? Turns { get; init; }
+
     /// <exception cref="OperationCanceledException">The command was stopped. The move can be resumed.</exception>
     /// <exception cref="MoveException">At the moment, the move can neither continue nor be undone. The exception's message tells the operator what to
     /// do.</exception>
@@ -177,7 +179,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
         {
             case MoveAction.CopyAhead when move.Via is null:
                 Report($"copying from {move.From} to {move.To}; {move.From} serves {move.User} meanwhile");
-                await CopyAheadAsync(cancellationToken);
+                await InTurnAsync(isLast: false, () => CopyAheadAsync(cancellationToken), cancellationToken);
                 break;
             case MoveAction.CallProxies:
                 await CallProxiesAsync(cancellationToken);
@@ -288,7 +290,7 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
     {
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var renewing = RenewHoldAsync(done.Token);
-        var copying = CopyAsync(isLast: true, done.Token);
+        var copying = InTurnAsync(isLast: true, () => CopyAsync(isLast: true, done.Token), done.Token);
         try
         {
             await await Task.WhenAny(copying, renewing);
@@ -311,6 +313,8 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
             await stores.HoldSourceAsync(handle.Move, times.Lease, cancellationToken);
         }
     }
+
+    private Task InTurnAsync(bool isLast, Func<Task> copy, CancellationToken cancellationToken) => Turns?.RunAsync(isLast, copy, cancellationToken) ?? copy();
 
     private Task CopyAsync(bool isLast, CancellationToken cancellationToken) =>
         stores.CopyAsync(handle.Move, isLast, copied => progress(new MoveProgress(handle.Move.Step, Elapsed, "copied", copied)), cancellationToken);

@@ -1,5 +1,6 @@
 using MailProxy.Directory;
 using MailProxy.Moves.Copying;
+using MailProxy.Moves.Pins;
 
 namespace MailProxy.Moves;
 
@@ -140,6 +141,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
 
         var result = await BeginAsync(
             user.Name, from, to, isPinned: pin is not null, isPlanned: false, request.Settings, ProgressOf(request.Settings.Server, report), stop);
+        await RetirePinAsync(user.Name, to, result.Outcome == MoveOutcome.Moved && request.Settings.Server is null, stop);
         report.End(user.Name, from, request.Settings.Server is { } chosen ? $"{chosen} of {to}" : to, result);
         return result.Outcome == MoveOutcome.Moved ? 0 : 1;
     }
@@ -188,12 +190,42 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
 
         var isAbort = request.Kind == MoveRequestKind.Abort;
         var result = await ResumeAsync(move, isAbort, request.Settings, ProgressOf(move.Server, report), stop);
+        await RetirePinAsync(move.User, move.To, result.Outcome == MoveOutcome.Moved && move.Server is null, stop);
         report.End(move.User, move.From, move.Server is { } server ? $"{server} of {move.To}" : move.To, result);
         return result.Outcome == (isAbort ? MoveOutcome.Undone : MoveOutcome.Moved) ? 0 : 1;
     }
 
+    // The move is complete, whatever becomes of its pin.
+    private async Task RetirePinAsync(string user, string store, bool hasMoved, CancellationToken stop)
+    {
+        if (!hasMoved || context.PinTools.Homes is null)
+        {
+            return;
+        }
+
+        await using var retirement = new PinRetirement(context, copierOutput.WriteLine) { Patience = TimeSpan.FromSeconds(8), Guard = RequireNoPlanAsync };
+        retirement.Add(new(user, store, MayWrite: true) { WantsHome = true });
+        try
+        {
+            await copierOutput.WriteLineAsync(string.Join(' ', await retirement.EndAsync(stop)));
+        }
+        catch (OperationCanceledException)
+        {
+            await copierOutput.WriteLineAsync("Interrupted. The user has moved, and the pin may have stayed.");
+        }
+    }
+
+    // A plan has listed its users, and learns only by their pins that they have moved since.
+    private async Task RequireNoPlanAsync(CancellationToken stop)
+    {
+        if ((await context.Routes.Plans.ListAsync(stop)).FirstOrDefault(listing => listing.IsDriven) is { Plan.Id: var plan })
+        {
+            throw new MoveException($"the plan {plan} runs");
+        }
+    }
+
     private Task<MoveResult> DriveAsync(IMoveHandle handle, IStoreMover stores, MoveSettings settings, Action<MoveProgress> progress, CancellationToken stop) =>
-        new MoveDriver(handle, stores, new MoveTimes { Hold = settings.Hold }, context.Time, progress).RunAsync(stop);
+        new MoveDriver(handle, stores, new MoveTimes { Hold = settings.Hold }, context.Time, progress) { Turns = settings.Turns }.RunAsync(stop);
 
     private MoveRecord Describe(string user, string from, string to, MoveSettings settings)
     {
@@ -215,7 +247,7 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         : move.Server is not null ? new NoMover()
         : via is not null ? new CommandMover(via, context, copierOutput)
         : move.IsForeign ? context.Foreign.MoverFor(context, settings, copierOutput)
-        : new StoreApiMover(context.Clients, context.NodeOf, settings.SkipDamaged, copierOutput);
+        : new StoreApiMover(context.Clients, context.NodeOf, settings.SkipDamaged, copierOutput) { WaitsBy = settings.Turns is null ? null : context.Time };
 
     // The user's pin (per-user route) normally contains the id of the move. If somebody has changed the pin, the move is looked up in the list of all moves.
     private async Task<MoveListing?> FindMoveAsync(string user, CancellationToken stop)

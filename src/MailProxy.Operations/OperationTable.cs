@@ -1,6 +1,7 @@
 using MailProxy.Operations.Jobs;
 using MailProxy.Operations.Mail;
 using MailProxy.Operations.Moving;
+using MailProxy.Operations.Pins;
 using MailProxy.Operations.Proxies;
 using MailProxy.Operations.Sessions;
 using MailProxy.Operations.Status;
@@ -170,6 +171,15 @@ internal static class OperationTable
             MoveOperations.MoveDomainAsync,
             ManyMoves("/domains/{domain}/move", "Move the users of a domain to a store, and then change the domain's key.") with { Needs = ["store"] })),
 
+        Operation.Of<PinsRequest, PinsAnswer>(
+            "pins", "List and count the pins, export them, or remove the needless ones.", Effect.Looks, PinOperations.ListAsync,
+            new ApiRoute("GET", "/pins", "List and count the pins.", "store", "limit")),
+        Operation.Of<ExportPinsRequest, ExportedPins>(
+            "pins export", "Print user and store of each plain pin as CSV, for a directory that MailProxy may not write.", Effect.Looks, PinOperations.ExportAsync,
+            new ApiRoute("GET", "/pins/export", "List user and store of each plain pin.")),
+        Operation.Of<PrunePinsRequest, PrunedPins>(
+            "pins prune", "Remove each plain pin without which every proxy would send the user to the same store.", Effect.Changes, PinOperations.PruneAsync,
+            new ApiRoute("POST", "/pins/prune", "Remove the pins that another rule has made needless.", "write", "dry-run")),
         Operation.Of<JobsRequest, JobsAnswer>(
             "jobs", "List the moves, drains and rebalances that nodes run for the admin API, or follow or stop one.", Effect.Looks, JobOperations.ListAsync,
             new ApiRoute("GET", "/jobs", "List the jobs, the newest first.")),

@@ -33,7 +33,7 @@ public sealed class ProxyNode : IDisposable
         (_transport, _router, _relays) = (transport, router, relays);
         _ownHealth = health is null ? new StoreHealthMonitor(settings.Stores.Health, logger, time, random) : null;
         Health = health ?? _ownHealth!;
-        Health.ProbeWith(new StoreProbe(transport, settings.StoreTls, settings.HostName));
+        Health.ProbeWith(new StoreProbe(transport, settings.StoreTls, settings.HostName, settings.Stores));
         _deadlines = new(time);
         Limits = new ConnectionLimits(limits.Connections, limits.ConnectionsPerAddress);
         _ids = new(random);
@@ -120,7 +120,7 @@ public sealed class ProxyNode : IDisposable
     {
         Limits.Use(settings.Limits.Connections, settings.Limits.ConnectionsPerAddress);
         _services.Shared.SessionCounts.Use(settings.Limits);
-        Health.ProbeWith(new StoreProbe(_transport, settings.StoreTls, settings.HostName));
+        Health.ProbeWith(new StoreProbe(_transport, settings.StoreTls, settings.HostName, settings.Stores));
         var before = _services.Relay;
         _services = _services.With(
             _services.Shared.With(settings, RoutingOf(settings, before.Time), ConnectorOf(settings, before.Time)),
@@ -182,7 +182,7 @@ public sealed class ProxyNode : IDisposable
         new(_router, new StoreAddressing(_router, settings.Stores), settings.Limits.Hold, time);
 
     private StoreConnector ConnectorOf(ProxySettings settings, TimeProvider time) =>
-        new(_transport, settings.StoreTls, _own, settings.Limits, Health, time);
+        new(_transport, settings.StoreTls, _own, settings.Limits, Health, time) { Stores = settings.Stores };
 
     private SmarthostConnector? SmarthostOf(ProxySettings settings, ILogger logger, TimeProvider time, Random random)
     {

@@ -31,6 +31,12 @@ public interface IRouter
         // If the stores come from the configuration file, every server of a store can serve the user, so there is nothing to report.
     }
 
+    /// <summary>Ends what <see cref="ProxyPins.Confirm"/> began, because an operator has changed the user in the directory.</summary>
+    void ForgetHome(string user)
+    {
+        // Static routes have no pins to remove.
+    }
+
     /// <summary>For <c>/readyz?verbose</c>: the reason why there are no routes yet. Null if there are routes.</summary>
     string? Unreadiness { get; }
 

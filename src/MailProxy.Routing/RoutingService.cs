@@ -40,7 +40,9 @@ public sealed class RoutingService : IRoutingSource
         _logger = loggers.CreateLogger("MailProxy.Routing");
         _router = new Router(
             options.Prefix, () => _feeds?.Max(feed => feed.Status.Age) ?? TimeSpan.Zero,
-            () => _feeds is null ? [] : FeedProblems.Of(_feeds, consul.Address), _logger);
+            () => _feeds is null ? [] : FeedProblems.Of(_feeds, consul.Address), _logger)
+        { Homes = new(time) };
+        Pins = new(_router);
         _loss = new RouteLoss(consul.Kv, new ConsulKeys(options.Prefix), () => _feeds!, time, _logger);
         _context = new FeedContext(consul, options.Prefix, _router, watch, time, random, _logger) { Loss = _loss };
         _feeds = RoutingFeeds.Create(options.StoreServiceName, _context);
@@ -50,6 +52,8 @@ public sealed class RoutingService : IRoutingSource
 
     public IRouter Router => _router;
 
+    public ProxyPins Pins { get; }
+
     /// <summary>The reason why this proxy should get no users although it has routes: it alone reaches no store. Otherwise null.</summary>
     public string? Isolation => Reach?.Unreadiness;
 
@@ -58,6 +62,8 @@ public sealed class RoutingService : IRoutingSource
 
     /// <summary>The problems that <see cref="LostSince"/> does not explain.</summary>
     public IEnumerable<string> OtherProblems => Problems.Where(problem => !problem.EndsWith(DisappearanceGuard.KeptAfterLoss, StringComparison.Ordinal));
+
+    internal RoutingView View => _router.View;
 
     internal StoreReach? Reach => _membership?.Reach;
 
@@ -90,6 +96,7 @@ public sealed class RoutingService : IRoutingSource
         var slots = _feeds.OfType<SlotFeed>().First();
         _feeds = [.. _feeds, RoutingFeeds.CreateLocks(_context)];
         _membership = new ProxyMembership(_consul, keys, participation, () => new AppliedRoutes(pins.Applied, slots.Applied, slots.Count), _time, _logger);
+        Pins.WarnIfMany(_logger);
         _confirmer = new MoveConfirmer(_consul, keys, participation.NodeId, presence, _router, _time, _logger);
     }
 

@@ -57,6 +57,8 @@ public abstract class HttpTierFixture : IAsyncLifetime
     // How long requests wait while their user is being moved.
     protected TimeSpan Hold { get; set; }
 
+    protected Transport.Connections.SourceAddresses? Sources { get; set; }
+
     protected AgentReport Report { get; set; } = new(AgentState.Ready);
 
     // If false, the transport uses epoll, as in containers that forbid io_uring.
@@ -94,7 +96,7 @@ public abstract class HttpTierFixture : IAsyncLifetime
         options,
         Directory,
         Router,
-        new StoreHttpClientSettings(host => Authority.ClientSettings(host, Authority.Client("proxy-1")), TokenFor) { Hold = () => Hold },
+        new StoreHttpClientSettings(host => Authority.ClientSettings(host, Authority.Client("proxy-1")), TokenFor) { Hold = () => Hold, Sources = _ => Sources },
         Checks,
         () => Report,
         _ => new SslServerAuthenticationOptions { ServerCertificateContext = Certificate },

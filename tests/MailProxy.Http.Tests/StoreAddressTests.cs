@@ -23,6 +23,15 @@ public sealed class StoreAddressTests : HttpTierFixture
     }
 
     [Fact]
+    public async Task Requests_come_from_the_source_address()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux has several loopback addresses");
+        Sources = new([IPAddress.Parse("127.0.0.5")]);
+        using var got = await SendAsync(Request(new Uri(User, "/v1/me"), Alice));
+        Assert.Equal(["127.0.0.5"], got.Headers.GetValues("X-Peer"));
+    }
+
+    [Fact]
     public async Task An_address_that_failed_too_often_is_not_used()
     {
         using var closed = new HeldPort();

@@ -67,6 +67,7 @@ internal sealed class TestStore : IAsyncDisposable
                 return;
             }
 
+            context.Response.Headers["X-Peer"] = context.Connection.RemoteIpAddress!.ToString();
             var certificate = await context.Connection.GetClientCertificateAsync();
             var answer = new Answer(
                 id,

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using MailProxy.Testing;
+using MailProxy.Transport.Connections;
 using MailProxy.Transport.Serving;
 using Microsoft.AspNetCore.Connections;
 using Xunit;
@@ -34,6 +35,24 @@ public abstract class FamilySuite(Func<TimeProvider, IMailTransport> create) : T
         var port = ((IPEndPoint)listener.EndPoint).Port;
         await MeetAsync(IPAddress.Loopback, port, listener);
         await MeetAsync(IPAddress.IPv6Loopback, port, listener);
+    }
+
+    [Fact]
+    public async Task Source_addresses_are_used_in_turn_and_foreign_ones_are_skipped()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "only Linux has several loopback addresses");
+        await using var listener = await Transport.BindAsync(new IPEndPoint(IPAddress.Loopback, 0));
+        var sources = new SourceAddresses([IPAddress.Parse("127.0.0.5"), IPAddress.IPv6Loopback, IPAddress.Parse("192.0.2.1"), IPAddress.Parse("127.0.0.6")]);
+        var seen = new SortedSet<string>(StringComparer.Ordinal);
+        foreach (var peer in new[] { listener.EndPoint, listener.EndPoint, new DnsEndPoint("127.0.0.1", ((IPEndPoint)listener.EndPoint).Port) })
+        {
+            var accepting = listener.AcceptAsync().AsTask();
+            await using var client = await sources.ConnectAsync(peer, Transport.ConnectAsync, default);
+            await using var accepted = await accepting.WaitAsync(Patience);
+            seen.Add(((IPEndPoint)accepted!.RemoteEndPoint!).Address.ToString());
+        }
+
+        Assert.Equal(["127.0.0.5", "127.0.0.6"], seen);
     }
 
     private async Task MeetAsync(IPAddress address, int port, IConnectionListener listener)

@@ -183,7 +183,8 @@ public sealed class AdminClient : IDisposable
     public static string Parameter(string name, string? value) => value is null ? "" : $"&{name}={Uri.EscapeDataString(value)}";
 
     /// <summary>Sends any request, and reads its JSON.</summary>
-    public async Task<AdminAnswer<T>> SendAsync<T>(HttpMethod method, Uri node, string path, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+    public async Task<AdminAnswer<T>> SendAsync<T>(
+        HttpMethod method, Uri node, string path, JsonTypeInfo<T> type, CancellationToken cancellationToken, byte[]? json = null)
         where T : class
     {
         if (Refusal(node) is { } refusal)
@@ -194,6 +195,7 @@ public sealed class AdminClient : IDisposable
         try
         {
             using var request = new HttpRequestMessage(method, new Uri(node, path));
+            request.Content = json is null ? null : new ByteArrayContent(json) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
             request.Headers.Authorization = _settings.Token is null ? null : new AuthenticationHeaderValue("Bearer", _settings.Token.Reveal());
             using var response = await _http.SendAsync(request, cancellationToken);
             var octets = await response.Content.ReadAsByteArrayAsync(cancellationToken);

@@ -23,6 +23,7 @@ internal sealed class StoreConnections : IDisposable
     private static readonly TimeSpan ContinueTimeout = TimeSpan.FromSeconds(0.2);
 
     private readonly IMailTransport? _transport;
+    private readonly Func<string, SourceAddresses?> _sources;
     private readonly HttpMessageInvoker _clear;
     private readonly HttpMessageInvoker _encrypted;
     private readonly HttpMessageInvoker _clearOnce;
@@ -36,11 +37,11 @@ internal sealed class StoreConnections : IDisposable
     /// <param name="transport">The transport for connections to stores that use no TLS; null to use .NET's sockets for these connections.</param>
     public StoreConnections(StoreHttpClientSettings settings, IMailTransport? transport)
     {
-        _transport = transport;
+        (_transport, _sources) = (transport, settings.Sources);
         (_clear, _clearOnce) = (Create(ConnectClearAsync), Create(ConnectClearAsync, keepsConnections: false));
         (_encrypted, _encryptedOnce) = (Create(ConnectEncryptedAsync), Create(ConnectEncryptedAsync, keepsConnections: false));
 
-        static ValueTask<Stream> ConnectClearAsync(DnsEndPoint address, CancellationToken stop) => ConnectAsync(address, null, stop);
+        ValueTask<Stream> ConnectClearAsync(DnsEndPoint address, CancellationToken stop) => ConnectAsync(address, null, stop);
 
         ValueTask<Stream> ConnectEncryptedAsync(DnsEndPoint address, CancellationToken stop) =>
             ConnectAsync(address, _options.GetValue(settings.Tls(address.Host), static t => ClientTls.Options(t.Authorities, t.ClientCertificate)), stop);
@@ -55,7 +56,10 @@ internal sealed class StoreConnections : IDisposable
     public HttpMessageInvoker For(StoreNode store, IHomeThreadFeature? home) => store.Tls != StoreTlsMode.None ? _encrypted
         : _transport is null || home is null ? _clear
         : _byThread.GetOrAdd(
-            home.Context, static (thread, transport) => Create((address, stop) => ConnectOnAsync(thread, transport, address, stop)), _transport);
+            home.Context,
+            static (thread, self) => Create(
+                (address, stop) => self.FromSourceAsync(address, (to, cancel) => ConnectOnAsync(thread, self._transport!, to, cancel), stop)),
+            this);
 
     public void Dispose()
     {
@@ -85,7 +89,7 @@ internal sealed class StoreConnections : IDisposable
 
     // The transport serves each connection on the thread that opened it. So the connection to the store is opened on the thread of the client's connection.
     private static async ValueTask<Stream> ConnectOnAsync(
-        SynchronizationContext thread, IMailTransport transport, DnsEndPoint address, CancellationToken cancellationToken)
+        SynchronizationContext thread, IMailTransport transport, EndPoint address, CancellationToken cancellationToken)
     {
         var connected = new TaskCompletionSource<ConnectionContext>(TaskCreationOptions.RunContinuationsAsynchronously);
         thread.Post(
@@ -104,13 +108,21 @@ internal sealed class StoreConnections : IDisposable
         return (await connected.Task).KeptAlive().AsStream();
     }
 
-    private static async ValueTask<Stream> ConnectAsync(DnsEndPoint address, SslClientAuthenticationOptions? tls, CancellationToken cancellationToken)
+    private ValueTask<Stream> FromSourceAsync(DnsEndPoint address, Func<EndPoint, CancellationToken, ValueTask<Stream>> connect, CancellationToken stop) =>
+        _sources(address.Host)?.ConnectAsync(address, connect, stop) ?? connect(address, stop);
+
+    private ValueTask<Stream> ConnectAsync(DnsEndPoint address, SslClientAuthenticationOptions? tls, CancellationToken stop) =>
+        FromSourceAsync(address, (to, cancel) => ConnectAsync(address, to, tls, cancel), stop);
+
+    private static async ValueTask<Stream> ConnectAsync(
+        DnsEndPoint address, EndPoint to, SslClientAuthenticationOptions? tls, CancellationToken cancellationToken)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var socket = SourcedEndPoint.SocketFor(to);
+        socket.NoDelay = true;
         Stream? stream = null;
         try
         {
-            await socket.ConnectAsync(address, cancellationToken);
+            await socket.ConnectAsync(to, cancellationToken);
             stream = new NetworkStream(socket.KeptAlive(), ownsSocket: true);
             if (tls is null)
             {

@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
+using MailProxy.Moves.Pins;
 using MailProxy.Moves.Room;
 
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>Moves the users of a plan. The commands that drain a store or move slots (groups of users) use this class.</summary>
-internal sealed class BulkMove : IDisposable
+internal sealed class BulkMove : IAsyncDisposable
 {
     // Slots (groups of users) are moved in batches. A batch has at most this many users, because each of these users needs a pin (a per-user route in Consul).
     private const int BatchUsers = 500;
@@ -13,14 +14,15 @@ internal sealed class BulkMove : IDisposable
     private readonly BulkMoveRequest _request;
     private readonly BulkMoveReport _report;
     private readonly SlotShift _shift;
-    private readonly HashSet<string> _checkedPins = new(StringComparer.Ordinal);
+    private int _slotParts = 1;
 
     public BulkMove(MoveContext context, BulkMoveRequest request, BulkMoveReport report)
     {
         (_context, _request, _report) = (context, request, report);
         Room = new RoomGuard(context, report.Say);
         Residents = new ResidentList(context, request.Users);
-        Queue = new RelocationQueue(context, request, report, Residents, Room);
+        Retirement = context.PinTools.Homes is null ? null : new PinRetirement(context, report.Say);
+        Queue = new RelocationQueue(context, request, report, Residents, Room, Retirement);
         _shift = new SlotShift(context, Residents);
     }
 
@@ -30,13 +32,17 @@ internal sealed class BulkMove : IDisposable
 
     public RoomGuard Room { get; }
 
+    /// <summary>Null if no homes are written.</summary>
+    public PinRetirement? Retirement { get; }
+
     /// <summary>Checks that mail can go from and to the plan's stores, measures their room, and prints the plan. A dry run also looks at each user.</summary>
     /// <exception cref="MoveException">No user could be moved from or to one of the stores.</exception>
     public async Task ShowAsync(BulkPlan plan, CancellationToken stop)
     {
+        await CheckRetirementAsync(stop);
         var users = plan.Users();
         var foreign = users.Select(user => (user.From, user.To)).Distinct().Where(IsForeign).ToHashSet();
-        var notes = new List<string>();
+        var notes = new List<string>(await PlanSplitAsync(plan, stop) is { } split ? [split] : []);
         foreach (var taker in users.GroupBy(user => user.To))
         {
             if (await Room.MeasureAsync(taker.Key, stop) is { FreeOctets: { } free } && taker.Sum(user => user.Octets) > free)
@@ -62,15 +68,8 @@ internal sealed class BulkMove : IDisposable
 
     /// <summary>Writes the plan to Consul and locks it against other commands.</summary>
     /// <exception cref="MoveException">Another bulk move is running.</exception>
-    public async Task<PlanHandle> LockAsync(PlanRecord plan, CancellationToken stop)
-    {
-        var other = (await _context.Routes.Plans.ListAsync(stop)).FirstOrDefault(listing => listing.IsDriven && listing.Plan.Id != plan.Id);
-        return other is null
-            ? await _context.Routes.Plans.TakeAsync(
-                plan, driver => _report.Say($"The command of {driver} has locked {plan.Id}; waiting for its lock to end."), stop)
-            : throw new MoveException(
-                $"{other.Plan.Operator} is moving many users already ({other.Plan.Id}, since {other.Plan.Started:yyyy-MM-dd HH:mm:ss} UTC). Let that command finish first: two at once would undo each other's plans.");
-    }
+    public Task<PlanHandle> LockAsync(PlanRecord plan, CancellationToken stop) => _context.Routes.Plans.TakeBesideOthersAsync(
+        plan, driver => _report.Say($"The command of {driver} has locked {plan.Id}; waiting for its lock to end."), stop);
 
     /// <summary>Lists the users whose move was interrupted in an earlier command.</summary>
     public async Task<IReadOnlyList<Relocation>> InterruptedAsync(Func<MoveRecord, bool> isOurs, CancellationToken stop) =>
@@ -126,7 +125,31 @@ internal sealed class BulkMove : IDisposable
     public IReadOnlyList<Resident> NotDone(IEnumerable<Resident> residents) =>
         [.. residents.ExceptBy(Queue.Done.Select(user => user.User), resident => resident.User, StringComparer.Ordinal)];
 
-    public void Dispose() => Queue.Dispose();
+    /// <summary>Waits until the last pins are removed. Returns what the command's last lines must say about pins and options.</summary>
+    public async Task<IReadOnlyList<string>> RemarksAsync(CancellationToken stop) =>
+    [
+        .. _request.Remarks,
+        .. Retirement is null ? [] : await Retirement.EndAsync(stop),
+        .. Retirement?.IsStuck == true ? [$"No further move was begun, because {PinRetirement.MostWaiting} pins could not be removed."] : Array.Empty<string>(),
+    ];
+
+    public async ValueTask DisposeAsync()
+    {
+        await (Retirement?.DisposeAsync() ?? ValueTask.CompletedTask);
+        Queue.Dispose();
+    }
+
+    private async Task CheckRetirementAsync(CancellationToken stop)
+    {
+        try
+        {
+            await (Retirement?.CheckAsync(stop) ?? Task.CompletedTask);
+        }
+        catch (MoveException exception)
+        {
+            throw new MoveException($"{exception.Message} To move the users and keep their pins, add --set Homes:Write=none. Nothing was changed.", exception);
+        }
+    }
 
     private bool IsForeign((string From, string To) stores)
     {
@@ -153,22 +176,43 @@ internal sealed class BulkMove : IDisposable
         }
     }
 
+    private async Task<string?> PlanSplitAsync(BulkPlan plan, CancellationToken stop)
+    {
+        if (plan.SlotResidents.Count == 0 || (await _context.Routes.Slots.ReadAsync(stop)).Table is not { } table)
+        {
+            return null;
+        }
+
+        var largest = plan.SlotResidents.CountBy(resident => SlotHash.SlotOf(resident.User, plan.SlotCount)).Max(slot => slot.Value);
+        var obstacle = plan.NamesSlots ? "that would change the numbers that you gave"
+            : (await _context.Routes.Plans.ListAsync(stop)).Any(listing => listing.IsDriven) ? "another command uses the table" : null;
+        (_slotParts, var note) = SlotSplit.Of(table, largest, obstacle);
+        return note;
+    }
+
     private async Task ShiftAsync(BulkPlan plan, CancellationToken finish, CancellationToken stop)
     {
-        var bySlot = plan.SlotResidents.GroupBy(resident => SlotHash.SlotOf(resident.User, plan.SlotCount))
-            .ToDictionary(group => group.Key, group => group.ToList());
-        foreach (var batch in SlotBatches.Of(plan.Slots, slot => bySlot.GetValueOrDefault(slot)?.Count ?? 0, BatchUsers))
+        if (_slotParts > 1 && !finish.IsCancellationRequested)
         {
-            if (finish.IsCancellationRequested)
+            await _shift.SplitAsync(plan.SlotCount, _slotParts, stop);
+        }
+
+        var slotCount = plan.SlotCount * _slotParts;
+        var slots = Enumerable.Range(0, _slotParts).SelectMany(part => plan.Slots.Select(move => move with { Slot = move.Slot + (part * plan.SlotCount) }));
+        var bySlot = plan.SlotResidents.ToLookup(resident => SlotHash.SlotOf(resident.User, slotCount));
+        foreach (var batch in SlotBatches.Of([.. slots], slot => bySlot[slot].Count(), BatchUsers))
+        {
+            if (finish.IsCancellationRequested || (Retirement is not null && !await Retirement.AwaitRoomAsync(finish, stop)))
             {
                 return;
             }
 
-            var residents = batch.SelectMany(move => bySlot.GetValueOrDefault(move.Slot) ?? []).ToList();
-            var users = await _shift.ShiftAsync(batch, plan.Weights, residents, stop);
+            var expected = batch.SelectMany(move => bySlot[move.Slot]).ToDictionary(resident => resident.User, StringComparer.Ordinal);
+            var users = (await _shift.ShiftAsync(batch, slotCount, plan.Weights, stop))
+                .Select(user => expected.GetValueOrDefault(user.User) is { } known ? user with { Messages = known.Messages, Octets = known.Octets } : user)
+                .ToList();
             _report.Say($"           {batch.Count} slots have moved; {users.Count} users follow");
-            var expected = residents.Select(resident => resident.User).ToHashSet(StringComparer.Ordinal);
-            _report.Expect(users.Count(user => !expected.Contains(user.User)), 0);
+            _report.Expect(users.Count(user => !expected.ContainsKey(user.User)), 0);
             await MoveAsync(users, finish, stop);
         }
     }
@@ -177,18 +221,18 @@ internal sealed class BulkMove : IDisposable
     // that an operator wrote are kept.
     private async Task DeletePinsAsync(CancellationToken stop)
     {
-        var moved = Queue.Done.Where(user => user is { IsBySlot: true, HasHome: false } && _checkedPins.Add(user.User)).ToList();
+        var moved = Queue.TakeMovedBySlot();
         if (moved.Count == 0 || (await _context.Routes.Slots.ReadAsync(stop)).Table is not { } table)
         {
             return;
         }
 
-        var pins = await _context.Routes.Pins.ListAsync(stop);
+        var (pins, twins) = (await _context.Routes.Pins.ReadAsync(moved, stop), await _context.Routes.Pins.TwinsAsync(stop));
         await _context.Routes.Pins.DropAsync(
             [
-                .. moved.Where(user => pins.TryGetValue(user.User, out var pin) && pin.IsPlain
-                        && pin.Pin.Store == table.StoreOf(SlotHash.SlotOf(user.User, table.Count)))
-                    .Select(user => KeyValuePair.Create(user.User, pins[user.User])),
+                .. moved.Where(user => pins.TryGetValue(user, out var pin) && pin.IsPlain && !twins.Contains(user)
+                        && pin.Pin.Store == table.StoreOf(SlotHash.SlotOf(user, table.Count)))
+                    .Select(user => KeyValuePair.Create(user, pins[user])),
             ],
             stop);
     }

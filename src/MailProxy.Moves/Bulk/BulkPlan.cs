@@ -13,6 +13,9 @@ internal sealed record BulkPlan(string Title)
 
     public int SlotCount { get; init; }
 
+    /// <summary>True if the operator has named the slots by their numbers, which a split would change.</summary>
+    public bool NamesSlots { get; init; }
+
     /// <summary>The stores' new weights in the slot table, or null if the weights do not change.</summary>
     public IReadOnlyDictionary<string, int>? Weights { get; init; }
 

@@ -1,8 +1,8 @@
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>
-/// Runs <c>mailproxy domain move DOMAIN STORE</c>: moves the domain's users, and only then changes the domain's key. The users keep their
-/// pins, because no proxy reports which domain keys it has read.
+/// Runs <c>mailproxy domain move DOMAIN STORE</c>: moves the domain's users, and only then changes the domain's key. Unless homes are written,
+/// the users keep their pins until <c>mailproxy pins prune</c> has asked the proxies.
 /// </summary>
 internal sealed class DomainMove(MoveContext context, string domain, string store, BulkMoveRequest request, BulkMoveReport report)
 {
@@ -18,7 +18,7 @@ internal sealed class DomainMove(MoveContext context, string domain, string stor
         context.RequireTarget(store);
         var isDryRun = request.Kind is BulkMoveRequestKind.DryRun or BulkMoveRequestKind.Status;
         var index = await context.Routes.ReadDomainAsync(domain, isChanging: !isDryRun, stop);
-        using var run = new BulkMove(context, request, report);
+        await using var run = new BulkMove(context, request, report);
 
         // With a key, the users are at its store, but for those whom a pin or a home sends elsewhere. These stay. Without a key, they may be anywhere.
         var sources = context.Router.Route($"no user@{domain}", null) is { Reason: RouteReason.Domain, StoreId: { } named }
@@ -29,7 +29,7 @@ internal sealed class DomainMove(MoveContext context, string domain, string stor
         var interrupted = await run.InterruptedAsync(move => move.To == store && IsOurs(move.User), stop);
         var plan = new BulkPlan($"{domain} is to move to {store}; {interrupted.Count} moves were interrupted.")
         {
-            Interrupted = interrupted,
+            Interrupted = [.. interrupted.Select(user => user with { IsByDomain = true })],
             Others = [.. Able(residents).ExceptBy(interrupted.Select(user => user.User), user => user.User)],
             Refused = [.. residents.Where(resident => resident.Problem is not null)],
         };
@@ -45,10 +45,16 @@ internal sealed class DomainMove(MoveContext context, string domain, string stor
         await run.RetryAsync(finish, either.Token);
         var (failed, isChanged) = await SwitchAsync(run, sources, index, finish, either.Token);
         var isDone = isChanged && failed.Count == 0;
+        foreach (var user in run.Queue.Done.Where(user => isChanged && !user.HasHome))
+        {
+            run.Retirement?.Add(new(user.User, store, MayWrite: false));
+        }
+
+        var remarks = await run.RemarksAsync(either.Token);
         await (isDone ? handle.ForgetAsync(either.Token) : Task.CompletedTask);
         report.End(isDone, failed, [
-            .. request.Remarks,
-            isChanged ? $"The key of {domain} names {store} now. The users who have moved keep their pins."
+            .. remarks,
+            isChanged ? $"The key of {domain} names {store} now.{(run.Retirement is null ? " The users who have moved keep their pins." : "")}"
                 : $"The key of {domain} was not changed, because users are left. Repeat the command."]);
         return isDone ? 0 : 1;
     }
@@ -73,7 +79,7 @@ internal sealed class DomainMove(MoveContext context, string domain, string stor
                 }
             }
 
-            if (round == MaxRounds || run.Queue.Failed.Count > 0 || finish.IsCancellationRequested)
+            if (round == MaxRounds || run.Queue.Failed.Count > 0 || run.Retirement?.IsStuck == true || finish.IsCancellationRequested)
             {
                 return (run.NotMoved(left), false);
             }
@@ -85,7 +91,7 @@ internal sealed class DomainMove(MoveContext context, string domain, string stor
     }
 
     private IEnumerable<Relocation> Able(IEnumerable<Resident> residents) =>
-        residents.Where(resident => resident.Problem is null).Select(resident => resident.MoveTo(store, isBySlot: false));
+        residents.Where(resident => resident.Problem is null).Select(resident => resident.MoveTo(store, isBySlot: false) with { IsByDomain = true });
 
     private bool IsOurs(string user) => user[(user.LastIndexOf('@') + 1)..] is var own && (own == domain || own == DomainForm.Other(domain));
 

@@ -15,6 +15,9 @@ internal sealed record Relocation(string User, string From, string To)
     /// </summary>
     public bool IsBySlot { get; init; }
 
+    /// <summary>True if the key of the user's domain will name the new store, so that a user without a home needs none.</summary>
+    public bool IsByDomain { get; init; }
+
     /// <summary>True if the directory names a store for this user. After the move, the user's pin (per-user route) overrides the directory.</summary>
     public bool HasHome { get; init; }
 

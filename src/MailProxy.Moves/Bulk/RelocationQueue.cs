@@ -1,16 +1,18 @@
 using System.Collections.Concurrent;
+using MailProxy.Moves.Pins;
 using MailProxy.Moves.Room;
 
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>Moves many users at the same time, within two limits: the operator's limit, and the limit of each store that receives users.</summary>
-internal sealed class RelocationQueue(MoveContext context, BulkMoveRequest request, BulkMoveReport report, ResidentList residents, RoomGuard room)
-    : IDisposable
+internal sealed class RelocationQueue(
+    MoveContext context, BulkMoveRequest request, BulkMoveReport report, ResidentList residents, RoomGuard room, PinRetirement? retirement) : IDisposable
 {
     private readonly UserMove _move = new(context, report.CopierOutput);
-    private readonly ConcurrentDictionary<string, SemaphoreSlim> _targets = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (SemaphoreSlim Moves, PullTurns? Pulls)> _targets = new(StringComparer.Ordinal);
     private readonly ConcurrentBag<Relocation> _done = [];
     private readonly ConcurrentDictionary<string, (Relocation Move, string Reason)> _failed = new(StringComparer.Ordinal);
+    private readonly ConcurrentQueue<string> _bySlot = [];
     private readonly Pace _pace = new(request.Rate, context.Time);
 
     public IReadOnlyCollection<Relocation> Done => _done;
@@ -22,7 +24,8 @@ internal sealed class RelocationQueue(MoveContext context, BulkMoveRequest reque
         foreach (var store in users.Select(user => user.To).Distinct(StringComparer.Ordinal).Where(store => !_targets.ContainsKey(store)))
         {
             await room.MeasureAsync(store, stop);
-            _targets[store] = new SemaphoreSlim(request.Settings.Via is null ? Math.Max(1, await residents.MaxPullsAsync(store, stop)) : request.Parallel);
+            var most = request.Settings.Via is null ? Math.Max(1, await residents.MaxPullsAsync(store, stop)) : int.MaxValue;
+            _targets[store] = (new SemaphoreSlim(most), most is > 1 and < int.MaxValue ? new PullTurns(most) : null);
         }
 
         using var reporting = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -41,6 +44,14 @@ internal sealed class RelocationQueue(MoveContext context, BulkMoveRequest reque
         }
     }
 
+    /// <summary>Returns the users who have moved with their slot since the last call, and have no home.</summary>
+    public IReadOnlyList<string> TakeMovedBySlot()
+    {
+        var users = _bySlot.ToList();
+        _bySlot.Clear();
+        return users;
+    }
+
     public async Task RetryAsync(CancellationToken finish, CancellationToken stop)
     {
         var again = _failed.Values.Select(failed => failed.Move).ToList();
@@ -53,9 +64,10 @@ internal sealed class RelocationQueue(MoveContext context, BulkMoveRequest reque
 
     public void Dispose()
     {
-        foreach (var target in _targets.Values)
+        foreach (var (moves, pulls) in _targets.Values)
         {
-            target.Dispose();
+            moves.Dispose();
+            pulls?.Dispose();
         }
     }
 
@@ -77,34 +89,42 @@ internal sealed class RelocationQueue(MoveContext context, BulkMoveRequest reque
 
     private async Task WaitAndMoveAsync(Relocation user, CancellationToken finish, CancellationToken stop)
     {
-        if (!await _pace.NextAsync(finish, stop))
+        if (!await _pace.NextAsync(finish, stop)
+            || (retirement is not null && user is { UnfinishedMove: null, IsBySlot: false } && !await retirement.AwaitRoomAsync(finish, stop)))
         {
             return;
         }
 
-        var target = _targets[user.To];
-        await target.WaitAsync(stop);
+        // A small user's move mostly waits for Consul and the proxies. Between reference stores, only the copying counts towards the new store's limit.
+        var (moves, pulls) = _targets[user.To];
+        var turns = context.NodeOf(user.From) is { } from && StoreKinds.Of(from) == StoreKind.Reference ? pulls : null;
+        var target = turns is null ? moves : null;
+        await (target?.WaitAsync(stop) ?? Task.CompletedTask);
         try
         {
             if (!finish.IsCancellationRequested)
             {
-                await TryMoveAsync(user, stop);
+                await TryMoveAsync(user, request.Settings with { Turns = turns }, stop);
             }
         }
         finally
         {
-            target.Release();
+            target?.Release();
         }
     }
 
-    private async Task TryMoveAsync(Relocation user, CancellationToken stop)
+    private async Task TryMoveAsync(Relocation user, MoveSettings settings, CancellationToken stop)
     {
         string reason;
         try
         {
-            var result = await MoveAsync(user, stop);
+            // The plan may be hours old. A user on hold must not wait for the directory.
+            var isFresh = user.UnfinishedMove is null;
+            var home = isFresh ? (await context.RereadAsync(user.User, stop))?.Home : null;
+            var result = await MoveAsync(user, home, settings, stop);
             if (result.Outcome == MoveOutcome.Moved)
             {
+                Retire(user = user with { HasHome = isFresh ? home is not null : user.HasHome || await HasHomeAsync(user.User, stop) });
                 _done.Add(user);
                 residents.NoteMoved(user.User);
                 _failed.TryRemove(user.User, out _);
@@ -124,12 +144,26 @@ internal sealed class RelocationQueue(MoveContext context, BulkMoveRequest reque
         report.Failed(user, reason);
     }
 
-    private async Task<MoveResult> MoveAsync(Relocation user, CancellationToken stop)
+    private async Task<bool> HasHomeAsync(string user, CancellationToken stop) => (await context.RereadAsync(user, stop))?.Home is not null;
+
+    private void Retire(Relocation user)
+    {
+        if (user is { IsBySlot: true, HasHome: false })
+        {
+            _bySlot.Enqueue(user.User);
+        }
+        else if (user.HasHome || !user.IsByDomain)
+        {
+            retirement?.Add(new(user.User, user.To, MayWrite: true) { WantsHome = true });
+        }
+    }
+
+    private async Task<MoveResult> MoveAsync(Relocation user, string? home, MoveSettings settings, CancellationToken stop)
     {
         var pin = await context.Moves.PinAsync(user.User, stop);
         if ((pin?.Move ?? user.UnfinishedMove) is { } id && await context.Moves.FindAsync(id, stop) is { } unfinished)
         {
-            return await _move.ResumeAsync(unfinished.Move, isAbort: false, request.Settings, progress => Tell(user, progress), stop);
+            return await _move.ResumeAsync(unfinished.Move, isAbort: false, settings, progress => Tell(user, progress), stop);
         }
 
         // An earlier command may have moved the user already.
@@ -138,12 +172,17 @@ internal sealed class RelocationQueue(MoveContext context, BulkMoveRequest reque
             return new MoveResult(MoveOutcome.Moved, "", TimeSpan.Zero);
         }
 
+        if (pin is null && home is not null && home != user.From)
+        {
+            throw new MoveException($"the home in the directory names {home} now, and no longer {user.From}. Repeat the command to plan anew");
+        }
+
         // Only reference stores and doveadm list their users with sizes.
         var isUnsized = user.Octets == 0 && request.Settings.Via is null && room.Knows(user.To)
             && context.NodeOf(user.From) is { } from && StoreKinds.Of(from) == StoreKind.Imap;
         room.Take(user.To, user.User, isUnsized ? (await _move.PreviewAsync(user.User, user.From, user.To, request.Settings, stop)).Octets ?? 0 : user.Octets);
         return await _move.BeginAsync(
             user.User, user.From, user.To, isPinned: pin is not null, isPlanned: pin is { State: PinState.Active, Moving: not null, Move: null },
-            request.Settings, progress => Tell(user, progress), stop);
+            settings, progress => Tell(user, progress), stop);
     }
 }

@@ -19,6 +19,7 @@ internal sealed class ResidentList(MoveContext context, string? file)
 
     // The names that each Dovecot had when this command first asked.
     private readonly ConcurrentDictionary<string, HashSet<string>> _first = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, KnownNames> _names = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, bool> _moved = new(StringComparer.Ordinal);
 
     /// <summary>True if the stores list their users, false if the operator gave a file.</summary>
@@ -37,6 +38,7 @@ internal sealed class ResidentList(MoveContext context, string? file)
         var homes = file is null ? await context.Foreign.ListUsersAsync(context, node, stop) : null;
         var names = homes ?? (file is not null ? await ReadFileAsync(file, stop) : await context.ListDirectoryAsync(stop) ?? throw new MoveException(
             $"Neither {store} nor the directory can list users. Give --users FILE, or for a Dovecot set up doveadm (docs/dovecot.md). Nothing was changed."));
+        NamesOf(store).Add(names);
         var first = homes is null ? null : _first.GetOrAdd(store, _ => [.. homes]);
         var all = await DescribeAsync([.. names.Where(name => isWanted?.Invoke(name) != false).Select(name => new StoreUser(name, 0, 0))], store, stop);
 
@@ -47,11 +49,37 @@ internal sealed class ResidentList(MoveContext context, string? file)
         return [.. residents.Select(one => sizes.GetValueOrDefault(one.User) is { } size ? one with { Messages = size.Messages, Octets = size.Octets } : one)];
     }
 
-    public void NoteMoved(string user) => _moved[user] = true;
+    /// <summary>Returns the users in some slots whom a store has listed earlier. Their homes are looked up again: one may have been written since.</summary>
+    public async Task<IReadOnlyList<Resident>> RecallAsync(string store, IEnumerable<int> slots, int slotCount, CancellationToken stop)
+    {
+        var users = NamesOf(store).InSlots(slots, slotCount).Select(name => new StoreUser(name, 0, 0)).ToList();
+        users.ForEach(user => _known.TryRemove(user.User, out _));
+        return await DescribeAsync(users, store, stop);
+    }
+
+    /// <summary>Lists a store's users in some slots. A reference store sends only those who are new since its last list.</summary>
+    public async Task<IReadOnlyList<Resident>> ReadSlotsAsync(string store, IReadOnlyCollection<int> slots, int slotCount, CancellationToken stop)
+    {
+        if (StoreKinds.Of(NodeOf(store)) != StoreKind.Reference)
+        {
+            return await ReadAsync(store, withSizes: false, stop, name => slots.Contains(SlotHash.SlotOf(name, slotCount)));
+        }
+
+        await ListAsync(store, withSizes: false, stop, NamesOf(store).Mark ?? "");
+        return await DescribeAsync([.. NamesOf(store).InSlots(slots, slotCount).Select(name => new StoreUser(name, 0, 0))], store, stop);
+    }
+
+    public void NoteMoved(string user)
+    {
+        _moved[user] = true;
+        _known.TryRemove(user, out _);
+    }
 
     /// <summary>Asks a store for the maximum number of users whose mail it can fetch at the same time.</summary>
     public async Task<int> MaxPullsAsync(string store, CancellationToken stop) =>
-        StoreKinds.Of(NodeOf(store)) == StoreKind.Reference ? (await PageAsync(store, "", 1, withSizes: false, stop)).MaxPulls : int.MaxValue;
+        StoreKinds.Of(NodeOf(store)) == StoreKind.Reference ? (await PageAsync(store, "", 1, withSizes: false, "", stop)).MaxPulls : int.MaxValue;
+
+    private KnownNames NamesOf(string store) => _names.GetOrAdd(store, _ => new());
 
     private StoreNode NodeOf(string store) => context.NodeOf(store) ?? throw new MoveException($"Consul lists no store {store} any more.");
 
@@ -87,23 +115,23 @@ internal sealed class ResidentList(MoveContext context, string? file)
         return new Resident(user.User, store, decision, home, problem) { Messages = user.Messages, Octets = user.Octets };
     }
 
-    private async Task<List<StoreUser>> ListAsync(string store, bool withSizes, CancellationToken stop)
+    private async Task<List<StoreUser>> ListAsync(string store, bool withSizes, CancellationToken stop, string since = "")
     {
-        var users = new List<StoreUser>();
-        StoreUserPage page;
-        do
+        var page = await PageAsync(store, "", PageUsers, withSizes, since, stop);
+        var (users, mark) = (page.Users.ToList(), page.Mark);
+        while (!page.IsLast && page.Users.Count > 0)
         {
-            page = await PageAsync(store, users.Count == 0 ? "" : users[^1].User, PageUsers, withSizes, stop);
+            page = await PageAsync(store, users[^1].User, PageUsers, withSizes, "", stop);
             users.AddRange(page.Users);
         }
-        while (!page.IsLast && page.Users.Count > 0);
+
+        NamesOf(store).Add(users.Select(user => user.User));
+        NamesOf(store).Mark = mark;
         return users;
     }
 
-    private async Task<StoreUserPage> PageAsync(string store, string after, int limit, bool withSizes, CancellationToken stop)
-    {
-        return await context.Clients.AskAsync(NodeOf(store), client => client.ListUsersAsync(after, limit, withSizes, stop));
-    }
+    private Task<StoreUserPage> PageAsync(string store, string after, int limit, bool withSizes, string since, CancellationToken stop) =>
+        context.Clients.AskAsync(NodeOf(store), client => client.ListUsersAsync(after, limit, withSizes, stop, since));
 
     private static async Task<IEnumerable<string>> ReadFileAsync(string file, CancellationToken stop)
     {

@@ -16,7 +16,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
     {
         await context.StartAsync(stop);
         var unfinished = await context.Routes.Plans.FindAsync(PlanRecord.Rebalance, stop);
-        using var run = new BulkMove(context, request, report);
+        await using var run = new BulkMove(context, request, report);
         var interrupted = await InterruptedAsync(run, stop);
         if (request.Kind == BulkMoveRequestKind.Status)
         {
@@ -61,6 +61,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
         {
             Slots = moves,
             SlotCount = table.Count,
+            NamesSlots = slots.Range is not null,
             Weights = weights,
             SlotResidents = residents,
             Interrupted = interrupted,
@@ -97,7 +98,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
             left.AddRange((await run.Residents.ReadAsync(giver, withSizes: false, either.Token)).Where(IsConcerned));
         }
 
-        return await EndAsync(run.NotMoved(left), handle, finish, either.Token);
+        return await EndAsync(run, run.NotMoved(left), handle, finish, either.Token);
     }
 
     private async Task<(IReadOnlyList<SlotMove> Moves, IReadOnlyDictionary<string, int>? Weights)> PlanAsync(
@@ -151,9 +152,11 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
         return [.. begun, .. waiting];
     }
 
-    private async Task<int> EndAsync(List<(string User, string Reason)> failed, PlanHandle handle, CancellationToken finish, CancellationToken stop)
+    private async Task<int> EndAsync(
+        BulkMove run, List<(string User, string Reason)> failed, PlanHandle handle, CancellationToken finish, CancellationToken stop)
     {
-        var isDone = failed.Count == 0 && !finish.IsCancellationRequested;
+        var remarks = await run.RemarksAsync(stop);
+        var isDone = failed.Count == 0 && !finish.IsCancellationRequested && run.Retirement?.IsStuck != true;
         if (isDone)
         {
             await handle.ForgetAsync(stop);
@@ -163,7 +166,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
             finish.IsCancellationRequested ? $"Interrupted: users who were not moved are served by their old store. Continue with '{slots.Command} --resume'."
             : isDone ? "Every slot and its users are at the store that was asked for."
             : $"The users listed above are served by their old store. Solve the problems, then repeat '{slots.Command} --resume'.";
-        report.End(isDone, failed, [.. request.Remarks, remark]);
+        report.End(isDone, failed, [.. remarks, remark]);
         return isDone ? 0 : 1;
     }
 

@@ -10,44 +10,61 @@ internal sealed class SlotShift(MoveContext context, ResidentList residents)
     // The longest time to wait until all proxies use the new routes. The proxies usually need only a second, but Consul may need 17 s to elect a leader.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
+    /// <summary>Splits the table's slots, unless another drain has just done the same. No user gets another store by this.</summary>
+    public async Task SplitAsync(int slotCount, int parts, CancellationToken stop)
+    {
+        var index = await context.Routes.Slots.ChangeAsync(
+            table => table?.Count == slotCount * parts ? table : RequireUnchanged(table, slotCount, []).Split(parts), stop);
+        await context.Routes.Proxies.AwaitAsync(0, index, Patience, stop);
+    }
+
     /// <summary>Moves the slots. Returns every user whose mail must be moved to the new store.</summary>
     /// <param name="weights">The stores' new weights in the slot table, or null if the weights do not change.</param>
-    /// <param name="known">The users of the old stores, from the list that was made for the plan.</param>
     /// <param name="stop">Cancels the work between two writes to Consul. Pins that were already written are kept, and do no harm.</param>
     public async Task<IReadOnlyList<Relocation>> ShiftAsync(
-        IReadOnlyList<SlotMove> moves, IReadOnlyDictionary<string, int>? weights, IReadOnlyCollection<Resident> known, CancellationToken stop)
+        IReadOnlyList<SlotMove> moves, int slotCount, IReadOnlyDictionary<string, int>? weights, CancellationToken stop)
     {
-        var (current, index) = await context.Routes.Slots.ReadAsync(stop);
-        var table = RequireUnchanged(current, moves);
+        RequireUnchanged((await context.Routes.Slots.ReadAsync(stop)).Table, slotCount, moves);
         var targets = moves.ToDictionary(move => move.Slot, move => move.To);
+        var givers = moves.Select(move => move.From).OfType<string>().Distinct(StringComparer.Ordinal).ToList();
+        var users = new Dictionary<string, Relocation>(StringComparer.Ordinal);
+        IEnumerable<Relocation> Add(IEnumerable<Resident> found) =>
+            [.. found.Select(resident => resident.MoveWithSlot(targets, slotCount)).OfType<Relocation>().Where(user => users.TryAdd(user.User, user))];
 
         // The users who are already known get their pins (per-user routes) first, before the stores are closed to new users. The stores are then closed only
         // briefly, so new users do not wait long.
-        var users = known.Select(resident => resident.MoveWithSlot(targets, table.Count)).OfType<Relocation>()
-            .ToDictionary(user => user.User, StringComparer.Ordinal);
+        foreach (var giver in givers)
+        {
+            Add(await residents.RecallAsync(giver, targets.Keys, slotCount, stop));
+        }
+
         var pins = await PinAsync(users.Values, stop);
 
         // A proxy that is cut off from Consul must be found before new users are kept waiting for it.
         await context.Routes.Proxies.AwaitAsync(pins, 0, Patience, stop);
-        var givers = residents.AsksStores ? moves.Select(move => move.From).OfType<string>().Distinct(StringComparer.Ordinal).ToList() : [];
+        givers = residents.AsksStores ? givers : [];
         await using var closed = await ClosedStores.CloseAsync(context, givers, stop);
         var newcomers = new List<Relocation>();
         foreach (var giver in givers)
         {
-            newcomers.AddRange((await residents.ReadAsync(giver, withSizes: false, stop))
-                .Select(resident => resident.MoveWithSlot(targets, table.Count)).OfType<Relocation>().Where(user => users.TryAdd(user.User, user)));
+            newcomers.AddRange(Add(await residents.ReadSlotsAsync(giver, targets.Keys, slotCount, stop)));
         }
 
         pins = Math.Max(pins, await PinAsync(newcomers, stop));
         await context.Routes.Proxies.AwaitAsync(pins, 0, Patience, stop);
-        closed.RequireClosed();
-        index = await context.Routes.Slots.WriteAsync(table.With(moves, weights), index, stop);
+        var index = await context.Routes.Slots.ChangeAsync(
+            table =>
+            {
+                closed.RequireClosed();
+                return RequireUnchanged(table, slotCount, moves).With(moves, weights);
+            },
+            stop);
         await context.Routes.Proxies.AwaitAsync(pins, index, Patience, stop);
         return [.. users.Values];
     }
 
-    private static SlotTable RequireUnchanged(SlotTable? table, IReadOnlyList<SlotMove> moves) =>
-        table is not null && moves.All(move => move.Slot < table.Count && table.StoreOf(move.Slot) == move.From)
+    private static SlotTable RequireUnchanged(SlotTable? table, int slotCount, IReadOnlyList<SlotMove> moves) =>
+        table?.Count == slotCount && moves.All(move => table.StoreOf(move.Slot) == move.From)
             ? table
             : throw new MoveException("Somebody else has changed the slot table since this was planned. Repeat the command to plan with the new table.");
 

@@ -18,7 +18,7 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
     {
         await context.StartAsync(stop);
         var unfinished = await context.Routes.Plans.FindAsync(PlanRecord.Drain(store), stop);
-        using var run = new BulkMove(context, request, report);
+        await using var run = new BulkMove(context, request, report);
         if (request.Kind == BulkMoveRequestKind.Status)
         {
             return await ShowStatusAsync(run, unfinished, stop);
@@ -63,6 +63,7 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
         await using var handle = await run.LockAsync(record, stop);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, handle.Lost);
         await context.Routes.DrainStoreAsync(store, either.Token);
+        await RetireLeftoversAsync(run, unfinished, weights, either.Token);
         await run.RunAsync(plan, finish, either.Token);
         await MoveNewcomersAsync(run, weights, finish, either.Token);
         await run.RetryAsync(finish, either.Token);
@@ -108,9 +109,28 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
         ];
     }
 
+    // An interrupted run has left the pins of its last moves. They are newer than the plan, and their users have the old home or already the new one.
+    private async Task RetireLeftoversAsync(BulkMove run, PlanListing? unfinished, Dictionary<string, int> weights, CancellationToken stop)
+    {
+        if (run.Retirement is null || unfinished is null)
+        {
+            return;
+        }
+
+        var moving = (await context.Moves.ListAsync(stop)).Select(listing => listing.Move.User).ToHashSet(StringComparer.Ordinal);
+        foreach (var (user, entry) in (await context.Routes.Pins.ListAsync(stop)).Where(pin => pin.Value.Index > unfinished.Since && !moving.Contains(pin.Key)))
+        {
+            if (entry.Pin == new Pin(entry.Pin.Store) && weights.ContainsKey(entry.Pin.Store) && await context.RereadAsync(user, stop) is { } found
+                && (found.Home == store || context.StoreWithoutPin(user, found.Home) == entry.Pin.Store))
+            {
+                run.Retirement.Add(new(user, entry.Pin.Store, MayWrite: true) { WantsHome = found.Home is not null });
+            }
+        }
+    }
+
     private async Task MoveNewcomersAsync(BulkMove run, IReadOnlyDictionary<string, int> weights, CancellationToken finish, CancellationToken stop)
     {
-        for (var round = 0; round < MaxRounds && run.Residents.AsksStores && !finish.IsCancellationRequested; round++)
+        for (var round = 0; round < MaxRounds && run.Residents.AsksStores && run.Retirement?.IsStuck != true && !finish.IsCancellationRequested; round++)
         {
             var failed = run.Queue.Failed.Select(one => one.Move.User).ToHashSet(StringComparer.Ordinal);
             var residents = (await run.Residents.ReadAsync(store, withSizes: true, stop))
@@ -131,12 +151,12 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
     {
         var left = run.Residents.AsksStores ? await run.Residents.ReadAsync(store, withSizes: false, stop) : run.NotDone(residents);
         var failed = run.NotMoved(left);
-        var remarks = new List<string>(request.Remarks);
-        var homes = run.Queue.Done.Count(user => user.HasHome);
+        var remarks = new List<string>(await run.RemarksAsync(stop));
+        var homes = run.Retirement is null ? run.Queue.Done.Count(user => user.HasHome) : 0;
         if (homes > 0)
         {
             remarks.Add(
-                $"{homes} of the moved users have a home in the directory, which their pin overrides now. Set it to their new store, then delete their pins (mailproxy/users/).");
+                $"{homes} of the moved users have a home in the directory, which their pin overrides now. Set it to their new store ('mailproxy pins export'), then run 'mailproxy pins prune'.");
         }
 
         remarks.Add(

@@ -1,11 +1,13 @@
 namespace MailProxy.Moves.Ledger;
 
 /// <summary>Changes a move's record in Consul. This command has locked the record with its Consul session.</summary>
-internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulLease lease, RollCall rollCall) : IMoveHandle
+/// <param name="release">Gives up the lock. The argument is false if the record was deleted.</param>
+internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulLease lease, MoveCompany company, Func<bool, ValueTask> release) : IMoveHandle
 {
-    private readonly ServingProxies _proxies = new(consul);
     private readonly ConsulKeys _keys = consul.Keys;
     private ulong? _called;
+    private bool _isForgotten;
+    private bool _isDisposed;
 
     public MoveRecord Move { get; private set; } = move;
 
@@ -19,31 +21,25 @@ internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulL
 
     public async Task<IReadOnlyList<string>> AbsentAsync(bool isLast, CancellationToken cancellationToken)
     {
-        _called ??= await rollCall.BeginAsync(() => consul.RunAsync(() => TryTouchPinAsync(cancellationToken), cancellationToken));
-        var absent = await rollCall.AbsentAsync(_called.Value, cancellationToken);
+        _called ??= await company.RollCall.BeginAsync(() => consul.RunAsync(() => TryTouchPinAsync(cancellationToken), cancellationToken));
+        var absent = await company.RollCall.AbsentAsync(_called.Value, cancellationToken);
         if (isLast && absent.Count > 0)
         {
-            rollCall.Missed(_called.Value);
+            company.RollCall.Missed(_called.Value);
         }
 
         return absent;
     }
 
-    public async Task<IReadOnlyList<string>> UnconfirmedAsync(CancellationToken cancellationToken)
-    {
-        var serving = await _proxies.ListAsync(cancellationToken);
+    public Task<IReadOnlyList<string>> UnconfirmedAsync(CancellationToken cancellationToken) => company.UnconfirmedAsync(Move.Id, cancellationToken);
 
-        // The proxies are listed before their confirmations are read. A proxy that starts later need not confirm. Before such a proxy serves anybody, it reads
-        // from Consul that the user is on hold.
-        var folder = _keys.Acks(Move.Id);
-        var acks = await consul.RunAsync(() => consul.Client.Kv.KeysAsync(folder, default, cancellationToken), cancellationToken);
-        return ServingProxies.NotReady(serving, node => acks.Value.Contains(folder + node));
+    public async Task ForgetAsync(bool restore, CancellationToken cancellationToken)
+    {
+        await consul.RunAsync(() => TryForgetAsync(restore, cancellationToken), cancellationToken);
+        _isForgotten = true;
     }
 
-    public Task ForgetAsync(bool restore, CancellationToken cancellationToken) =>
-        consul.RunAsync(() => TryForgetAsync(restore, cancellationToken), cancellationToken);
-
-    public ValueTask DisposeAsync() => lease.DisposeAsync();
+    public ValueTask DisposeAsync() => Interlocked.Exchange(ref _isDisposed, true) ? ValueTask.CompletedTask : release(!_isForgotten);
 
     // Writes the pin as it is, and returns its new index. Consul ignores a write that changes nothing, so the key gets other flags, which no proxy reads.
     private async Task<ulong> TryTouchPinAsync(CancellationToken cancellationToken)
@@ -119,8 +115,7 @@ internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulL
 
     private async Task ApplyAsync(IReadOnlyList<TxnKvOperation> operations, CancellationToken cancellationToken)
     {
-        var answer = await consul.Client.Txn.ApplyAsync(operations, cancellationToken);
-        if (answer.Errors is not { Count: > 0 } errors)
+        if (await company.Writes.ApplyAsync(operations, cancellationToken) is not { Count: > 0 } errors)
         {
             return;
         }

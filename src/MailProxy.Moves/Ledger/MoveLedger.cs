@@ -8,7 +8,7 @@ namespace MailProxy.Moves.Ledger;
 internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDisposable
 {
     private readonly ConsulKeys _keys = consul.Keys;
-    private readonly RollCall _rollCall = new(consul);
+    private readonly MoveCompany _company = new(consul);
 
     /// <exception cref="ConsulException">The address of Consul is not valid.</exception>
     public MoveLedger(ConsulOptions options, TimeProvider time)
@@ -48,16 +48,12 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
     {
         var pin = await PinAsync(move.User, cancellationToken);
         await RefuseTakenAsync(move, pin, cancellationToken);
-        await _rollCall.RequireNoneMissedAsync(cancellationToken);
+        await _company.RollCall.RequireNoneMissedAsync(cancellationToken);
         move = move with { FromServer = pin?.Server };
-        return (await consul.LockAsync(
-            SessionName(move),
-            async lease =>
-            {
-                await consul.RunAsync(() => TryBeginAsync(move, lease, cancellationToken), cancellationToken);
-                return new MoveHandle(consul, move, lease, _rollCall);
-            },
-            cancellationToken))!;
+
+        // The session of the other moves may have ended unnoticed.
+        return await TryLockAsync(move, cancellationToken) ?? await TryLockAsync(move, cancellationToken)
+            ?? throw new MoveException("The move could not be recorded: Consul has ended this command's session. Repeat the command.");
     }
 
     /// <summary>
@@ -125,27 +121,41 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
         }
     }
 
-    private async Task TryBeginAsync(MoveRecord move, ConsulLease lease, CancellationToken cancellationToken)
+    private async Task<MoveHandle?> TryLockAsync(MoveRecord move, CancellationToken cancellationToken)
+    {
+        var share = await _company.Lease.JoinAsync($"mailproxy moves by {move.Operator}", cancellationToken);
+        var isBegun = false;
+        try
+        {
+            isBegun = await consul.RunAsync(() => TryBeginAsync(move, share.Lease, cancellationToken), cancellationToken);
+            return isBegun ? new MoveHandle(consul, move, share.Lease, _company, isLocked => _company.ReleaseAsync(move.Id, share, isLocked)) : null;
+        }
+        finally
+        {
+            await (isBegun ? ValueTask.CompletedTask : _company.ReleaseAsync(move.Id, share, isLocked: true));
+        }
+    }
+
+    // Returns false if Consul has ended the session.
+    private async Task<bool> TryBeginAsync(MoveRecord move, ConsulLease lease, CancellationToken cancellationToken)
     {
         var (pin, index) = await ReadPinAsync(move.User, cancellationToken);
         if (pin?.Move == move.Id)
         {
             // The record exists, because an earlier attempt wrote it and only Consul's reply was lost.
-            return;
+            return true;
         }
 
         // If somebody changes the pin after this check, the write below fails.
         await RefuseTakenAsync(move, pin, cancellationToken);
-        var answer = await consul.Client.Txn.ApplyAsync(
+        var errors = await _company.Writes.ApplyAsync(
             [
                 new TxnKvOperation { Verb = "lock", Key = _keys.Move(move.Id), Value = MoveText.Write(move), Session = lease.Id },
                 new TxnKvOperation { Verb = "cas", Key = _keys.Pin(move.User), Value = PinParser.Write(MoveMachine.PinOf(move)), Index = index },
             ],
             cancellationToken);
-        if (answer.Errors is { Count: > 0 } errors)
-        {
-            throw new ConsulException(ConsulFault.Temporary, $"the move could not be recorded: {errors[0].What}");
-        }
+        return errors is [{ OpIndex: > 0 } error, ..]
+            ? throw new ConsulException(ConsulFault.Temporary, $"the move could not be recorded: {error.What}") : errors.Count == 0;
     }
 
     private async Task<IMoveHandle?> TryTakeOverAsync(KvPair pair, MoveRecord move, string operatorName, CancellationToken cancellationToken)
@@ -164,7 +174,7 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
                         new TxnKvOperation { Verb = "lock", Key = pair.Key, Value = MoveText.Write(mine), Session = lease.Id },
                     ],
                     cancellationToken);
-                return answer.Errors is null or { Count: 0 } ? new MoveHandle(consul, mine, lease, _rollCall) : null;
+                return answer.Errors is null or { Count: 0 } ? new MoveHandle(consul, mine, lease, _company, _ => lease.DisposeAsync()) : null;
             }
             catch (ConsulException e) when (e.Fault is not (ConsulFault.Denied or ConsulFault.Permanent))
             {

@@ -53,26 +53,56 @@ internal sealed class PinLedger(RetryingConsul consul)
         return entries.Count == 0 ? 0 : entries.Values.Max(entry => entry.Index);
     }
 
-    /// <summary>Deletes the pins that have not changed since they were read. Returns the number of deleted pins.</summary>
-    public async Task<int> DropAsync(IReadOnlyCollection<KeyValuePair<string, PinEntry>> pins, CancellationToken cancellationToken)
+    /// <summary>True if a pin's key is written as the proxies compare it. They accept other spellings too.</summary>
+    public static bool IsCanonical(string user) => string.Equals(user, Canonical(user), StringComparison.Ordinal);
+
+    public static string Canonical(string name) => name.TrimEnd('/').Trim().ToLowerInvariant();
+
+    /// <summary>Reads the valid pins of some users.</summary>
+    public async Task<IReadOnlyDictionary<string, PinEntry>> ReadAsync(IReadOnlyCollection<string> users, CancellationToken stop)
     {
-        var deleted = 0;
+        var entries = new Dictionary<string, PinEntry>(StringComparer.Ordinal);
+        foreach (var some in users.Chunk(IConsulTxn.MaxOperations))
+        {
+            // The verb "get" would fail for a missing key. "get-tree" also brings longer keys, which do no harm.
+            List<TxnKvOperation> operations = [.. some.Select(user => new TxnKvOperation { Verb = "get-tree", Key = consul.Keys.Pin(user) })];
+            foreach (var pair in (await consul.RunAsync(() => consul.Client.Txn.ApplyAsync(operations, stop), stop)).Results?.Select(one => one.Kv) ?? [])
+            {
+                if (PinParser.TryParse(pair.Value, out var pin, out _))
+                {
+                    entries[pair.Key[consul.Keys.Pins.Length..]] = new PinEntry(pin, pair.ModifyIndex);
+                }
+            }
+        }
+
+        return entries;
+    }
+
+    /// <summary>Lists the users who have a key in another spelling, such as capital letters. It would apply if their own key were deleted.</summary>
+    public async Task<IReadOnlySet<string>> TwinsAsync(CancellationToken stop) =>
+        (await consul.RunAsync(() => consul.Client.Kv.KeysAsync(consul.Keys.Pins, default, stop), stop)).Value.Select(key => key[consul.Keys.Pins.Length..])
+            .SelectMany(name => new[] { IsCanonical(name) ? null : Canonical(name), DomainForm.OtherName(Canonical(name)) }).OfType<string>()
+            .ToHashSet(StringComparer.Ordinal);
+
+    /// <summary>Deletes the pins that have not changed since they were read. Returns the users of the others.</summary>
+    public async Task<IReadOnlyCollection<string>> DropAsync(IReadOnlyCollection<KeyValuePair<string, PinEntry>> pins, CancellationToken cancellationToken)
+    {
+        var changed = new HashSet<string>(StringComparer.Ordinal);
         foreach (var batch in pins.Chunk(IConsulTxn.MaxOperations))
         {
             var operations = batch.Select(pin => new TxnKvOperation { Verb = "delete-cas", Key = consul.Keys.Pin(pin.Key), Index = pin.Value.Index }).ToList();
             if (await consul.RunAsync(() => TryApplyAsync(operations, cancellationToken), cancellationToken))
             {
-                deleted += operations.Count;
                 continue;
             }
 
-            foreach (var operation in operations)
+            foreach (var (pin, operation) in batch.Zip(operations))
             {
-                deleted += await consul.RunAsync(() => TryApplyAsync([operation], cancellationToken), cancellationToken) ? 1 : 0;
+                changed.UnionWith(await consul.RunAsync(() => TryApplyAsync([operation], cancellationToken), cancellationToken) ? [] : [pin.Key]);
             }
         }
 
-        return deleted;
+        return changed;
     }
 
     /// <summary>Changes the pin of one user. If somebody else changes the pin at the same time, this method reads the pin again and retries.</summary>

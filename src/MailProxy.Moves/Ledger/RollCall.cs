@@ -9,10 +9,13 @@ internal sealed class RollCall(RetryingConsul consul)
     // A write proves the presence of a proxy for this long. Its successor is made after half this time, so that the proxies have reported it when it is needed.
     private static readonly TimeSpan Lasts = TimeSpan.FromSeconds(4);
 
-    private readonly ServingProxies _proxies = new(consul);
+    private readonly SharedRead<IReadOnlyDictionary<string, ProxyDocument?>> _proxies =
+        new(() => new ServingProxies(consul).ListAsync(CancellationToken.None), consul.Time);
+
     private readonly Queue<(ulong Index, long At)> _writes = new();
     private readonly Lock _gate = new();
     private ulong _missed;
+    private ulong _reported;
 
     /// <summary>Returns the Consul index that the proxies must report.</summary>
     /// <param name="write">Writes a pin, and returns its new ModifyIndex.</param>
@@ -43,7 +46,21 @@ internal sealed class RollCall(RetryingConsul consul)
         return recent ?? index;
     }
 
-    public Task<IReadOnlyList<string>> AbsentAsync(ulong index, CancellationToken cancellationToken) => _proxies.BehindAsync(index, 0, cancellationToken);
+    public async Task<IReadOnlyList<string>> AbsentAsync(ulong index, CancellationToken cancellationToken)
+    {
+        if (index == Volatile.Read(ref _reported) && Volatile.Read(ref _missed) == 0)
+        {
+            return [];
+        }
+
+        var absent = ServingProxies.Behind(await _proxies.ReadAsync(cancellationToken), index, 0);
+        if (absent.Count == 0)
+        {
+            Volatile.Write(ref _reported, index);
+        }
+
+        return absent;
+    }
 
     /// <summary>Records that a move gave up, because a proxy did not report this index.</summary>
     public void Missed(ulong index) => Volatile.Write(ref _missed, index);

@@ -8,7 +8,8 @@ internal sealed class ServingProxies(RetryingConsul consul)
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Returns each proxy's report, by the name of the proxy's node. The report is null if the proxy's key is missing or not valid.</summary>
-    public async Task<IReadOnlyDictionary<string, ProxyDocument?>> ListAsync(CancellationToken cancellationToken)
+    /// <param name="withFailing">True to list registered proxies even if their check fails.</param>
+    public async Task<IReadOnlyDictionary<string, ProxyDocument?>> ListAsync(CancellationToken cancellationToken, bool withFailing = false)
     {
         // Keys that no Consul session holds are ignored, because they do not belong to running proxies.
         var nodes = await consul.ListAsync(consul.Keys.Proxies, cancellationToken);
@@ -19,7 +20,7 @@ internal sealed class ServingProxies(RetryingConsul consul)
         // in Consul.
         var services = await consul.RunAsync(
             () => consul.Client.Health.ServiceAsync(ProxyRegistration.ServiceName, default, cancellationToken), cancellationToken);
-        foreach (var instance in services.Value.Where(instance => instance.Checks.All(check => check.Status != HealthStatus.Critical)))
+        foreach (var instance in services.Value.Where(instance => withFailing || instance.Checks.All(check => check.Status != HealthStatus.Critical)))
         {
             serving.TryAdd(instance.Service.Id, null);
         }
@@ -48,7 +49,7 @@ internal sealed class ServingProxies(RetryingConsul consul)
     public async Task AwaitAsync(ulong pins, ulong slots, TimeSpan patience, CancellationToken cancellationToken)
     {
         var started = consul.Time.GetTimestamp();
-        while (await BehindAsync(pins, slots, cancellationToken) is { Count: > 0 } behind)
+        while (Behind(await ListAsync(cancellationToken), pins, slots) is { Count: > 0 } behind)
         {
             if (consul.Time.GetElapsedTime(started) >= patience)
             {
@@ -61,9 +62,6 @@ internal sealed class ServingProxies(RetryingConsul consul)
     }
 
     /// <summary>Lists the proxies that have not loaded the pins and the slot table up to these Consul indexes.</summary>
-    public async Task<IReadOnlyList<string>> BehindAsync(ulong pins, ulong slots, CancellationToken cancellationToken)
-    {
-        var serving = await ListAsync(cancellationToken);
-        return NotReady(serving, node => serving[node] is { } reported && reported.Applied >= pins && reported.Slots >= slots);
-    }
+    public static IReadOnlyList<string> Behind(IReadOnlyDictionary<string, ProxyDocument?> serving, ulong pins, ulong slots) =>
+        NotReady(serving, node => serving[node] is { } reported && reported.Applied >= pins && reported.Slots >= slots);
 }

@@ -27,10 +27,28 @@ internal sealed class SlotLedger(RetryingConsul consul)
 
     /// <summary>Replaces the slot table if nobody has changed it since <paramref name="index"/>. Returns the new ModifyIndex.</summary>
     /// <exception cref="MoveException">Somebody else has changed the slot table.</exception>
-    public Task<ulong> WriteAsync(SlotTable next, ulong index, CancellationToken cancellationToken)
+    public async Task<ulong> WriteAsync(SlotTable next, ulong index, CancellationToken cancellationToken) =>
+        await TryWriteAsync(next, index, cancellationToken) ?? throw new MoveException(
+            $"Somebody else has changed {consul.Keys.Slots} meanwhile, so it was not written. Repeat the command to plan with the new table.");
+
+    /// <summary>Changes the slot table, and begins again if another drain changes it at the same time. Returns the new ModifyIndex.</summary>
+    /// <param name="change">Gets the current table, and throws if the change does not fit it.</param>
+    public async Task<ulong> ChangeAsync(Func<SlotTable?, SlotTable> change, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var (table, index) = await ReadAsync(cancellationToken);
+            if (await TryWriteAsync(change(table), index, cancellationToken) is { } written)
+            {
+                return written;
+            }
+        }
+    }
+
+    private Task<ulong?> TryWriteAsync(SlotTable next, ulong index, CancellationToken cancellationToken)
     {
         var (key, value) = (consul.Keys.Slots, SlotTableParser.Write(next));
-        return consul.RunAsync(
+        return consul.RunAsync<ulong?>(
             async () =>
             {
                 while (true)
@@ -44,8 +62,7 @@ internal sealed class SlotLedger(RetryingConsul consul)
 
                     if ((there?.ModifyIndex ?? 0) != index)
                     {
-                        throw new MoveException(
-                            $"Somebody else has changed {key} meanwhile, so it was not written. Repeat the command to plan with the new table.");
+                        return null;
                     }
 
                     await consul.Client.Kv.CasAsync(key, value, index, cancellationToken);

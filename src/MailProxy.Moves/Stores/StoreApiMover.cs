@@ -7,6 +7,11 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
     // The number of seconds between two progress reports of a store that is copying.
     private const int PollSeconds = 1;
 
+    private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The clock by which a copy waits while other commands use all of the new store's <c>Moves:MaxPulls</c>. Null to fail instead.</summary>
+    public TimeProvider? WaitsBy { get; init; }
+
     public static string HasLiveMail(MoveRecord move) =>
         $"{move.To} has live mail of {move.User} already, which the move would replace. It may have been delivered there while a pin or slot named that store. Move or delete it first.";
 
@@ -36,7 +41,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
 
         await CleanUpAsync(move, cancellationToken);
         var request = new PullRequest(move.Id, BaseOf(move.From).AbsoluteUri, skipsDamaged);
-        var pull = await AskAsync(move.To, client => client.PullAsync(move.User, request, cancellationToken));
+        var pull = await BeginPullAsync(move, request, cancellationToken);
         while (pull.Phase is PullPhase.Running or PullPhase.None)
         {
             progress(ProgressOf(pull));
@@ -139,6 +144,21 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         if (target.Staged is { } staged && staged.Move != move.Id)
         {
             await AskAsync(move.To, client => client.DropStagedAsync(move.User, staged.Move, cancellationToken));
+        }
+    }
+
+    private async Task<PullProgress> BeginPullAsync(MoveRecord move, PullRequest request, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                return await AskAsync(move.To, client => client.PullAsync(move.User, request, cancellationToken));
+            }
+            catch (MoveException refusal) when (WaitsBy is not null && refusal.InnerException is StoreMoveException { IsBusy: true })
+            {
+                await Task.Delay(BusyPause, WaitsBy, cancellationToken);
+            }
         }
     }
 

@@ -17,6 +17,8 @@ internal sealed class ClusterSettings
 
     public required DirectoryOptions Directory { get; init; }
 
+    public required Directory.Homes.HomeOptions Homes { get; init; }
+
     public required string MasterSeparator { get; init; }
 
     public required StoreLegOptions Stores { get; init; }

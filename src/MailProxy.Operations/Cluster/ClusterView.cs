@@ -50,6 +50,9 @@ internal sealed class ClusterView(ConfigurationFile file, Func<ClusterSettings> 
     /// <exception cref="MoveException">The configuration has static routes, so no user can be moved.</exception>
     public MoveContext OpenMoves(string who, Moves.Jobs.JobRights? unattended = null) => Settings.Routing.Mode == RoutingMode.Consul
         ? new MoveContext(Settings.Consul, DirectoryAsync, Settings.LoadStoreReach(), new MoveCaller(who, notes, unattended), TimeProvider.System)
+        {
+            PinTools = new(new Pins.AdminPinWitnesses(this), Settings.Homes.CreateWriter(Settings.Directory, TimeProvider.System), Settings.Homes.Settle),
+        }
         : throw new MoveException($"{file.Path}: Routing:Mode is static, so users cannot be moved. Moves need routes from Consul.");
 
     /// <summary>If Consul has refused a proxy's own token, adds to an error how to give an operator's token.</summary>

@@ -54,6 +54,10 @@ internal static class ProblemKinds
     public static ProblemKind RoutingWarns { get; } = new(
         "routing_warns", Warning, "The routes need repair", "Users who depend on what is named here.", "Correct it in Consul.");
 
+    public static ProblemKind ManyPins { get; } = new(
+        "many_pins", Warning, "There are very many pins", "Nobody yet. But each move sends all pins to every proxy.",
+        "Put the homes into the directory, and run: mailproxy pins prune");
+
     public static ProblemKind NoRoute { get; } = new(
         "no_route", Warning, "Logins find no store", "Users without a route cannot log in.", "Find them in the log, and run: mailproxy route USER");
 

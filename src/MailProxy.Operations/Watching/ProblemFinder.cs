@@ -70,6 +70,7 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
         }
 
         yield return consul.LostSince is { } since ? RoutesLost.At("", "'mailproxy routes lost' lists them", since) : null;
+        yield return consul.Pins.Count is >= ProxyPins.Many and var pins ? ManyPins.At("", $"{pins} pins") : null;
         var problems = consul.OtherProblems.ToList();
         if ((problems.Find(problem => problem.StartsWith("no answer from", StringComparison.Ordinal)) ?? probed.Consul?.Reason) is { } silence)
         {

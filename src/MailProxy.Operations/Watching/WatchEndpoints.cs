@@ -1,4 +1,5 @@
 using MailProxy.Operations.Mail;
+using MailProxy.Operations.Pins;
 using MailProxy.Proxy.History;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -29,6 +30,7 @@ internal sealed class WatchEndpoints(NodeWatch watch, AuditTrail audit, ILogger 
         routes.MapGet("/v1/users", Answer(context => Done(FindUsers(Text(context, "part") ?? ""))));
         routes.MapGet("/v1/routes/lost", Answer(async context => Node.Routing is RoutingService consul ? await consul.FindLostAsync(context.RequestAborted) : []));
         routes.MapPost("/v1/routes/accept-loss", Answer(context => Done(AcceptLoss(context))));
+        routes.MapPost("/v1/pins/needless", Answer(JudgePinsAsync));
         routes.MapPost("/v1/mail", Answer(SearchAsync));
         routes.MapPost("/v1/lock", Answer(context => SetLockAsync(context, Text(context, "note") ?? "")));
         routes.MapPost("/v1/unlock", Answer(context => SetLockAsync(context, null)));
@@ -80,6 +82,22 @@ internal sealed class WatchEndpoints(NodeWatch watch, AuditTrail audit, ILogger 
     {
         logger.LogInformation("An operator at {Client} gives up the routes that Consul has lost", context.Connection.RemoteIpAddress);
         return new((Node.Routing as RoutingService)?.AcceptLoss() == true);
+    }
+
+    private async Task<object> JudgePinsAsync(HttpContext context)
+    {
+        PinQuestion? question;
+        try
+        {
+            question = await JsonSerializer.DeserializeAsync<PinQuestion>(context.Request.Body, OperationJson.Line, context.RequestAborted);
+        }
+        catch (JsonException)
+        {
+            question = null;
+        }
+
+        return question?.Pins?.Values.All(store => store is not null) == true
+            ? await new PinWitness(Node).JudgeAsync(question, context.RequestAborted) : throw Wrong("""give {"pins":{"USER":"STORE"}}""");
     }
 
     // Each proxy audits a search itself, because a command in a terminal passes through no node's audit.

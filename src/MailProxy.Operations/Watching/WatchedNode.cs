@@ -7,4 +7,8 @@ namespace MailProxy.Operations.Watching;
 /// <param name="Dropped">Returns, for each kind of record, how many lines were dropped lately.</param>
 internal sealed record WatchedNode(
     string Name, ProxyNode Proxy, IDirectoryProvider Directory, IRoutingSource Routing, TrafficTally Traffic, MailHistory? History,
-    IReadOnlyList<IReadinessCheck> Checks, Func<IEnumerable<(string What, long Count)>> Dropped, TimeProvider Time);
+    IReadOnlyList<IReadinessCheck> Checks, Func<IEnumerable<(string What, long Count)>> Dropped, TimeProvider Time)
+{
+    /// <summary>Returns the settings of <see cref="Directory"/>, which a reload may change.</summary>
+    public required Func<DirectoryOptions> DirectoryOptions { get; init; }
+}

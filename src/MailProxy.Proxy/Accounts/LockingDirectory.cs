@@ -11,6 +11,12 @@ public sealed class LockingDirectory(IDirectoryProvider inner, IRouter router) :
         return asking.IsCompletedSuccessfully ? new(Judge(asking.Result)) : JudgeAsync(asking);
     }
 
+    public override int Forget(string user)
+    {
+        router.ForgetHome(user);
+        return Inner.Forget(user);
+    }
+
     private async ValueTask<AuthenticationResult> JudgeAsync(ValueTask<AuthenticationResult> asking) => Judge(await asking);
 
     private AuthenticationResult Judge(AuthenticationResult result) =>

@@ -43,6 +43,15 @@ public sealed class LiveSessions
     /// <summary>The name of any user who is logged in at a store, or null.</summary>
     public string? AnyUser => _registry.AnyUser;
 
+    /// <summary>Gives a user's sessions the home that the directory names now, so that they go on when the user's pin is removed.</summary>
+    public void SetHome(string user, string? home)
+    {
+        foreach (var session in _registry.Snapshot(user))
+        {
+            session.Context.DirectoryHome = home;
+        }
+    }
+
     /// <summary>The names of the users who have sessions. A name may come several times.</summary>
     public IEnumerable<string> Users() => Entries(null).Select(entry => entry.Context.User).OfType<string>();
 

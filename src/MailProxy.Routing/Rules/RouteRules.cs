@@ -9,14 +9,14 @@ internal static class RouteRules
     /// <param name="prefix">The first part of all Consul keys, e.g. <c>mailproxy</c>.</param>
     /// <param name="user">The user's canonical name.</param>
     /// <param name="directoryHome">The store that the directory names for the user. Null or empty if the directory names no store.</param>
-    public static RouteDecision Decide(RoutingView view, string prefix, string user, string? directoryHome)
+    public static RouteDecision Decide(RoutingView view, string prefix, string user, string? directoryHome, bool ignoresPin = false)
     {
         if (view.Loaded != ViewParts.All)
         {
             return new RouteDecision(RouteOutcome.NotLoaded, null, null, RouteReason.None, "nothing was loaded from Consul yet");
         }
 
-        return ByPin(view, prefix, user) ?? ByHome(view, user, directoryHome) ?? ByDomain(view, prefix, user) ?? BySlot(view, user)
+        return (ignoresPin ? null : ByPin(view, prefix, user)) ?? ByHome(view, user, directoryHome) ?? ByDomain(view, prefix, user) ?? BySlot(view, user)
             ?? new RouteDecision(RouteOutcome.NoRoute, null, null, RouteReason.None, "no pin, no home in the directory, no store of the domain, no slot table");
     }
 

@@ -42,6 +42,11 @@ internal sealed class Router(string prefix, Func<TimeSpan> viewAge, Func<IEnumer
     /// <summary>Called when a login or delivery could not use a server. The arguments are the store and the server.</summary>
     public Action<string, string>? Suspect { get; set; }
 
+    /// <summary>Called before pins stop applying. The argument has the store of each pin, by user.</summary>
+    public Action<IReadOnlyDictionary<string, string>>? Unpinning { get; set; }
+
+    public ConfirmedHomes Homes { get; init; } = new(TimeProvider.System);
+
     /// <summary>Completes when all routes have been loaded.</summary>
     public Task Ready => _ready.Task;
 
@@ -54,7 +59,12 @@ internal sealed class Router(string prefix, Func<TimeSpan> viewAge, Func<IEnumer
         _ => null,
     };
 
-    public RouteDecision Route(string user, string? directoryHome) => RouteRules.Decide(_view, prefix, user, directoryHome);
+    public RouteDecision Route(string user, string? directoryHome) => RouteRules.Decide(_view, prefix, user, Homes.Correct(user, directoryHome));
+
+    /// <summary>Returns the store that the other rules name for a user with exactly this home.</summary>
+    public string? StoreWithoutPin(string user, string? directoryHome) => RouteRules.Decide(_view, prefix, user, directoryHome, ignoresPin: true).StoreId;
+
+    public void ForgetHome(string user) => Homes.Forget(user.ToLowerInvariant());
 
     public void ServerFailed(StoreNode store)
     {
@@ -64,7 +74,7 @@ internal sealed class Router(string prefix, Func<TimeSpan> viewAge, Func<IEnumer
         }
     }
 
-    public IReadOnlyList<RuleLook> Explain(string user, string? directoryHome) => RouteRules.Explain(_view, prefix, user, directoryHome);
+    public IReadOnlyList<RuleLook> Explain(string user, string? directoryHome) => RouteRules.Explain(_view, prefix, user, Homes.Correct(user, directoryHome));
 
     public void Publish(Func<RoutingView, RoutingView> change, RouteChange moved)
     {
@@ -74,6 +84,7 @@ internal sealed class Router(string prefix, Func<TimeSpan> viewAge, Func<IEnumer
             var before = _view;
             var next = change(before).WithStores();
             MarkBack(before, next);
+            FollowPins(before.Pins, next.Pins, moved);
             isFirst = before.Loaded != ViewParts.All;
             _view = next;
         }
@@ -99,6 +110,22 @@ internal sealed class Router(string prefix, Func<TimeSpan> viewAge, Func<IEnumer
             {
                 store.Health.MarkBack();
             }
+        }
+    }
+
+    private void FollowPins(IReadOnlyDictionary<string, Pin> before, IReadOnlyDictionary<string, Pin> next, RouteChange moved)
+    {
+        if (ReferenceEquals(before, next))
+        {
+            return;
+        }
+
+        Homes.Sweep(next);
+        var gone = (moved.Users ?? before.Keys).Distinct().Where(user => before.ContainsKey(user) && !next.ContainsKey(user))
+            .ToDictionary(user => user, user => before[user].Store, StringComparer.Ordinal);
+        if (gone.Count > 0)
+        {
+            Unpinning?.Invoke(gone);
         }
     }
 

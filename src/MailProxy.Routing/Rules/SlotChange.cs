@@ -10,9 +10,13 @@ internal static class SlotChange
     /// Checks only the new table's number of slots, and returns null if that number is accepted. This check also works for a caller that knows the current
     /// number of slots but not the current table.
     /// </summary>
-    public static string? CountProblem(int inForce, SlotTable next) => next.Count == inForce || next.CountWas == inForce
+    public static string? CountProblem(int inForce, SlotTable next) => next.Count == inForce || next.CountWas == inForce || IsSplitAgain(inForce, next)
         ? null
         : $"its count is {next.Count}, the current one {inForce}: nearly every user would get another slot. If that is right, add \"countWas\":{inForce}";
+
+    // A proxy that was stopped may have missed several splits.
+    private static bool IsSplitAgain(int inForce, SlotTable next) =>
+        inForce > 0 && next.CountWas is > 0 and var was && was % inForce == 0 && next.Count > was && next.Count % was == 0;
 
     private static string? LossProblem(SlotTable inForce, SlotTable next)
     {

@@ -67,6 +67,13 @@ public sealed class SlotTable : IEquatable<SlotTable>
         return new SlotTable(next) { CountWas = CountWas, Epoch = Epoch + 1, Weights = weights ?? Weights };
     }
 
+    /// <summary>
+    /// Returns a table in which each slot is split into several. Every user keeps their store, because a hash that gives slot s of the new table gave slot
+    /// s modulo <see cref="Count"/> of this one.
+    /// </summary>
+    internal SlotTable Split(int parts) =>
+        new([.. Enumerable.Repeat(_stores, parts).SelectMany(stores => stores)]) { CountWas = Count, Epoch = Epoch + 1, Weights = Weights };
+
     /// <summary>Two tables are equal if each slot has the same store in both. Weights and epoch are ignored.</summary>
     public bool Equals(SlotTable? other) => other is not null && _stores.AsSpan().SequenceEqual(other._stores);
 

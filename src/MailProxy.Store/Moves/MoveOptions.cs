@@ -24,7 +24,7 @@ public sealed class MoveOptions
     [Range(1, 64)]
     public int PullConnections { get; set; } = 8;
 
-    /// <summary>Maximum number of users whose mail is copied to this store at the same time.</summary>
+    /// <summary>Maximum number of users whose mail is copied to this store at the same time. Later passes of moves may add as many again.</summary>
     [Range(1, 64)]
     public int MaxPulls { get; set; } = 4;
 

@@ -149,8 +149,8 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         var withSizes = bool.TryParse(query["sizes"], out var asked) && asked;
 
         // Listing users reads the disk, so it must not run on a network thread.
-        return Task.Run(
-            () => Results.Json(moves.List(query["after"].ToString(), most, withSizes, cancellationToken), MoveJson.Default.StoreUserPage), cancellationToken);
+        var (after, since) = (query["after"].ToString(), query["since"].ToString());
+        return Task.Run(() => Results.Json(moves.List(after, most, withSizes, cancellationToken, since), MoveJson.Default.StoreUserPage), cancellationToken);
     }
 
     private async Task<IResult> OpenToNewcomersAsync(HttpContext context, string user, CancellationToken cancellationToken) =>

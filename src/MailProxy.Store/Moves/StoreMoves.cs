@@ -45,10 +45,13 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
     public UserMoveState Get(string user) => engine.Moves.Get(user, storeId);
 
     /// <summary>Lists the users whom this store serves.</summary>
-    public StoreUserPage List(string after, int most, bool withSizes, CancellationToken cancellationToken)
+    /// <param name="since">The mark of an earlier list, to get only the users who are new since. If these are not known, the first page of all comes.</param>
+    public StoreUserPage List(string after, int most, bool withSizes, CancellationToken cancellationToken, string since = "")
     {
-        var (users, isLast) = engine.Moves.UserList.Read(after, most, withSizes, cancellationToken);
-        return new StoreUserPage(storeId, users, isLast, options.MaxPulls);
+        var mark = engine.Moves.UserList.Mark;
+        var (users, isLast) = engine.Moves.UserList.Since(since) is { } arrived
+            ? (arrived, true) : engine.Moves.UserList.Read(after, most, withSizes, cancellationToken);
+        return new StoreUserPage(storeId, users, isLast, options.MaxPulls) { Mark = mark };
     }
 
     /// <summary>Refuses new users for a limited time. Logins of new users, and mail to them, get a temporary failure.</summary>
@@ -308,7 +311,8 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
                         StoreFaultKind.MoveConflict, $"{user} is being pulled by another move, '{present.Move}': finish or abort that one first.");
             }
 
-            if (_jobs.Values.Count(other => !other.IsOver) >= options.MaxPulls)
+            // A later pass is short, and its user may be on hold. It must not wait for the first passes of other commands.
+            if (_jobs.Values.Count(other => !other.IsOver) >= options.MaxPulls * (present?.Move == move ? 2 : 1))
             {
                 throw new StoreFaultException(StoreFaultKind.Failed, $"{options.MaxPulls} users are being pulled already (Moves:MaxPulls): try again later.");
             }

@@ -49,9 +49,7 @@ public sealed class PortableTransport(TimeProvider? time = null) : IMailTranspor
     /// <summary>Connects to an <see cref="IPEndPoint"/> or <see cref="DnsEndPoint"/>; throws <see cref="SocketException"/> if that fails.</summary>
     public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
     {
-        var socket = endpoint is DnsEndPoint
-            ? new Socket(SocketType.Stream, ProtocolType.Tcp)
-            : new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        var socket = SourcedEndPoint.SocketFor(endpoint);
         try
         {
             await socket.ConnectAsync(endpoint, cancellationToken);

@@ -32,6 +32,7 @@ internal static class ClusterConfiguration
             HasOperatorToken = admin.ConsulTokenFile.Length > 0,
             Routing = config.Routing,
             Directory = config.Directory,
+            Homes = config.Homes,
             MasterSeparator = config.Authentication.MasterSeparator,
             Stores = config.Stores,
             Own = new ProxyListing(config.Node.Name, null, null, 0, url),

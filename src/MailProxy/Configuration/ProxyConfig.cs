@@ -1,4 +1,5 @@
 using MailProxy.Certificates.Acme;
+using MailProxy.Directory.Homes;
 using MailProxy.Http;
 using MailProxy.Proxy.History;
 using MailProxy.Proxy.Milter;
@@ -48,6 +49,9 @@ public sealed class ProxyConfig : INodeConfig
     /// <summary>Where users are looked up.</summary>
     [Required]
     public DirectoryOptions Directory { get; set; } = new();
+
+    /// <summary>How moves write a user's new home into the directory. Set this only for commands, and on a node without public listeners.</summary>
+    public HomeOptions Homes { get; set; } = new();
 
     /// <summary>A Redis server at which all proxies count wrong passwords and sessions together. Without it each proxy counts by itself.</summary>
     [RestartOnly]
@@ -114,7 +118,9 @@ public sealed class ProxyConfig : INodeConfig
         ? [$"{nameof(Routing)}:{nameof(Routing.Mode)}: the proxy listens once Consul has answered. If you have no Consul, set this to static: the auth_http service names the servers."]
         : []).Concat(Admin.DoveadmPasswordFile.Length > 0 && Listeners.Count > 0
         ? [$"{nameof(Admin)}:{nameof(Admin.DoveadmPasswordFile)}: this password is root over all mail, and this node serves users. Give it only to commands, and to a node for operations."]
-        : []);
+        : []).Concat(Homes.IsOn && Homes.ConnectionString.Length + Homes.PasswordFile.Length > 0 && Listeners.Count > 0
+        ? [$"{nameof(Homes)}: this account can send every user to another store, and this node serves users. Give it only to commands, and to a node for operations."]
+        : []).Concat(Stores.FindNotes(nameof(Stores)));
 
     public IEnumerable<string> Validate()
     {
@@ -150,6 +156,7 @@ public sealed class ProxyConfig : INodeConfig
         errors.AddRange(Authentication.Validate(nameof(Authentication), Directory.Takes));
         errors.AddRange(Authentication.ValidateWith(nameof(Authentication), Tls, Directory));
         errors.AddRange(Directory.Validate(nameof(Directory)));
+        errors.AddRange(Homes.Validate(nameof(Homes), Directory));
         errors.AddRange(Shared.Validate(nameof(Shared)));
         errors.AddRange(Routing.Validate(nameof(Routing), Directory.NamesServers));
         if (Routing.Mode == RoutingMode.Consul)

@@ -235,7 +235,9 @@ internal sealed class ProxyHost : INode
             ("log", (_loggers as LeveledLoggerFactory)?.DroppedLately ?? 0), ("access log", accessLog?.DroppedLately ?? 0), ("mail history", history?.DroppedLately ?? 0),
         ];
         return _parts.Add(
-            traffic is null ? null : new NodeWatch(new(_config.Node.Name, _proxy, _directory, _routing, traffic, history, _checks, Dropped, _time)),
+            traffic is null ? null : new NodeWatch(
+                new(_config.Node.Name, _proxy, _directory, _routing, traffic, history, _checks, Dropped, _time)
+                { DirectoryOptions = () => _reload.Running.Directory }),
             watch => watch!.Start());
     }
 
@@ -260,7 +262,7 @@ internal sealed class ProxyHost : INode
         _logins,
         _routing.Router,
         new StoreHttpClientSettings(_tls.Stores.Identity.SettingsFor, (store, user) => StoreTokenFile.Source(_reload.Running.Stores, tokens)(store, user))
-        { Hold = () => _reload.Running.Limits.Hold, Claims = _proxy.Claims },
+        { Hold = () => _reload.Running.Limits.Hold, Claims = _proxy.Claims, Sources = host => _reload.Running.Stores.SourcesAt(host, _routing.Router) },
         _checks,
         () => new AgentReport(IsDraining ? AgentState.Drain : IsReady ? AgentState.Ready : AgentState.Down),
         _tls.Server is null ? null : _tls.Server.Tls.OptionsFor,
@@ -337,6 +339,7 @@ internal sealed class ProxyHost : INode
             var url = _admin is null ? null : ProxyAddresses.AdminUrl(_config.Admin, _admin.EndPoint, _config.Node);
             consul.TakePart(new MoveParticipation(_config.Node.Name, ProgramVersion.Text, url), _proxy.Presence);
             consul.CompareReach(_config.Node.Name, _proxy.Health, () => IsReady && !IsDraining, _time);
+            consul.Pins.BeforeRemoval(pins => StaleHomes.Forget(pins, consul, _directory, _proxy.Settings.Stores));
             consul.KeepLastGood(_config.Routing.LastGood);
             consul.KeepOnOneServer(
                 _config.Node.Name, _config.Routing.Servers, _config.Routing.LastGood, _proxy.ServerProbe, _proxy.UncountedUsersOf);

@@ -43,6 +43,8 @@ internal sealed class ManyCluster : IMailCluster, IAsyncDisposable
 
     public static string NameOf(int number) => string.Create(CultureInfo.InvariantCulture, $"user{number}@example.org");
 
+    public string FileOf(string name) => Path.Combine(Data, name);
+
     public int Port(int standard) => _base + standard;
 
     /// <summary>Starts a command with the proxy's configuration.</summary>

@@ -30,7 +30,7 @@ public sealed class RouteLedgersTests
 
         // A pin (a user's route) that has changed in the meantime is not deleted.
         await moves.Cluster.PutAsync("mailproxy/users/user8@example.org", "store-3");
-        Assert.Equal(149, await ledgers.Pins.DropAsync([.. pins], CancellationToken.None));
+        Assert.Equal(["user8@example.org"], await ledgers.Pins.DropAsync([.. pins], CancellationToken.None));
         Assert.Equal(["user8@example.org"], (await ledgers.Pins.ListAsync(CancellationToken.None)).Keys);
     }
 

@@ -51,6 +51,18 @@ public sealed class UserListTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task After_a_mark_only_new_users_are_listed_unless_the_mark_is_unknown()
+    {
+        await _node.Store.DeliverAsync("x", Alice);
+        var mark = (await _node.Client.ListUsersAsync("", 10, withSizes: false, Stop)).Mark!;
+        await _node.Store.DeliverAsync("x", Alice);
+        await _node.Store.DeliverAsync("x", Bob);
+
+        Assert.Equal([Bob], (await _node.Client.ListUsersAsync("", 10, withSizes: false, Stop, mark)).Users.Select(user => user.User));
+        Assert.Equal([Alice, Bob], (await _node.Client.ListUsersAsync("", 10, withSizes: false, Stop, "other.1")).Users.Select(user => user.User));
+    }
+
+    [Fact]
     public async Task Fenced_and_staged_users_are_not_listed()
     {
         await using var target = await MoveNode.OpenAsync("store-2");

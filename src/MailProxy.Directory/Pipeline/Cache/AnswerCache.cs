@@ -53,6 +53,8 @@ internal sealed class AnswerCache<TKey, TAnswer>(DirectoryCacheOptions options, 
         (isGood ? _refusals : _good).TryRemove(key);
     }
 
+    public void Remove(TKey key) => _good.TryRemove(key);
+
     public int Forget(Func<TKey, TAnswer, bool> isMeant)
     {
         var forgotten = 0;

@@ -17,6 +17,8 @@ internal sealed class CachingDirectory : DelegatingDirectory
 
     // The cache stores hashes of passwords, made with this key. Only this process knows the key, so nobody else can use a copy of the cache.
     private readonly byte[] _hashKey = RandomNumberGenerator.GetBytes(32);
+    private readonly Lock _gate = new();
+    private volatile Forgetting _forgetting = new(_ => false);
 
     /// <param name="provider">
     /// The provider whose answers are cached. The provider must not be started yet. The provider is disposed together with this object.
@@ -105,6 +107,17 @@ internal sealed class CachingDirectory : DelegatingDirectory
             + Inner.Forget(user);
     }
 
+    public override void ForgetWhere(Func<DirectoryUser, bool> isMeant)
+    {
+        lock (_gate)
+        {
+            _forgetting = _forgetting.Then(isMeant);
+        }
+
+        _verdicts.Forget((_, result) => result.User is { } user && isMeant(user));
+        _addresses.Forget((_, result) => result.Users.Any(isMeant));
+    }
+
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
@@ -115,7 +128,7 @@ internal sealed class CachingDirectory : DelegatingDirectory
         (CachingDirectory Self, VerdictKey Key, AuthenticationRequest Request) question, CancellationToken cancellationToken)
     {
         var (self, key, request) = question;
-        var began = self._time.GetTimestamp();
+        var (began, known) = (self._time.GetTimestamp(), self._forgetting);
 
         // The request gets its own copy of the password, because several clients may wait for its answer. If the first client disconnects, its password is
         // wiped from memory, but the request must go on for the other clients.
@@ -125,6 +138,11 @@ internal sealed class CachingDirectory : DelegatingDirectory
         if (result.Outcome != AuthenticationOutcome.TemporarilyUnavailable)
         {
             self._verdicts.Keep(key, result, result.Outcome == AuthenticationOutcome.Authenticated, result.GoodUntil);
+            if (known.IsOvertaken(result.User))
+            {
+                self._verdicts.Remove(key);
+            }
+
             if (result.Outcome is AuthenticationOutcome.Disabled or AuthenticationOutcome.NoSuchUser)
             {
                 self._refused.Add(result.User?.Name ?? request.AuthenticationId);
@@ -137,12 +155,16 @@ internal sealed class CachingDirectory : DelegatingDirectory
     private static async Task<LookupResult> AskAsync((CachingDirectory Self, AddressKey Key) question, CancellationToken cancellationToken)
     {
         var (self, key) = question;
-        var began = self._time.GetTimestamp();
+        var (began, known) = (self._time.GetTimestamp(), self._forgetting);
         var result = await self.Inner.LookUpAsync(key.Address, cancellationToken);
         self._metrics.Answered("look_up", result.Outcome.ToString(), self._time.GetElapsedTime(began));
         if (result.Outcome != LookupOutcome.TemporarilyUnavailable)
         {
             self._addresses.Keep(key, result, result.Outcome == LookupOutcome.Found);
+            if (known != self._forgetting && result.Users.Any(known.IsOvertaken))
+            {
+                self._addresses.Remove(key);
+            }
         }
 
         return result;

@@ -83,6 +83,14 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
 
     public int Forget(string user) => links.Sum(link => link.Provider.Forget(user));
 
+    public void ForgetWhere(Func<DirectoryUser, bool> isMeant)
+    {
+        foreach (var link in links)
+        {
+            link.Provider.ForgetWhere(isMeant);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (var link in links)

@@ -89,6 +89,13 @@ public sealed class HttpAuthOptions
 
     internal System.Net.Security.SslStreamCertificateContext LoadClientCertificate() => Transport.Tls.SslStreamChain.Load(ClientCertificate, ClientKey);
 
+    internal HttpAuthOptions With(string url)
+    {
+        var copy = (HttpAuthOptions)MemberwiseClone();
+        copy.Urls = [url];
+        return copy;
+    }
+
     public IEnumerable<string> Validate(string path)
     {
         if (Urls.Count == 0)

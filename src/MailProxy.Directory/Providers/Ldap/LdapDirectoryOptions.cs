@@ -166,6 +166,13 @@ public sealed class LdapDirectoryOptions
     [Range(typeof(TimeSpan), "00:00:00", "7.00:00:00")]
     public TimeSpan WrongPasswords { get; set; } = TimeSpan.FromDays(1);
 
+    internal LdapDirectoryOptions With(IEnumerable<string> servers)
+    {
+        var copy = (LdapDirectoryOptions)MemberwiseClone();
+        copy.Servers = [.. servers];
+        return copy;
+    }
+
     internal IEnumerable<string> Validate(string path) => LdapOptionsValidator.Validate(this, path);
 }
 

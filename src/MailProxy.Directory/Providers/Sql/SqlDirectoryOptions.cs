@@ -68,6 +68,13 @@ public sealed class SqlDirectoryOptions
         (dialect == SqlDialect.Sqlite ? ValidateFile(path) : ValidateConnection(path, dialect)).Concat(ValidateBounds(path))
             .Concat(SqlSchema.FindProblem(Schema, dialect) is { } problem ? [$"{path}:{nameof(Schema)}: {problem}"] : ValidateQueries(path, dialect));
 
+    internal SqlDirectoryOptions With(string connectionString)
+    {
+        var copy = (SqlDirectoryOptions)MemberwiseClone();
+        copy.ConnectionString = connectionString;
+        return copy;
+    }
+
     /// <summary>Returns the configured query. If none is configured, returns the built-in query.</summary>
     internal string TextOf(SqlQueryKind kind, SqlDialect dialect)
     {

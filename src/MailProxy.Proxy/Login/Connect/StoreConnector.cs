@@ -11,6 +11,9 @@ internal sealed class StoreConnector(
     /// <summary>The monitor that knows which store addresses are down; null in tests.</summary>
     public StoreHealthMonitor? Health => health;
 
+    /// <summary>Has the source addresses. Null for relays.</summary>
+    public StoreLegOptions? Stores { get; init; }
+
     /// <summary>Returns the addresses of a store in the order in which to try them. Fails when the store has no port for the protocol.</summary>
     /// <param name="key">The user's name or the session's id. This key determines which address is tried first (see <see cref="CandidateOrder"/>).</param>
     public Outcome<ConnectAttempts> Begin(StoreNode node, MailProtocol protocol, string key, SessionDeadline deadline) =>
@@ -72,7 +75,8 @@ internal sealed class StoreConnector(
                 using var until = attempts.Limit(resolved.Value.Count - i, out var share);
                 try
                 {
-                    var connection = await transport.ConnectAsync(resolved.Value[i], attempts.Deadline.Token);
+                    var connection = await (Stores?.ConnectAsync(transport, attempts.Node.Id, resolved.Value[i], attempts.Deadline.Token)
+                        ?? transport.ConnectAsync(resolved.Value[i], attempts.Deadline.Token));
                     if (attempts.Node.ProxyHeader != StoreProxyHeader.None)
                     {
                         await SendProxyHeaderAsync(connection, attempts, toldOf);

@@ -52,8 +52,37 @@ public class StoreLegOptions
     [RestartOnly]
     public StoreHealthOptions Health { get; set; } = new();
 
+    /// <summary>
+    /// Addresses from which the proxy connects to stores. One address has ports for about 28,000 connections to one port of a store. Empty: the system
+    /// chooses the address.
+    /// </summary>
+    public List<SourceOptions> Sources { get; set; } = [];
+
+    /// <summary>Returns the source addresses for the store that has this host, or null if there are none.</summary>
+    public SourceAddresses? SourcesAt(string host, IRouter router) => Sources.Count == 0 ? null : SourcesOf(
+        router?.Stores.FirstOrDefault(store => Sources.Exists(entry => entry.Store == store.Id)
+            && store.Candidates.Any(candidate => candidate.Address.Equals(host, StringComparison.OrdinalIgnoreCase)))?.Id ?? "");
+
+    /// <summary>Returns notes on valid settings that may not be what the operator wants.</summary>
+    public IEnumerable<string> FindNotes(string path) =>
+        Sources.SelectMany(entry => entry.Foreign).Select(address => $"{path}:{nameof(Sources)}: this machine does not have {address}, so it is skipped.");
+
+    internal ValueTask<ConnectionContext> ConnectAsync(Transport.IMailTransport transport, string store, EndPoint address, CancellationToken stop) =>
+        Sources.Count > 0 && SourcesOf(store) is { } sources
+            ? sources.ConnectAsync(address, transport.ConnectAsync, stop) : transport.ConnectAsync(address, stop);
+
     public IEnumerable<string> Validate(string path)
     {
+        foreach (var error in Sources.SelectMany((entry, index) => entry.Validate($"{path}:{nameof(Sources)}:{index}")))
+        {
+            yield return error;
+        }
+
+        if (Sources.CountBy(entry => entry.Store).FirstOrDefault(store => store.Value > 1).Key is { } twice)
+        {
+            yield return $"{path}:{nameof(Sources)}: there are several entries for {(twice.Length == 0 ? "all stores" : twice)}; join them.";
+        }
+
         foreach (var error in Health.Validate($"{path}:{nameof(Health)}"))
         {
             yield return error;
@@ -94,6 +123,8 @@ public class StoreLegOptions
             yield return $"{path}:MasterPasswordFile: {unusable}.";
         }
     }
+
+    private SourceAddresses? SourcesOf(string store) => (Sources.Find(entry => entry.Store == store) ?? Sources.Find(entry => entry.Store.Length == 0))?.Parsed;
 
     private string? TokenKeyProblem()
     {

@@ -4,7 +4,8 @@ using MailProxy.Transport;
 namespace MailProxy.Proxy.Login.Connect;
 
 /// <summary>Tests a store's address. The test connects, reads the greeting and starts TLS, as a login does. The test ends without naming a user.</summary>
-internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls, string hostName) : IStoreProbe
+/// <param name="stores">Has the source addresses. Null for relays.</param>
+internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls, string hostName, StoreLegOptions? stores = null) : IStoreProbe
 {
     public async Task<string?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken)
     {
@@ -13,7 +14,7 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
         {
             foreach (var endPoint in await StoreResolver.ResolveAsync(endpoint, cancellationToken))
             {
-                problem = await TryAsync(await ConnectAsync(endPoint, endpoint, cancellationToken), store, service, endpoint, cancellationToken);
+                problem = await TryAsync(await ConnectAsync(store, endPoint, endpoint, cancellationToken), store, service, endpoint, cancellationToken);
                 if (problem is null)
                 {
                     return null;
@@ -28,12 +29,12 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
         return problem;
     }
 
-    private async Task<ConnectionContext> ConnectAsync(EndPoint address, EndpointHealth endpoint, CancellationToken cancellationToken)
+    private async Task<ConnectionContext> ConnectAsync(StoreNode store, EndPoint address, EndpointHealth endpoint, CancellationToken cancellationToken)
     {
         var isCutOff = false;
         try
         {
-            return await transport.ConnectAsync(address, cancellationToken);
+            return await (stores?.ConnectAsync(transport, store.Id, address, cancellationToken) ?? transport.ConnectAsync(address, cancellationToken));
         }
         catch (Exception exception) when (exception is OperationCanceledException
             or SocketException { SocketErrorCode: SocketError.TimedOut or SocketError.HostUnreachable or SocketError.NetworkUnreachable })

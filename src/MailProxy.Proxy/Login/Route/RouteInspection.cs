@@ -22,6 +22,11 @@ public static class RouteInspection
         };
     }
 
+    /// <summary>Returns the store or address that the directory names as the user's home, or null.</summary>
+    public static string? HomeOf(IRouter router, StoreLegOptions stores, DirectoryUser user) =>
+        new StoreAddressing(router, stores) is var addressing && addressing.HomeOf(user, MailProtocol.Lmtp) is { } store
+            ? store : addressing.HomeOf(user, MailProtocol.Imap);
+
     /// <summary>Returns the user's route, and the store or address that the directory names as the user's home.</summary>
     internal static (RouteDecision Decision, string? Home) Decide(IRouter router, StoreLegOptions stores, DirectoryUser user, MailProtocol protocol)
     {

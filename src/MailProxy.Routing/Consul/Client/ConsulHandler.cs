@@ -20,6 +20,7 @@ internal static class ConsulHandler
             AllowAutoRedirect = false,
             UseProxy = false,
             UseCookies = false,
+            AutomaticDecompression = System.Net.DecompressionMethods.GZip,
             MaxConnectionsPerServer = MaxConnections,
             ConnectTimeout = TimeSpan.FromSeconds(5),
         };

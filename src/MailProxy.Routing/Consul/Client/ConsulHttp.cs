@@ -102,7 +102,12 @@ internal sealed class ConsulHttp(HttpMessageHandler handler, ConsulAddress addre
             var silence = $"no answer within {timeout.TotalSeconds:0.#} s";
             throw new ConsulException(ConsulFault.Timeout, $"{what}: {silence}", 0, e) { Silence = silence };
         }
-        catch (Exception e) when (e is HttpRequestException or IOException)
+        catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
+        {
+            throw new ConsulException(
+                ConsulFault.Temporary, $"{what}: the answer is larger than {MaxAnswerBytes / 1024 / 1024} MiB. If these are pins, delete some (docs/pins.md)", 0, e);
+        }
+        catch (Exception e) when (e is HttpRequestException or IOException or InvalidDataException)
         {
             var silence = (e.InnerException ?? e).Message;
             throw new ConsulException(ConsulFault.Unreachable, $"{what}: {silence}", 0, e) { Silence = silence };

@@ -26,6 +26,9 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
 
     public string Name => "catalog";
 
+    // Each changed check brings the whole catalog. A proxy reads about 300 of its entries a second, and still sees a change within 5 s.
+    public TimeSpan Interval => TimeSpan.FromMilliseconds(Math.Min(5_000, 3 * _current.Count));
+
     private string Denial =>
         $"catalog: the token may not read all of {_service}: its policy needs service \"{_service}\" and node_prefix \"\", both with policy = \"read\"";
 

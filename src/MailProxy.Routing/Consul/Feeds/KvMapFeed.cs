@@ -36,6 +36,9 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
 
     public string Name => _map.Name;
 
+    // Each changed key brings the whole folder. A proxy reads about 15,000 of its keys a second, and still sees a change within a second.
+    public TimeSpan Interval => TimeSpan.FromMilliseconds(Math.Min(800, _known.Values.Count / 15));
+
     public ViewParts Part => _map.Part;
 
     public WatchStatus Status => _watch.Status;
@@ -151,7 +154,10 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
     private List<string> Lost(IReadOnlyList<KvPair> pairs)
     {
         var present = pairs.Select(_reader.NameOf).ToHashSet(StringComparer.Ordinal);
-        return [.. _known.Names.Where(name => !present.Contains(name)).Select(name => _folder + name)];
+
+        // A pin that this proxy has just found needless was removed on purpose.
+        return [.. _known.Names.Where(name => !present.Contains(name) && !(Part == ViewParts.Pins && _context.Router.Homes.Has(name)))
+            .Select(name => _folder + name)];
     }
 
     // Chooses one of the keys that have disappeared. DisappearanceGuard tries to read it, to test the token's rights. Some keys can be written in a transaction

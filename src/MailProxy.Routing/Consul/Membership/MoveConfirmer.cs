@@ -90,12 +90,13 @@ internal sealed class MoveConfirmer : IAsyncDisposable
         var moves = _pending;
         _confirmed.IntersectWith(moves.Values);
         string? failure = null;
-        foreach (var (user, move) in moves.Where(entry => !_confirmed.Contains(entry.Value) && !_presence.IsPresent(entry.Key)))
+        foreach (var some in moves.Where(entry => !_confirmed.Contains(entry.Value) && !_presence.IsPresent(entry.Key)).Chunk(IConsulTxn.MaxOperations / 2))
         {
             try
             {
-                await ConfirmAsync(user, move);
-                _confirmed.Add(move);
+                // A pin with an invalid move id was written by hand. No command is waiting for a confirmation.
+                await ConfirmAsync([.. some.Where(entry => ConsulKeys.IdProblem(entry.Value) is null)]);
+                _confirmed.UnionWith(some.Select(entry => entry.Value));
             }
             catch (ConsulException e)
             {
@@ -104,7 +105,8 @@ internal sealed class MoveConfirmer : IAsyncDisposable
                 if (_problem != failure)
                 {
                     _logger.LogWarning(
-                        "Move {Move} of {User} cannot be confirmed: {Problem}; trying again", PrintableText.Of(move), PrintableText.Of(user), e.Message);
+                        "Move {Move} of {User} cannot be confirmed: {Problem}; trying again", PrintableText.Of(some[0].Value), PrintableText.Of(some[0].Key),
+                        e.Message);
                 }
             }
         }
@@ -113,30 +115,31 @@ internal sealed class MoveConfirmer : IAsyncDisposable
         return failure is null;
     }
 
-    private async Task ConfirmAsync(string user, string move)
+    // The confirmations are written in a transaction that fails if the record of a move is gone. A late confirmation therefore leaves no key behind.
+    private async Task ConfirmAsync(List<KeyValuePair<string, string>> moves)
     {
-        if (ConsulKeys.IdProblem(move) is not null)
-        {
-            // The user's pin (the Consul key with the user's route) has an invalid move id, so somebody must have written the pin by hand. No command is
-            // waiting for a confirmation.
-            return;
-        }
-
-        // The confirmation is written in a transaction that fails if the record of the move is gone. A late confirmation therefore leaves no key behind.
         var ack = JsonSerializer.SerializeToUtf8Bytes(new MoveAck(_node, _time.GetUtcNow()), RoutingJson.Default.MoveAck);
-        var answer = await _consul.Txn.ApplyAsync(
-            [
-                new TxnKvOperation { Verb = "get", Key = _keys.Move(move) },
-                new TxnKvOperation { Verb = "set", Key = _keys.Ack(move, _node), Value = ack },
-            ],
-            _loop.Token);
-        if (answer.Errors is { Count: > 0 } errors)
+        while (moves.Count > 0)
         {
-            _logger.LogInformation("Move {Move} of {User} has ended: {What}", move, user, errors[0].What);
-            return;
-        }
+            var operations = moves.SelectMany(move => new TxnKvOperation[]
+            {
+                new() { Verb = "get", Key = _keys.Move(move.Value) },
+                new() { Verb = "set", Key = _keys.Ack(move.Value, _node), Value = ack },
+            });
+            if ((await _consul.Txn.ApplyAsync([.. operations], _loop.Token)).Errors is not { Count: > 0 } errors)
+            {
+                moves.ForEach(move => _logger.LogInformation("Move {Move}: confirmed that {User} has no sessions on this node", move.Value, move.Key));
+                return;
+            }
 
-        _logger.LogInformation("Move {Move}: confirmed that {User} has no sessions on this node", move, user);
+            var ended = errors.Select(error => (Move: moves[Math.Clamp(error.OpIndex / 2, 0, moves.Count - 1)], error.What)).DistinctBy(one => one.Move)
+                .ToList();
+            foreach (var (move, what) in ended)
+            {
+                _logger.LogInformation("Move {Move} of {User} has ended: {What}", move.Value, move.Key, what);
+                moves.Remove(move);
+            }
+        }
     }
 }
 

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace MailProxy.Routing.Consul.Servers;
 
 /// <summary>Runs the operator's fence command, which keeps a server from writing. The command line is <c>PROGRAM fence|lift STORE SERVER EPOCH</c>.</summary>
@@ -12,41 +10,24 @@ internal sealed class FenceCommand(ServerOptions options, TimeProvider time, ILo
     public async Task<bool> RunAsync(string what, string store, string server, long epoch, CancellationToken cancellationToken)
     {
         var number = epoch.ToString(CultureInfo.InvariantCulture);
-        var start = new ProcessStartInfo(options.Fence, [what, store, server, number])
-        {
-            RedirectStandardError = true,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
-        using var limit = new CancellationTokenSource(options.FenceTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            using var process = Process.Start(start)!;
-            process.StandardInput.Close();
-            process.OutputDataReceived += static (_, _) => { };
-            process.BeginOutputReadLine();
-            try
+            var (code, errors) = await OperatorProgram.RunAsync(options.Fence, [what, store, server, number], options.FenceTimeout, time, cancellationToken);
+            switch (code)
             {
-                var errors = await process.StandardError.ReadToEndAsync(either.Token);
-                await process.WaitForExitAsync(either.Token);
-                if (process.ExitCode == 0)
-                {
+                case 0:
                     logger.LogInformation("Store {Store}: {What} of {Server} is done ({Epoch})", store, what, server, epoch);
                     return true;
-                }
-
-                logger.LogError(
-                    "Store {Store}: {What} of {Server} failed with exit code {Code}: {Errors}. It is tried again", store, what, server, process.ExitCode,
-                    PrintableText.Of(errors.Trim()));
-            }
-            catch (OperationCanceledException)
-            {
-                process.Kill(entireProcessTree: true);
-                cancellationToken.ThrowIfCancellationRequested();
-                logger.LogError(
-                    "Store {Store}: {What} of {Server} took more than {Seconds} s and was ended. It is tried again", store, what, server,
-                    options.FenceTimeout.TotalSeconds);
+                case null:
+                    logger.LogError(
+                        "Store {Store}: {What} of {Server} took more than {Seconds} s and was ended. It is tried again", store, what, server,
+                        options.FenceTimeout.TotalSeconds);
+                    break;
+                default:
+                    logger.LogError(
+                        "Store {Store}: {What} of {Server} failed with exit code {Code}: {Errors}. It is tried again", store, what, server, code,
+                        PrintableText.Of(errors));
+                    break;
             }
         }
         catch (System.ComponentModel.Win32Exception exception)

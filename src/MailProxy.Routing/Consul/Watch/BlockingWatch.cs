@@ -22,7 +22,7 @@ internal sealed class BlockingWatch<T>(IWatchSource<T> source, WatchOptions opti
             {
                 var started = time.GetTimestamp();
                 var pause = await TurnAsync(started, cancellationToken);
-                var rest = options.MinInterval - time.GetElapsedTime(started);
+                var rest = (source.Interval > options.MinInterval ? source.Interval : options.MinInterval) - time.GetElapsedTime(started);
                 pause = pause > rest ? pause : rest;
                 if (pause > TimeSpan.Zero)
                 {

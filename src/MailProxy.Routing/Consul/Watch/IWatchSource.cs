@@ -6,6 +6,9 @@ internal interface IWatchSource<T>
     /// <summary>The name in logs and in /readyz, e.g. <c>pins</c>.</summary>
     string Name { get; }
 
+    /// <summary>The shortest time between the starts of two queries, if answers are so large that <see cref="WatchOptions.MinInterval"/> is too short.</summary>
+    TimeSpan Interval => TimeSpan.Zero;
+
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     Task<ConsulAnswer<T>> ReadAsync(ConsulQuery query, CancellationToken cancellationToken);
 

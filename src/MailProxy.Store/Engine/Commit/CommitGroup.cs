@@ -291,7 +291,12 @@ internal sealed class CommitGroup(DataFolder store, IContentChanges contents, Mo
 
         foreach (var user in _users)
         {
+            var isNew = user.Mailboxes.IsEmpty;
             user.Publish();
+            if (isNew && !user.Mailboxes.IsEmpty)
+            {
+                gate.Arrivals.Add(user.Name);
+            }
         }
 
         deliveries.Forget();

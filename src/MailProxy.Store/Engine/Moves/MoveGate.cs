@@ -25,6 +25,8 @@ internal sealed class MoveGate
 
     public NewcomerGate Newcomers { get; }
 
+    public Arrivals Arrivals { get; } = new();
+
     /// <summary>Returns the durable record of the user's moves.</summary>
     public StoredMove Record(string user) => _records.GetValueOrDefault(user) ?? StoredMove.None;
 
@@ -69,6 +71,10 @@ internal sealed class MoveGate
         if (record.Fence is not null)
         {
             _holds.TryRemove(user, out _);
+        }
+        else if (record.Stage is null)
+        {
+            Arrivals.Add(user);
         }
     }
 

@@ -15,6 +15,14 @@ internal sealed class UserList(StoreParts parts)
     // The list starts at this key, and so skips user names that begin with U+0001. The store uses such names for mail that is still being copied here.
     private static readonly byte[] First = [2];
 
+    /// <summary>See <see cref="Arrivals.Mark"/>.</summary>
+    public string Mark => parts.Gate.Arrivals.Mark;
+
+    /// <summary>Returns the users who were not yet in the list at a mark, and perhaps some who were. Returns null if the store cannot tell.</summary>
+    public IReadOnlyList<StoreUser>? Since(string mark) => parts.Gate.Arrivals.Since(mark)
+        ?.Where(user => user[0] >= First[0] && parts.Gate.Record(user).Fence is null && parts.Users.Read(user, state => !state.Mailboxes.IsEmpty))
+        .Select(user => new StoreUser(user, 0, 0)).ToList();
+
     /// <summary>Reads a page of users, sorted by the octets of their names in UTF-8.</summary>
     /// <param name="after">The last name of the previous page, or an empty string for the first page.</param>
     public (IReadOnlyList<StoreUser> Users, bool IsLast) Read(string after, int most, bool withSizes, CancellationToken cancellationToken)

@@ -67,10 +67,11 @@ public sealed class StoreMoveClient(HttpClient http)
 
     /// <summary>Lists a page of the users whom the store serves.</summary>
     /// <param name="after">The last name of the previous page, or an empty string for the first page.</param>
-    public Task<StoreUserPage> ListUsersAsync(string after, int limit, bool withSizes, CancellationToken cancellationToken) =>
+    public Task<StoreUserPage> ListUsersAsync(string after, int limit, bool withSizes, CancellationToken cancellationToken, string since = "") =>
         SendAsync<StoreUserPage>(
             HttpMethod.Get,
-            string.Create(CultureInfo.InvariantCulture, $"/moves/users?after={Uri.EscapeDataString(after)}&limit={limit}&sizes={withSizes}"),
+            string.Create(CultureInfo.InvariantCulture, $"/moves/users?after={Uri.EscapeDataString(after)}&limit={limit}&sizes={withSizes}")
+                + (since.Length == 0 ? "" : $"&since={Uri.EscapeDataString(since)}"),
             null,
             cancellationToken);
 
@@ -199,7 +200,11 @@ public sealed record NewcomersRequest(string Move, int LeaseSeconds);
 /// </param>
 /// <param name="IsLast">True if this is the last page.</param>
 /// <param name="MaxPulls">The maximum number of users whose mail this store copies at the same time.</param>
-public sealed record StoreUserPage(string Store, IReadOnlyList<StoreUser> Users, bool IsLast, int MaxPulls);
+public sealed record StoreUserPage(string Store, IReadOnlyList<StoreUser> Users, bool IsLast, int MaxPulls)
+{
+    /// <summary>With this value of the first page as "since", a later request gets only the users who are new. Null from an older store.</summary>
+    public string? Mark { get; init; }
+}
 
 /// <summary>One user in <see cref="StoreUserPage"/>.</summary>
 /// <param name="Messages">The number of messages in all of the user's mailboxes, or 0 if the request did not ask for sizes.</param>

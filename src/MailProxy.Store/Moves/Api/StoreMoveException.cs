@@ -29,4 +29,7 @@ public sealed class StoreMoveException : Exception
 
     /// <summary>True if the user's state or another move prevents the step, so that repeating the request does not help.</summary>
     public bool IsConflict => Status == HttpStatusCode.Conflict;
+
+    /// <summary>True if the store copies as many users as it may. Released versions tell this only by their text.</summary>
+    public bool IsBusy => Status == HttpStatusCode.ServiceUnavailable && Message.Contains("(Moves:MaxPulls)", StringComparison.Ordinal);
 }

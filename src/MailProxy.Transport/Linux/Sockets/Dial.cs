@@ -67,6 +67,15 @@ internal sealed unsafe class Dial(Reactor reactor, IPEndPoint endPoint, Cancella
         }
 
         var address = stackalloc byte[SocketAddressCodec.MaxLength];
+        if (endPoint is SourcedEndPoint sourced && (!Libc.TrySetOption(descriptor, SourcedEndPoint.IpLevel, SourcedEndPoint.BindWithoutPort, 1)
+            || Libc.Bind(descriptor, address, SocketAddressCodec.Write(new(sourced.Source, 0), new Span<byte>(address, SocketAddressCodec.MaxLength))) != 0))
+        {
+            var problem = Errno.ToException(Marshal.GetLastPInvokeError());
+            _ = Libc.Close(descriptor);
+            Fail(problem);
+            return;
+        }
+
         var length = SocketAddressCodec.Write(endPoint, new Span<byte>(address, SocketAddressCodec.MaxLength));
         if (reactor.Ring is null && Libc.Connect(descriptor, address, length) != 0 && Marshal.GetLastPInvokeError() is var errno && errno != Errno.InProgress)
         {

@@ -73,7 +73,11 @@ internal sealed class ProxyAdmin(
 
     public async Task<AdminUnblocked> UnblockAsync(string? user, IPAddress? client) => new(name, await directory.UnblockAsync(user, client));
 
-    public AdminFlushed Flush(string user) => new(name, directory.Forget(user));
+    public AdminFlushed Flush(string user)
+    {
+        router.ForgetHome(user);
+        return new(name, directory.Forget(user));
+    }
 
     public Task<string> NameAsync(string typed, CancellationToken cancellationToken) => _users.NameAsync(typed, cancellationToken);
 

@@ -190,6 +190,26 @@ public sealed class CachingDirectoryTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_forgotten_home_comes_back_neither_as_last_good_answer_nor_with_an_answer_on_its_way()
+    {
+        await AskAsync("secret");
+        await LookUpAsync(LookupOutcome.Found, lookedUp: 1);
+        await AskAsync("secret", user: "bob");
+        _provider.Hold();
+        var onItsWay = AskAsync("another");
+
+        _directory.ForgetWhere(user => user.Name == "alice@example.org");
+
+        _provider.LetGo();
+        await onItsWay;
+        (_provider.Answer, _provider.Found) = (AuthenticationOutcome.TemporarilyUnavailable, LookupOutcome.TemporarilyUnavailable);
+        Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, (await AskAsync("secret")).Outcome);
+        Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, (await AskAsync("another")).Outcome);
+        await LookUpAsync(LookupOutcome.TemporarilyUnavailable, lookedUp: 2);
+        Assert.Equal(AuthenticationOutcome.Authenticated, (await AskAsync("secret", user: "bob")).Outcome);
+    }
+
+    [Fact]
     public async Task Addresses_are_cached_like_logins()
     {
         await LookUpAsync(LookupOutcome.Found, lookedUp: 1);

@@ -10,6 +10,7 @@ internal sealed class SlapdServer : IAsyncDisposable
 {
     public const string Base = "dc=example,dc=org";
     public const string ServiceDn = "cn=proxy,dc=example,dc=org";
+    public const string WriterDn = "cn=homes,dc=example,dc=org";
 
     private readonly TempDirectory _folder = new();
     private readonly string _program;
@@ -135,7 +136,8 @@ internal sealed class SlapdServer : IAsyncDisposable
             pidfile {_folder.File("slapd.pid")}
             {tls}
             access to attrs=userPassword,mailProxyPassword,mailProxyAppPassword by dn.exact="{ServiceDn}" read by anonymous auth by * none
-            access to * by dn.exact="{ServiceDn}" read by * none
+            access to attrs=mailProxyHome by dn.exact="{WriterDn}" write by * break
+            access to * by dn.exact="{ServiceDn}" read by dn.exact="{WriterDn}" read by * none
             database mdb
             suffix "{Base}"
             rootdn "cn=root,{Base}"

@@ -1,0 +1,38 @@
+using System.Collections.Concurrent;
+using MailProxy.Directory;
+using MailProxy.Directory.Homes;
+
+namespace MailProxy.Benchmarks.Scale;
+
+/// <summary>A directory that knows every name, and keeps homes in memory.</summary>
+internal sealed class SimulatedDirectory : IDirectoryProvider, IHomeWriter
+{
+    private static readonly Dictionary<string, string> NoAttributes = [];
+
+    public ConcurrentDictionary<string, string> Homes { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>If not null, no home is written, for this reason.</summary>
+    public string? Refusal { get; set; }
+
+    public string? Notice => null;
+
+    public string? Unreadiness => null;
+
+    public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken) =>
+        new(new LookupResult(LookupOutcome.Found, [new DirectoryUser(address, Homes.GetValueOrDefault(address), NoAttributes)]));
+
+    public Task<IReadOnlyDictionary<string, string>> WriteAsync(IReadOnlyList<HomeChange> changes, CancellationToken stop) =>
+        Task.FromResult<IReadOnlyDictionary<string, string>>(changes
+            .Where(change => Refusal is not null
+                || !(change.Old is null ? Homes.TryAdd(change.User, change.Home) : Homes.TryUpdate(change.User, change.Home, change.Old)))
+            .ToDictionary(change => change.User, _ => Refusal ?? "the home has changed meanwhile"));
+
+    public Task CheckAsync(CancellationToken stop) => Task.CompletedTask;
+
+    public ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("Simulated users do not log in.");
+
+    public ValueTask StartAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+}

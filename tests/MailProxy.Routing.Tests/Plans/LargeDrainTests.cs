@@ -1,0 +1,105 @@
+using MailProxy.Moves;
+using MailProxy.Moves.Bulk;
+using MailProxy.Moves.Pins;
+using MailProxy.Routing.Rules;
+using MailProxy.Testing;
+using Xunit;
+
+namespace MailProxy.Routing.Tests.Plans;
+
+/// <summary>Drains with the real commands and routing, and simulated stores.</summary>
+public sealed class LargeDrainTests
+{
+    [Fact]
+    public async Task Two_drains_run_side_by_side_and_leave_homes_instead_of_pins()
+    {
+        await using var rig = await DrainRig.StartAsync();
+        rig.AddHomes("s1", 70);
+        rig.AddHomes("s2", 70);
+        rig.AddHomes("s3", 1);
+        var (begun, goOn) = (new System.Collections.Concurrent.ConcurrentDictionary<string, bool>(), new TaskCompletionSource());
+        rig.Cluster.Stores.Arrived = move =>
+        {
+            begun[move.From] = true;
+            return goOn.Task;
+        };
+
+        var drains = Task.WhenAll(rig.DrainAsync("s1", "s3"), rig.DrainAsync("s2", "s4"));
+        await Eventually.TrueAsync(() => begun.Count == 2 || drains.IsCompleted, () => rig.Output);
+        Assert.Contains("side by side if neither", (await Assert.ThrowsAsync<MoveException>(() => rig.DrainAsync("s3", "s4"))).Message, StringComparison.Ordinal);
+        Assert.Contains("is moving many users", (await Assert.ThrowsAsync<MoveException>(() => rig.PruneAsync())).Message, StringComparison.Ordinal);
+        goOn.SetResult();
+
+        Assert.All(await drains, exit => Assert.True(exit == 0, rig.Output));
+        Assert.Empty(await rig.PinsAsync());
+        Assert.Equal([("s3", 71), ("s4", 70)], rig.Cluster.Directory.Homes.Values.CountBy(home => home).Select(one => (one.Key, one.Value)).Order());
+        Assert.True(rig.RoutesAreRight());
+        Assert.Equal(["s3", "s4"], rig.Cluster.Proxies["proxy-1"].View.Slots!.Counts().Keys.Order());
+    }
+
+    [Fact]
+    public async Task A_pin_stays_if_the_home_is_refused_and_a_later_prune_removes_it()
+    {
+        await using var rig = await DrainRig.StartAsync();
+        rig.AddHomes("s1", 3);
+        rig.Cluster.Directory.Refusal = "read only";
+
+        Assert.Equal(0, await rig.DrainAsync("s1", "s2"));
+
+        Assert.Contains("Pins that stay: 3. That of s1-0@example.org: read only.", rig.Output, StringComparison.Ordinal);
+        Assert.True(rig.RoutesAreRight());
+        Assert.All(await rig.PruneAsync(), pin => Assert.Equal("without the pin, the home leads elsewhere", pin.Stays));
+        rig.Cluster.Directory.Refusal = null;
+        Assert.All(await rig.PruneAsync(writes: true), pin => Assert.True(pin is { IsOnItsWay: true, IsWritten: true }));
+        Assert.Empty(await rig.PinsAsync());
+        Assert.True(rig.RoutesAreRight());
+    }
+
+    [Fact]
+    public async Task No_move_begins_while_2000_pins_wait()
+    {
+        await using var rig = await DrainRig.StartAsync();
+        await using var context = rig.Cluster.OpenMoves();
+        await context.StartAsync(default);
+        var goOn = new TaskCompletionSource();
+        await using var retirement = new PinRetirement(context, _ => { }) { Guard = stop => goOn.Task.WaitAsync(stop) };
+        for (var number = 1; number < 2_000; number++)
+        {
+            retirement.Add(new($"user{number}@example.org", "s1", MayWrite: true));
+        }
+
+        Assert.True(await retirement.AwaitRoomAsync(default, default));
+        retirement.Add(new("last@example.org", "s1", MayWrite: true));
+        var room = retirement.AwaitRoomAsync(default, default);
+        Assert.False(room.IsCompleted);
+        goOn.SetResult();
+        Assert.True(await room);
+    }
+
+    [Fact]
+    public async Task Slots_with_very_many_users_are_split_and_move_in_parts()
+    {
+        await using var rig = await DrainRig.StartAsync();
+        foreach (var user in Enumerable.Range(0, 9_000).Select(number => $"user{number}@example.org").Where(user => SlotHash.SlotOf(user, 4) == 0))
+        {
+            rig.Cluster.Stores.Mail[user] = "s1";
+        }
+
+        using var finish = new CancellationTokenSource();
+        rig.Cluster.Stores.Arrived = _ => finish.CancelAsync();
+
+        Assert.Equal(1, await rig.DrainAsync("s1", "s2", finish.Token));
+
+        Assert.Contains("the 4 slots are first split into 16", rig.Output, StringComparison.Ordinal);
+        Assert.InRange((await rig.PinsAsync()).Count, 400, 700);
+        await Eventually.TrueAsync(rig.RoutesAreRight);
+    }
+
+    [Theory]
+    [InlineData(4_096, 2_000, null, 1)]
+    [InlineData(4_096, 24_000, null, 16)]
+    [InlineData(65_536, 3_000, null, 1)]
+    [InlineData(4_096, 24_000, "busy", 1)]
+    public void A_split_stays_within_the_limit_of_slots(int slots, int largest, string? obstacle, int parts) =>
+        Assert.Equal(parts, SlotSplit.Of(SlotTable.Empty(slots), largest, obstacle).Parts);
+}

@@ -1,0 +1,79 @@
+using MailProxy.Moves;
+using MailProxy.Testing;
+using Xunit;
+
+namespace MailProxy.Routing.Tests.Plans;
+
+public sealed class PinPruneTests
+{
+    [Fact]
+    public async Task Only_plain_pins_go_whose_store_another_rule_names()
+    {
+        await using var rig = await DrainRig.StartAsync();
+        await rig.Consul.PutAsync("mailproxy/domains/one.example", "s2");
+        (string User, string Pin, string? Home)[] kept =
+        [
+            ("elsewhere@example.org", "s2", "s1"), ("elsewhere@one.example", "s2", "s1"), ("held@example.org", """{"store":"s2","state":"held"}""", "s2"),
+            ("planned@example.org", """{"store":"s2","moving":"s3"}""", "s2"), ("server@example.org", """{"store":"s2","server":"mail-1"}""", "s2"),
+            ("twin@example.org", "s2", "s2"), ("Twin@example.org", "s1", null),
+        ];
+        await PinAsync(rig, [.. kept, ("home@example.org", "s2", "s2"), ("domain@one.example", "s2", null)]);
+
+        Assert.Equal(2, (await rig.PruneAsync(isDryRun: true)).Count(pin => pin.IsOnItsWay));
+        Assert.Equal(kept.Length + 2, (await rig.PinsAsync()).Count);
+        await rig.PruneAsync();
+
+        Assert.Equal(kept.Select(one => one.User).Order(), (await rig.PinsAsync()).Order());
+    }
+
+    [Fact]
+    public async Task A_pin_that_changes_after_the_proxies_have_agreed_stays()
+    {
+        await using var rig = await DrainRig.StartAsync();
+        await PinAsync(rig, [("alice@example.org", "s2", "s2"), ("bob@example.org", "s2", "s2")]);
+        rig.Cluster.Answered = users => users.Any() ? rig.Consul.PutAsync("mailproxy/users/bob@example.org", "s3") : Task.CompletedTask;
+
+        Assert.Equal(["alice@example.org"], (await rig.PruneAsync()).Where(pin => pin.IsOnItsWay).Select(pin => pin.User));
+
+        Assert.Equal(["bob@example.org"], await rig.PinsAsync());
+    }
+
+    [Theory]
+    [InlineData("passing")]
+    [InlineData("critical")]
+    public async Task No_pin_goes_while_a_registered_proxy_is_silent(string status)
+    {
+        await using var rig = await DrainRig.StartAsync();
+        await PinAsync(rig, [("alice@example.org", "s2", "s2")]);
+        await rig.Consul.Consul.Agent.RegisterServiceAsync(new() { Id = "cut-off", Name = "mail-proxy", Check = new() { Ttl = "600s", Status = status } }, default);
+
+        Assert.Contains("cut-off", (await Assert.ThrowsAsync<MoveException>(() => rig.PruneAsync())).Message, StringComparison.Ordinal);
+
+        Assert.Single(await rig.PinsAsync());
+    }
+
+    [Fact]
+    public async Task A_login_that_has_read_the_old_home_is_routed_by_the_confirmed_one()
+    {
+        await using var rig = await DrainRig.StartAsync();
+        var proxy = rig.Cluster.Proxies["proxy-1"];
+
+        proxy.Pins.Confirm("alice@example.org", "s2", "s2");
+
+        Assert.Equal("s2", proxy.Router.Route("alice@example.org", "s1").StoreId);
+        proxy.Router.ForgetHome("Alice@example.org");
+        Assert.Equal("s1", proxy.Router.Route("alice@example.org", "s1").StoreId);
+    }
+
+    private static async Task PinAsync(DrainRig rig, (string User, string Pin, string? Home)[] users)
+    {
+        foreach (var (user, pin, home) in users)
+        {
+            await rig.Consul.PutAsync($"mailproxy/users/{user}", pin);
+            _ = home is not null && rig.Cluster.Directory.Homes.TryAdd(user, home);
+        }
+
+        await Eventually.TrueAsync(() => rig.Cluster.Proxies.Values.All(proxy => proxy.Pins.IsPlain(users[^1].User, users[^1].Pin)
+            && users.All(one => one.Home is not null || !one.User.EndsWith("one.example", StringComparison.Ordinal) || proxy.View.Domains.Count > 0)));
+    }
+}
