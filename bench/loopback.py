@@ -29,6 +29,12 @@ def certificate(folder: pathlib.Path, algorithm: str) -> dict[str, str]:
     return files
 
 
+def usual_curve(folder: pathlib.Path) -> str:
+    """Returns a file for OPENSSL_CONF with which every program prefers X25519, whatever this machine does."""
+    (folder / "openssl.cnf").write_text("openssl_conf = init\n[init]\nssl_conf = ssl\n[ssl]\nsystem_default = all\n[all]\nGroups = X25519:P-256\n")
+    return str(folder / "openssl.cnf")
+
+
 def compile_load(folder: pathlib.Path):
     """Compiles fakestore.c and loadgen.c, and puts the programs into the folder."""
     for name, libraries in (("fakestore", []), ("loadgen", ["-lssl", "-lcrypto"])):

@@ -1,8 +1,9 @@
-"""Writes an HTML page with tables and plots. The page needs no JavaScript and no other file."""
+"""Writes an HTML page with tables and plots, or a picture. The page needs no JavaScript and no other file."""
 import html
 import math
 import pathlib
 
+ROW = 20  # pixels for one bar
 STYLE = """
 :root { color-scheme: light dark; --bar: #2f6fb3; --faint: #8884 }
 body { font: 15px/1.45 system-ui, sans-serif; max-width: 75em; margin: 2em auto; padding: 0 1em }
@@ -52,13 +53,30 @@ class Report:
 
 
 def bars(title: str, values: dict[str, float], logarithmic: bool) -> str:
-    left, width, row = 175, 140, 20
+    label = html.escape(title + (" (logarithmic)" if logarithmic else ""))
+    return f'<figure><figcaption>{label}</figcaption><svg role="img" aria-label="{label}" viewBox="0 0 380 {ROW * len(values)}">{_shapes(values, logarithmic)}</svg></figure>'
+
+
+def picture(path: pathlib.Path, title: str, plots: dict[str, dict[str, float]], marked: str | None = None):
+    """Writes an SVG file with a bar chart for each title, three in a row. If a name is marked, the other bars are grey."""
+    height = ROW * (2 + max(map(len, plots.values())))
+    charts = [f'<g transform="translate({10 + index % 3 * 300},{62 + index // 3 * height})"><text y="-7" font-weight="600">{html.escape(name)}</text>'
+              f'{_shapes(values, False, left=100, marked=marked)}</g>' for index, (name, values) in enumerate(plots.items())]
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(f'<svg xmlns="http://www.w3.org/2000/svg" role="img" viewBox="0 0 910 {32 + height * math.ceil(len(plots) / 3)}" font-family="sans-serif" font-size="12">'
+                    f'<title>{html.escape(title)}</title><style>g rect {{ fill: #2f6fb3 }} g .other {{ fill: #999 }} line {{ stroke: #999 }}</style>'
+                    f'<rect width="100%" height="100%" fill="white"/><text x="10" y="24" font-size="16" font-weight="600">{html.escape(title)}</text>\n'
+                    + "\n".join(charts) + "\n</svg>\n")
+    print(f"\nThe picture: {path}")
+
+
+def _shapes(values: dict[str, float], logarithmic: bool, left: int = 175, marked: str | None = None) -> str:
+    width = 140
     scale = (lambda value: math.log10(1 + value)) if logarithmic else float
     most = max(map(scale, values.values())) or 1
-    shapes = [f'<line x1="{(x := left + width * power / most):.1f}" x2="{x:.1f}" y2="{row * len(values)}"/>' for power in range(int(most) + 1 if logarithmic else 1)]
+    shapes = [f'<line x1="{(x := left + width * power / most):.1f}" x2="{x:.1f}" y2="{ROW * len(values)}"/>' for power in range(int(most) + 1 if logarithmic else 1)]
     for index, (name, value) in enumerate(values.items()):
-        length, y = width * scale(value) / most, index * row
-        shapes.append(f'<text x="{left - 6}" y="{y + 14}" text-anchor="end">{html.escape(name)}</text><rect x="{left}" y="{y + 3}" width="{length:.1f}" height="14"/>'
+        length, y, kind = max(0, width * scale(value) / most), index * ROW, "" if marked in (None, name) else ' class="other"'
+        shapes.append(f'<text x="{left - 6}" y="{y + 14}" text-anchor="end">{html.escape(name)}</text><rect{kind} x="{left}" y="{y + 3}" width="{length:.1f}" height="14"/>'
                       f'<text x="{left + length + 5:.1f}" y="{y + 14}">{number(value)}</text>')
-    label = html.escape(title + (" (logarithmic)" if logarithmic else ""))
-    return f'<figure><figcaption>{label}</figcaption><svg role="img" aria-label="{label}" viewBox="0 0 380 {row * len(values)}">{"".join(shapes)}</svg></figure>'
+    return "".join(shapes)

@@ -14,7 +14,7 @@ import types
 
 import loopback
 
-PROGRAM = loopback.ROOT / "src/MailProxy/bin/Release/net10.0/mailproxy.dll"
+PROGRAM = pathlib.Path(os.environ.get("MAILPROXY_DLL") or loopback.ROOT / "src/MailProxy/bin/Release/net10.0/mailproxy.dll")
 DOVECOT = "/usr/sbin/dovecot"
 
 
