@@ -72,6 +72,8 @@ public sealed class HomeOptions
         yield return IsOn && PasswordFile.Length > 0 && Directory.PasswordFile.FindProblem(PasswordFile) is { } unusable ? $"PasswordFile: {unusable}." : null;
         yield return Kind switch
         {
+            not ("none" or "file" or "postgresql" or "mysql" or "sqlite" or "ldap" or "command") =>
+                $"Write: '{Write}' is unknown; use none, file, postgresql, mysql, sqlite, ldap or command.",
             "file" or "sqlite" or "ldap" when alike is null => $"Write: Directory has no provider {Kind}.",
             "postgresql" or "mysql" when ConnectionString.Length == 0 => "ConnectionString: is empty; name the database, and an account that may change homes.",
             "postgresql" when PostgresSource.FindProblem(account) is { } problem => $"ConnectionString: {problem}",

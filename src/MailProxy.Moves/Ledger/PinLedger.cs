@@ -88,6 +88,7 @@ internal sealed class PinLedger(RetryingConsul consul)
     public async Task<IReadOnlyCollection<string>> DropAsync(IReadOnlyCollection<KeyValuePair<string, PinEntry>> pins, CancellationToken cancellationToken)
     {
         var changed = new HashSet<string>(StringComparer.Ordinal);
+        await (pins.Count == 0 ? Task.CompletedTask : AnnounceIfLastAsync([.. pins.Select(pin => consul.Keys.Pin(pin.Key))], cancellationToken));
         foreach (var batch in pins.Chunk(IConsulTxn.MaxOperations))
         {
             var operations = batch.Select(pin => new TxnKvOperation { Verb = "delete-cas", Key = consul.Keys.Pin(pin.Key), Index = pin.Value.Index }).ToList();
@@ -124,6 +125,23 @@ internal sealed class PinLedger(RetryingConsul consul)
                 ? new TxnKvOperation { Verb = "delete-cas", Key = consul.Keys.Pin(user), Index = index }
                 : new TxnKvOperation { Verb = "cas", Key = consul.Keys.Pin(user), Value = PinParser.Write(next), Index = index };
             isDone = (next is null && pair is null) || await consul.RunAsync(() => TryApplyAsync([operation], cancellationToken), cancellationToken);
+        }
+    }
+
+    // Proxies keep their pins for a while if all disappear at once, unless they are told that this is meant.
+    private async Task AnnounceIfLastAsync(HashSet<string> keys, CancellationToken stop)
+    {
+        try
+        {
+            if (keys.IsSupersetOf((await consul.RunAsync(() => consul.Client.Kv.KeysAsync(consul.Keys.Pins, default, stop), stop)).Value))
+            {
+                var now = System.Text.Encoding.ASCII.GetBytes(consul.Time.GetUtcNow().ToString("u", System.Globalization.CultureInfo.InvariantCulture));
+                await consul.RunAsync(() => consul.Client.Kv.PutAsync(consul.Keys.Unpinned, now, stop), stop);
+            }
+        }
+        catch (MoveException refusal) when (refusal.InnerException is ConsulException { Fault: ConsulFault.Denied })
+        {
+            // A token from before this key existed still removes pins.
         }
     }
 

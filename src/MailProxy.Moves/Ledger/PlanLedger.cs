@@ -72,7 +72,7 @@ internal sealed class PlanLedger(RetryingConsul consul)
         {
             throw new MoveException(
                 $"{other.Operator} is {(other.Id == PlanRecord.Prune ? "removing pins" : "moving many users already")} ({other.Id}, since {other.Started:yyyy-MM-dd HH:mm:ss} UTC). "
-                + "Let that command finish first: two at once would undo each other's plans."
+                + "Let that command finish first: two at once would undo each other's plans. If it has died, its lock ends within 30 s."
                 + (plan.From is null || other.From is null ? "" : " Two drains can run side by side if neither takes users to the other's store: see --to."));
         }
     }

@@ -19,6 +19,8 @@ internal sealed class RouteLedgers(RetryingConsul consul) : IDisposable
 
     public PlanLedger Plans { get; } = new(consul);
 
+    public HomesLock Homes { get; } = new(consul);
+
     public ServingProxies Proxies { get; } = new(consul);
 
     public Room.RoomLedger Rooms { get; } = new(consul);

@@ -39,7 +39,23 @@ internal sealed class PinRemover(MoveContext context)
         await Parallel.ForEachAsync(
             pins, new ParallelOptions { MaxDegreeOfParallelism = LookUpsAtOnce, CancellationToken = stop },
             async (pin, cancel) => users[pin.User] = await context.RereadAsync(pin.User, cancel));
+        return await (isDryRun || !pins.Any(pin => pin.MayWrite) ? WriteAsync(pins, users, isDryRun, stop)
+            : context.Routes.Homes.WriteAsync(context.Operator, held => WriteAsync(pins, users, isDryRun, held), stop));
+    }
 
+    /// <summary>Deletes the prepared pins that no proxy needs, unless they have changed since.</summary>
+    public async Task<IReadOnlyList<RetiringPin>> RemoveAsync(IReadOnlyList<RetiringPin> pins, bool isDryRun, CancellationToken stop)
+    {
+        await (isDryRun ? Task.CompletedTask : context.Routes.Homes.AwaitFreeAsync(stop));
+        var needed = await AskProxiesAsync(pins.ToDictionary(pin => pin.User, pin => pin.Store), isDryRun, stop);
+        var needless = pins.Where(pin => !needed.ContainsKey(pin.User)).Select(pin => KeyValuePair.Create(pin.User, pin.Entry!)).ToList();
+        var changed = isDryRun ? [] : await context.Routes.Pins.DropAsync(needless, stop);
+        return [.. pins.Select(pin => pin with { Stays = needed.GetValueOrDefault(pin.User), IsOutdated = changed.Contains(pin.User) })];
+    }
+
+    private async Task<IReadOnlyList<RetiringPin>> WriteAsync(
+        IReadOnlyList<RetiringPin> pins, ConcurrentDictionary<string, Directory.DirectoryUser?> users, bool isDryRun, CancellationToken stop)
+    {
         // The pins are read after the homes. If another command moves a user meanwhile, the pin differs, or the old home does.
         var entries = await context.Routes.Pins.ReadAsync([.. pins.Select(pin => pin.User)], stop);
         var judged = pins.Select(pin => Judge(pin, users[pin.User], entries.GetValueOrDefault(pin.User))).ToList();
@@ -48,20 +64,12 @@ internal sealed class PinRemover(MoveContext context)
         return judged.ConvertAll(pin => refused?.GetValueOrDefault(pin.User) is { } reason ? pin with { IsWritten = false, Stays = reason } : pin);
     }
 
-    /// <summary>Deletes the prepared pins that no proxy needs, unless they have changed since.</summary>
-    public async Task<IReadOnlyList<RetiringPin>> RemoveAsync(IReadOnlyList<RetiringPin> pins, bool isDryRun, CancellationToken stop)
-    {
-        var needed = await AskProxiesAsync(pins.ToDictionary(pin => pin.User, pin => pin.Store), isDryRun, stop);
-        var needless = pins.Where(pin => !needed.ContainsKey(pin.User)).Select(pin => KeyValuePair.Create(pin.User, pin.Entry!)).ToList();
-        var changed = isDryRun ? [] : await context.Routes.Pins.DropAsync(needless, stop);
-        return [.. pins.Select(pin => pin with { Stays = needed.GetValueOrDefault(pin.User), IsOutdated = changed.Contains(pin.User) })];
-    }
-
     private RetiringPin Judge(RetiringPin pin, Directory.DirectoryUser? user, PinEntry? entry)
     {
         pin = pin with { Entry = entry, Stays = null, IsWritten = false, IsOutdated = entry?.Pin != new Pin(pin.Store) };
         return pin.IsOutdated ? pin
             : _twins!.Contains(pin.User) ? pin with { Stays = "Consul has another pin for this user, in another spelling" }
+            : context.NodeOf(pin.Store) is null ? pin with { Stays = $"Consul lists no store {pin.Store}" }
             : user is null ? pin with { Stays = "the directory does not know this user" }
 
             // A directory that names an address is judged by the proxies, which know the stores' addresses.

@@ -10,7 +10,7 @@ internal sealed class PinRetirement(MoveContext context, Action<string> say) : I
 {
     public const int MostWaiting = 2_000;
 
-    private static readonly TimeSpan Round = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan Round = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(100);
 

@@ -24,7 +24,7 @@ internal sealed class PinWitness(WatchedNode node)
             var (found, doubt) = await reader.ReadAsync(pin.Key, cancel);
             doubt ??= found.Select(one => (one.Source, Store: pins.StoreWithoutPin(pin.Key, HomeOf(one.User)))).Where(one => one.Store != pin.Value)
                 .Select(one => $"without the pin, {one.Source} leads to {one.Store ?? "no store"}").FirstOrDefault();
-            doubt ??= pins.IsPlain(pin.Key, pin.Value) ? null : "it does not have this pin from Consul";
+            doubt ??= pins.IsPlain(pin.Key, pin.Value) ? null : "it has another pin for this user, or none";
             _ = doubt is null ? needless.TryAdd(pin.Key, HomeOf(found[0].User)) : needed.TryAdd(pin.Key, doubt);
         });
 

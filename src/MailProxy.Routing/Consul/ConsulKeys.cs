@@ -38,6 +38,12 @@ internal sealed record ConsulKeys(string Prefix)
 
     public string Pins => $"{Prefix}/users/";
 
+    /// <summary>Written by a command just before it deletes the last pins.</summary>
+    public string Unpinned => $"{Prefix}/unpinned";
+
+    /// <summary>Locked by a command while it writes homes into the directory.</summary>
+    public string HomesLock => $"{Plans}.homes";
+
     public string Plans => $"{Prefix}/plans/";
 
     public string Plan(string id) => Plans + id;

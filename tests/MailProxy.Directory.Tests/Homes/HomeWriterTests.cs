@@ -119,6 +119,10 @@ public sealed class HomeWriterTests : IDisposable
         Assert.Contains("ended with 3: no way", Assert.Single(refused).Value, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void An_unknown_kind_is_refused() =>
+        Assert.Contains("'postgres' is unknown", Assert.Single(new HomeOptions { Write = "postgres" }.Validate("Homes", new())), StringComparison.Ordinal);
+
     private static IHomeWriter Writer(HomeOptions homes, DirectoryOptions directory)
     {
         directory.PassOn();

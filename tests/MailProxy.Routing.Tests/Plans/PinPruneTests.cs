@@ -65,6 +65,45 @@ public sealed class PinPruneTests
         Assert.Equal("s1", proxy.Router.Route("alice@example.org", "s1").StoreId);
     }
 
+    [Fact]
+    public async Task A_pin_that_names_no_store_does_not_become_a_home()
+    {
+        await using var rig = await DrainRig.StartAsync();
+        await PinAsync(rig, [("alice@example.org", "S2", "s2")]);
+        Assert.Equal("Consul lists no store S2", Assert.Single(await rig.PruneAsync(writes: true)).Stays);
+        Assert.Equal("s2", rig.Cluster.Directory.Homes["alice@example.org"]);
+    }
+
+    [Fact]
+    public async Task No_pin_goes_while_another_command_writes_homes()
+    {
+        await using var rig = await DrainRig.StartAsync();
+        await PinAsync(rig, [("alice@example.org", "s1", "s1")]);
+        await using var other = rig.Cluster.OpenMoves();
+
+        var refusal = await other.Routes.Homes.WriteAsync("op@two", _ => Assert.ThrowsAsync<MoveException>(() => rig.PruneAsync()), default);
+
+        Assert.Contains("op@two, is writing homes", refusal.Message, StringComparison.Ordinal);
+        Assert.True(Assert.Single(await rig.PruneAsync()).IsOnItsWay);
+    }
+
+    [Fact]
+    public async Task Proxies_believe_at_once_that_a_command_has_deleted_all_pins_but_not_that_somebody_else_has()
+    {
+        await using var rig = await DrainRig.StartAsync();
+        (string, string, string?)[] users = [.. Enumerable.Range(0, 6).Select(number => ($"user{number}@example.org", "s1", (string?)"s1"))];
+        await PinAsync(rig, users);
+        await using var command = rig.Cluster.OpenMoves();
+        var proxy = rig.Cluster.Proxies["proxy-1"];
+
+        await command.Routes.Pins.DropAsync([.. await command.Routes.Pins.ListAsync(default)], default);
+
+        await Eventually.TrueAsync(() => proxy.Pins.Count == 0, between: () => Assert.Empty(proxy.Problems));
+        await PinAsync(rig, users);
+        await rig.Consul.Consul.Txn.ApplyAsync([new() { Verb = "delete-tree", Key = "mailproxy/users/" }], default);
+        await Eventually.TrueAsync(() => proxy.Problems.Any(problem => problem.Contains("nothing instead of 6", StringComparison.Ordinal)));
+    }
+
     private static async Task PinAsync(DrainRig rig, (string User, string Pin, string? Home)[] users)
     {
         foreach (var (user, pin, home) in users)

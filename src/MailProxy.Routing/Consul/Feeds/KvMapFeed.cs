@@ -90,11 +90,12 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
 
         var nothingLeft = answer.Value.Count == 0;
         var lost = Lost(answer.Value);
+        var isSuspect = nothingLeft && !(lost.Count >= DisappearanceGuard.Many && await WasEmptiedAsync(cancellationToken));
         if (lost.Count == 0 && !nothingLeft)
         {
             _guard.Reset();
         }
-        else if (!await _guard.BelievesAsync(ProbeKey(lost), lost.Count, nothingLeft, cancellationToken))
+        else if (!await _guard.BelievesAsync(ProbeKey(lost), lost.Count, isSuspect, cancellationToken))
         {
             if (_map.IsUrgent)
             {
@@ -134,6 +135,10 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
                 .Select(entry => new LostKey(_folder + entry.Key, Encoding.UTF8.GetBytes(_map.Write(entry.Value)))),
         ];
     }
+
+    // True if a command has deleted the last pins, after all that this proxy knows were written.
+    private async Task<bool> WasEmptiedAsync(CancellationToken stop) => Part == ViewParts.Pins
+        && (await _context.Consul.Kv.GetAsync(new ConsulKeys(_context.Prefix).Unpinned, default, stop)).Value?.ModifyIndex > (_taken?.Newest ?? 0);
 
     private bool IsOverwritten(string name, FolderContent<T> known, FolderContent<T> next) =>
         !_map.IsUrgent && known.Values.TryGetValue(name, out var before) && next.Values.TryGetValue(name, out var now) && !before.Equals(now);

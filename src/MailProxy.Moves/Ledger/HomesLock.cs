@@ -1,0 +1,55 @@
+using MailProxy.Routing;
+
+namespace MailProxy.Moves.Ledger;
+
+/// <summary>
+/// Keeps pins from being removed while a home is being written. A write may wait long for the directory. If its user moved back meanwhile and lost the pin,
+/// the old home would look unchanged, and the write would send the user to a store without the mail.
+/// </summary>
+internal sealed class HomesLock(RetryingConsul consul)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Runs the work under the lock. It must read the pins before it writes, and its token is cancelled if the lock is lost.</summary>
+    public async Task<T> WriteAsync<T>(string who, Func<CancellationToken, Task<T>> work, CancellationToken stop)
+    {
+        var (key, value) = (consul.Keys.HomesLock, System.Text.Encoding.UTF8.GetBytes(who));
+        await using var lease = await consul.RunAsync(() => ConsulLease.OfCommandAsync(consul.Client, $"mailproxy homes by {who}", consul.Time, stop), stop);
+        while (!await consul.RunAsync(() => consul.Client.Kv.AcquireAsync(key, value, lease.Id, stop), stop))
+        {
+            await AwaitFreeAsync(stop);
+            await Task.Delay(Look, consul.Time, stop);
+        }
+
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, lease.Lost);
+        try
+        {
+            var result = await work(either.Token);
+            await consul.RunAsync(
+                () => consul.Client.Txn.ApplyAsync([new() { Verb = "check-session", Key = key, Session = lease.Id }, new() { Verb = "delete", Key = key }], stop),
+                stop);
+            return result;
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            throw new MoveException("This command lost its lock in Consul while it wrote homes.");
+        }
+    }
+
+    /// <summary>Returns when every write that began before this call has ended.</summary>
+    /// <exception cref="MoveException">That takes too long.</exception>
+    public async Task AwaitFreeAsync(CancellationToken stop)
+    {
+        var began = consul.Time.GetTimestamp();
+        while (await consul.GetAsync(consul.Keys.HomesLock, stop) is { Session: not null } holder)
+        {
+            if (consul.Time.GetElapsedTime(began) > Patience)
+            {
+                throw new MoveException($"Another command, of {PrintableText.Of(System.Text.Encoding.UTF8.GetString(holder.Value ?? []))}, is writing homes.");
+            }
+
+            await Task.Delay(Look, consul.Time, stop);
+        }
+    }
+}
