@@ -74,18 +74,22 @@ internal static partial class ScaleRun
     private static async Task<long> DrainAsync(SimulatedCluster cluster, string store, int moves)
     {
         using var finish = new CancellationTokenSource();
-        var (before, inBatches) = (cluster.Stores.Moved, 0);
-        cluster.Stores.Arrived = _ => cluster.Stores.Moved - before >= Math.Max(moves, inBatches) ? finish.CancelAsync() : Task.CompletedTask;
+        var (before, inBatches, isAhead) = (cluster.Stores.Moved, 0, false);
+        cluster.Stores.Arrived = _ => !isAhead && cluster.Stores.Moved - before >= Math.Max(moves, inBatches) ? finish.CancelAsync() : Task.CompletedTask;
         await cluster.DrainAsync(
             store, [], line =>
             {
-                inBatches += Batch().Match(line) is { Success: true } batch ? Number(batch.Groups[1].Value) : 0;
+                if (Batch().Match(line) is { Success: true } batch)
+                {
+                    (inBatches, isAhead) = (inBatches + Number(batch.Groups[1].Value), batch.Groups[2].Value != "follow");
+                }
+
                 Console.Error.WriteLine(line.Length > 200 ? line[..200] : line);
             },
             finish.Token);
         return cluster.Stores.Moved - before;
     }
 
-    [GeneratedRegex(@"slots have moved; (\d+) users follow")]
+    [GeneratedRegex(@"; (\d+) users (follow|go ahead)")]
     private static partial Regex Batch();
 }

@@ -208,13 +208,31 @@ internal sealed class BulkMove : IAsyncDisposable
             }
 
             var expected = batch.SelectMany(move => bySlot[move.Slot]).ToDictionary(resident => resident.User, StringComparer.Ordinal);
-            var users = (await _shift.ShiftAsync(batch, slotCount, plan.Weights, stop))
+            var ahead = expected.Count > BatchUsers ? await MoveHalfAsync(batch, slotCount, expected.Values, finish, stop) : [];
+            if (finish.IsCancellationRequested)
+            {
+                return;
+            }
+
+            var users = (await _shift.ShiftAsync(batch, slotCount, plan.Weights, stop)).Where(user => !ahead.Contains(user.User))
                 .Select(user => expected.GetValueOrDefault(user.User) is { } known ? user with { Messages = known.Messages, Octets = known.Octets } : user)
                 .ToList();
             _report.Say($"           {batch.Count} slots have moved; {users.Count} users follow");
             _report.Expect(users.Count(user => !expected.ContainsKey(user.User)), 0);
+            await DeletePinsAsync(stop);
             await MoveAsync(users, finish, stop);
         }
+    }
+
+    // Half of a large slot's users move before the slot does, and lose their pins when the others get theirs. Returns those who have moved.
+    private async Task<HashSet<string>> MoveHalfAsync(
+        IReadOnlyList<SlotMove> batch, int slotCount, IReadOnlyCollection<Resident> residents, CancellationToken finish, CancellationToken stop)
+    {
+        var targets = batch.ToDictionary(move => move.Slot, move => move.To);
+        var half = residents.Take(residents.Count / 2).Select(resident => resident.MoveWithSlot(targets, slotCount)).OfType<Relocation>().ToList();
+        _report.Say($"           a slot has {residents.Count} users; {half.Count} users go ahead");
+        await Queue.RunAsync(half, finish, stop);
+        return [.. half.Select(user => user.User).Intersect(Queue.Done.Select(user => user.User), StringComparer.Ordinal)];
     }
 
     // Deletes the pins (per-user routes) that are no longer needed. A pin is not needed if the user's slot (group of users) now leads to the same store. Pins

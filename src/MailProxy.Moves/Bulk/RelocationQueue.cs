@@ -181,8 +181,10 @@ internal sealed class RelocationQueue(
         var isUnsized = user.Octets == 0 && request.Settings.Via is null && room.Knows(user.To)
             && context.NodeOf(user.From) is { } from && StoreKinds.Of(from) == StoreKind.Imap;
         room.Take(user.To, user.User, isUnsized ? (await _move.PreviewAsync(user.User, user.From, user.To, request.Settings, stop)).Octets ?? 0 : user.Octets);
+
+        // If the move of a user who goes ahead of the slot is undone, the slot may have moved. So that user gets a pin then.
+        var isPlanned = pin is { State: PinState.Active, Moving: not null, Move: null } || (pin is null && user.IsBySlot);
         return await _move.BeginAsync(
-            user.User, user.From, user.To, isPinned: pin is not null, isPlanned: pin is { State: PinState.Active, Moving: not null, Move: null },
-            settings, progress => Tell(user, progress), stop);
+            user.User, user.From, user.To, isPinned: pin is not null || isPlanned, isPlanned, settings, progress => Tell(user, progress), stop);
     }
 }

@@ -51,6 +51,7 @@ internal sealed class SlotShift(MoveContext context, ResidentList residents)
         }
 
         pins = Math.Max(pins, await PinAsync(newcomers, stop));
+        await RequireNoLooseMoveAsync(moves, slotCount, stop);
         await context.Routes.Proxies.AwaitAsync(pins, 0, Patience, stop);
         var index = await context.Routes.Slots.ChangeAsync(
             table =>
@@ -61,6 +62,20 @@ internal sealed class SlotShift(MoveContext context, ResidentList residents)
             stop);
         await context.Routes.Proxies.AwaitAsync(pins, index, Patience, stop);
         return [.. users.Values];
+    }
+
+    // Undoing the move of a user who had no pin deletes the pin. If the slot had moved by then, the user would find an empty mailbox.
+    private async Task RequireNoLooseMoveAsync(IReadOnlyList<SlotMove> slots, int slotCount, CancellationToken stop)
+    {
+        foreach (var move in (await context.Moves.ListAsync(stop)).Select(listing => listing.Move).Where(move => !move.Pinned))
+        {
+            var slot = SlotHash.SlotOf(move.User, slotCount);
+            if (slots.Any(one => one.Slot == slot && one.From == move.From) && (await context.RereadAsync(move.User, stop))?.Home is null)
+            {
+                throw new MoveException(
+                    $"{move.User} is being moved, so slot {slot} was not. Let that move end, or finish or undo it ('mailproxy user move'). Then repeat the command.");
+            }
+        }
     }
 
     private static SlotTable RequireUnchanged(SlotTable? table, int slotCount, IReadOnlyList<SlotMove> moves) =>

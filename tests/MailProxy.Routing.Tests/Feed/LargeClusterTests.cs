@@ -12,7 +12,7 @@ public sealed class LargeClusterTests
     {
         var rig = new FeedRig();
         await rig.CatalogAsync([.. Enumerable.Range(0, 1_000).Select(number => FeedRig.Store($"s{number}"))]);
-        await rig.PinsAsync([.. Enumerable.Range(0, 9_000).Select(number => FeedRig.Pair($"mp/users/u{number}@example.org", "s1"))]);
+        await rig.PinsAsync([.. Enumerable.Range(0, 2_400).Select(number => FeedRig.Pair($"mp/users/u{number}@example.org", "s1"))]);
         Assert.Equal((3_000, 600), (rig.Catalog.Interval.TotalMilliseconds, rig.Pins.Interval.TotalMilliseconds));
     }
 

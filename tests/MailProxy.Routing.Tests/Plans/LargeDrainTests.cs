@@ -86,12 +86,31 @@ public sealed class LargeDrainTests
         }
 
         using var finish = new CancellationTokenSource();
-        rig.Cluster.Stores.Arrived = _ => finish.CancelAsync();
+        rig.Cluster.Stores.Arrived = _ => rig.Output.Contains("users follow", StringComparison.Ordinal) ? finish.CancelAsync() : Task.CompletedTask;
 
         Assert.Equal(1, await rig.DrainAsync("s1", "s2", finish.Token));
 
         Assert.Contains("the 4 slots are first split into 16", rig.Output, StringComparison.Ordinal);
-        Assert.InRange((await rig.PinsAsync()).Count, 400, 700);
+        Assert.Contains("users go ahead", rig.Output, StringComparison.Ordinal);
+        Assert.InRange((await rig.PinsAsync()).Count, 150, 300);
+        await Eventually.TrueAsync(rig.RoutesAreRight);
+    }
+
+    [Fact]
+    public async Task A_slot_stays_while_the_move_of_one_of_its_users_could_be_undone_without_a_pin()
+    {
+        await using var rig = await DrainRig.StartAsync();
+        var user = Enumerable.Range(0, 99).Select(number => $"user{number}@example.org").First(name => SlotHash.SlotOf(name, 4) == 0);
+        rig.Cluster.Stores.Mail[user] = "s1";
+        await using var context = rig.Cluster.OpenMoves();
+        await context.StartAsync(default);
+        await using var move = await context.Moves.BeginAsync(Moves.MoveCluster.NewMove("s1", "s3") with { User = user }, default);
+
+        var shift = new SlotShift(context, new ResidentList(context, null));
+        var refusal = await Assert.ThrowsAsync<MoveException>(() => shift.ShiftAsync([new(0, "s1", "s2")], 4, null, default));
+
+        Assert.Contains($"{user} is being moved", refusal.Message, StringComparison.Ordinal);
+        await move.ForgetAsync(restore: true, default);
         await Eventually.TrueAsync(rig.RoutesAreRight);
     }
 

@@ -36,8 +36,8 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
 
     public string Name => _map.Name;
 
-    // Each changed key brings the whole folder. A proxy reads about 15,000 of its keys a second, and still sees a change within a second.
-    public TimeSpan Interval => TimeSpan.FromMilliseconds(Math.Min(800, _known.Values.Count / 15));
+    // Each changed key brings the whole folder. A proxy reads a small folder at 4,000 keys a second, and still sees a change within a second.
+    public TimeSpan Interval => TimeSpan.FromMilliseconds(Math.Min(650, _known.Values.Count / 4));
 
     public ViewParts Part => _map.Part;
 
