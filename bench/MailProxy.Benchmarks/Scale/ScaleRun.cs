@@ -1,4 +1,7 @@
+using System.Buffers.Binary;
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.RegularExpressions;
 using MailProxy.Routing.Catalog;
 using MailProxy.Routing.Consul;
@@ -52,13 +55,30 @@ internal static partial class ScaleRun
     private static long FindInSlots(SimulatedCluster cluster, string store, int users)
     {
         var table = cluster.Proxies.Values.First().View.Slots!;
-        var found = ParallelEnumerable.Range(users, users).Select(Name).Where(user => table.StoreOf(SlotHash.SlotOf(user, table.Count)) == store).ToList();
-        found.ForEach(user => cluster.Stores.Mail[user] = store);
-        return found.Count;
+        var (isOurs, before) = (Enumerable.Range(0, table.Count).Select(slot => table.StoreOf(slot) == store).ToArray(), cluster.Stores.Mail.Count);
+        Parallel.ForEach(System.Collections.Concurrent.Partitioner.Create(users, 2 * users), range =>
+        {
+            // SlotHash is several times slower than one reused hash, so it only confirms what is found.
+            using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+            var (name, digest) = (Encoding.ASCII.GetBytes(Name(0)), new byte[SHA256.HashSizeInBytes]);
+            for (var number = range.Item1; number < range.Item2; number++)
+            {
+                Scatter(number).TryFormat(name, out _, "x12", CultureInfo.InvariantCulture);
+                hash.AppendData(name);
+                hash.GetHashAndReset(digest);
+                if (isOurs[BinaryPrimitives.ReadUInt32BigEndian(digest) % table.Count] && isOurs[SlotHash.SlotOf(Name(number), table.Count)])
+                {
+                    cluster.Stores.Mail[Name(number)] = store;
+                }
+            }
+        });
+        return cluster.Stores.Mail.Count - before;
     }
 
-    // Names with no common part beyond the domain, because gzip would shrink counted names more than real ones.
-    private static string Name(int number) => string.Create(CultureInfo.InvariantCulture, $"{(ulong)number * 0x9E3779B97F4A7C15 % (1UL << 48):x12}@example.org");
+    private static string Name(int number) => string.Create(CultureInfo.InvariantCulture, $"{Scatter(number):x12}@example.org");
+
+    // Gives names no common part beyond the domain, because gzip would shrink counted names more than real ones.
+    private static ulong Scatter(int number) => (ulong)number * 0x9E3779B97F4A7C15 % (1UL << 48);
 
     private static async Task<long> AwaitOfflineAsync(SimulatedCluster cluster, string store)
     {
