@@ -208,7 +208,7 @@ internal sealed class BulkMove : IAsyncDisposable
             }
 
             var expected = batch.SelectMany(move => bySlot[move.Slot]).ToDictionary(resident => resident.User, StringComparer.Ordinal);
-            var ahead = expected.Count > BatchUsers ? await MoveHalfAsync(batch, slotCount, expected.Values, finish, stop) : [];
+            var ahead = expected.Count > BatchUsers ? await MoveHalfAsync(batch, slotCount, [.. expected.Values], finish, stop) : [];
             if (finish.IsCancellationRequested)
             {
                 return;
@@ -226,7 +226,7 @@ internal sealed class BulkMove : IAsyncDisposable
 
     // Half of a large slot's users move before the slot does, and lose their pins when the others get theirs. Returns those who have moved.
     private async Task<HashSet<string>> MoveHalfAsync(
-        IReadOnlyList<SlotMove> batch, int slotCount, IReadOnlyCollection<Resident> residents, CancellationToken finish, CancellationToken stop)
+        IReadOnlyList<SlotMove> batch, int slotCount, List<Resident> residents, CancellationToken finish, CancellationToken stop)
     {
         var targets = batch.ToDictionary(move => move.Slot, move => move.To);
         var half = residents.Take(residents.Count / 2).Select(resident => resident.MoveWithSlot(targets, slotCount)).OfType<Relocation>().ToList();
