@@ -227,7 +227,10 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
         adapt(config, name);
         Change?.Invoke(config, name);
         System.IO.File.WriteAllText(File($"{name}.json"), config.ToJsonString());
-        Nodes[name] = MailProxyProcess.Start(kind, "--config", File($"{name}.json"));
+
+        // Tests freeze stores. Linux sends SIGHUP and SIGCONT to a process group that becomes orphaned while a member is frozen, so each has its own session.
+        string[] apart = kind == "store" && ForeignProgram.Find("setsid") is { } setsid ? [setsid] : [];
+        Nodes[name] = MailProxyProcess.StartWithin(apart, kind, "--config", File($"{name}.json"));
     }
 
     private void Store(JsonNode config, string name) => config["Store"] = new JsonObject { ["Data"] = File(name) };

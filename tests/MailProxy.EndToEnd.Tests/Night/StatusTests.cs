@@ -18,9 +18,7 @@ public sealed class StatusTests
         foreach (var fault in faults.Take(2))
         {
             await fault.MakeAsync();
-
-            // A stopped process has been seen to get SIGHUP and SIGCONT from outside the test, so it is kept frozen.
-            await SeeAsync(night, fault, fault == faults[1] ? cluster.Nodes["store-1"].Freeze : null);
+            await SeeAsync(night, fault);
             await fault.RepairAsync();
             await SeeAsync(night, null);
         }
@@ -80,14 +78,14 @@ public sealed class StatusTests
         await Eventually.TrueAsync(async () => (await cluster.IdsAsync(pinned)).Count == 0, everyMilliseconds: 200);
     }
 
-    private static async Task SeeAsync(NightCluster night, Fault? fault, Action? between = null)
+    private static async Task SeeAsync(NightCluster night, Fault? fault)
     {
         // The API is asked until then, because it costs less than a process.
         var answer = "";
         await Eventually.TrueAsync(
             async () => (answer = (await night.Cluster.AskAsync(InstalledCluster.Public, HttpMethod.Get, "/status")).Body.ToJsonString())
                 .Contains(fault?.Says ?? "\"proxies\":3,\"stores\":2,\"problems\":[]", StringComparison.Ordinal),
-            () => $"{answer}\n{night.Cluster.Logs}", between, everyMilliseconds: 500);
+            () => $"{answer}\n{night.Cluster.Logs}", everyMilliseconds: 500);
         var (exit, output) = await night.StatusAsync();
         Assert.True(exit == (fault?.Exit ?? 0) && output.Contains(fault?.Says ?? "OK: ", StringComparison.Ordinal), output);
     }
