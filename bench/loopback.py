@@ -7,8 +7,10 @@ import multiprocessing
 import os
 import pathlib
 import random
+import resource
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 
@@ -29,16 +31,24 @@ def certificate(folder: pathlib.Path, algorithm: str) -> dict[str, str]:
     return files
 
 
-def usual_curve(folder: pathlib.Path) -> str:
+def usual_curve(folder: pathlib.Path, settings: str = "Groups = X25519:P-256") -> str:
     """Returns a file for OPENSSL_CONF with which every program prefers X25519, whatever this machine does."""
-    (folder / "openssl.cnf").write_text("openssl_conf = init\n[init]\nssl_conf = ssl\n[ssl]\nsystem_default = all\n[all]\nGroups = X25519:P-256\n")
+    (folder / "openssl.cnf").write_text(f"openssl_conf = init\n[init]\nssl_conf = ssl\n[ssl]\nsystem_default = all\n[all]\n{settings}\n")
     return str(folder / "openssl.cnf")
+
+
+def enter_own_network() -> None:
+    """Runs the script again in a new network namespace, with as many descriptors as are allowed. Needs root."""
+    if "OWN_NETWORK" not in os.environ:
+        os.execvpe("unshare", ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh", sys.executable, os.path.abspath(sys.argv[0]), *sys.argv[1:]],
+                   {**os.environ, "OWN_NETWORK": "1", "PATH": os.environ["PATH"] + ":/usr/sbin"})
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
 
 
 def compile_load(folder: pathlib.Path):
     """Compiles fakestore.c and loadgen.c, and puts the programs into the folder."""
-    for name, libraries in (("fakestore", []), ("loadgen", ["-lssl", "-lcrypto"])):
-        subprocess.run(["gcc", "-O2", "-w", "-o", folder / name, ROOT / f"bench/{name}.c", *libraries], check=True)
+    for name in "fakestore", "loadgen":
+        subprocess.run(["gcc", "-O2", "-w", "-o", folder / name, ROOT / f"bench/{name}.c", "-lssl", "-lcrypto"], check=True)
 
 
 def free_port(port: int = 0) -> int:
