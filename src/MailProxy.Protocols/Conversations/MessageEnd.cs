@@ -9,7 +9,7 @@ internal static class MessageEnd
     /// <summary>The state at the start of a line, after a CRLF.</summary>
     public const byte LineStart = 2;
 
-    private static ReadOnlySpan<byte> Mark => "\r\n.\r\n"u8;
+    public static ReadOnlySpan<byte> Mark => "\r\n.\r\n"u8;
 
     /// <summary>Looks for CRLF "." CRLF. Returns the number of octets up to and including its last LF, or 0 if that LF has not arrived.</summary>
     public static int Read(ReadOnlySpan<byte> octets, ref byte state)

@@ -43,6 +43,10 @@ public struct Pop3Conversation : IConversation, IConversationSteps
 
     public readonly long UnseenFromStore => _state.Unseen(isCounted: false, 0);
 
+    /// <summary>If <see cref="FromStore"/> needs only the last few of the octets that have arrived, their number. Otherwise 0.</summary>
+    public readonly int TailFromStore =>
+        _state.Store == StoreState.Lines && _state.Unanswered == 1 && !_state.Has(ConversationFlags.IsEnding) ? MessageEnd.Mark.Length : 0;
+
     private readonly bool IsAnswered => _state.Unanswered == 0 && _state.Store == StoreState.LineStart;
 
     readonly bool IConversationSteps.IsClientHeld => _state.Has(ConversationFlags.IsEnding);
@@ -72,7 +76,7 @@ public struct Pop3Conversation : IConversation, IConversationSteps
 
     public readonly void PassFromStore(long octets)
     {
-        // This method is called only if the proxy cannot follow the conversation, so there is nothing to count.
+        // An answer has no announced length, so there is nothing to count.
     }
 
     int IConversationSteps.ClientStep(ReadOnlySpan<byte> octets)
@@ -138,7 +142,7 @@ public struct Pop3Conversation : IConversation, IConversationSteps
             case StoreState.LineStart:
                 _state.Store = octets[0] == '+' && (_state.StoreNumber & 1) != 0 ? StoreState.FirstOfMany : StoreState.OneLine;
                 return ReadLine(octets);
-            case StoreState.Lines when _state.Unanswered == 1 && !_state.Has(ConversationFlags.IsEnding):
+            case StoreState.Lines when TailFromStore > 0:
                 // Only one command is unanswered, so no other answer can follow this one. It is therefore enough to check the last octets for the answer's end.
                 if (MessageEnd.ReadTail(octets, ref _state.StoreMark))
                 {

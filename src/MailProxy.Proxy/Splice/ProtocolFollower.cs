@@ -26,6 +26,8 @@ internal sealed class ProtocolFollower<TConversation>(TConversation conversation
 
     public long Unseen(bool isFromClient) => isFromClient ? _conversation.UnseenFromClient : _conversation.UnseenFromStore;
 
+    public int Tail(bool isFromClient) => !isFromClient && _conversation is Pop3Conversation pop3 ? pop3.TailFromStore : 0;
+
     public void Pass(bool isFromClient, long octets)
     {
         if (isFromClient)

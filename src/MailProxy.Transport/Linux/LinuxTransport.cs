@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace MailProxy.Transport.Linux;
 
 /// <summary>
-/// Uses Linux directly: io_uring or epoll, splice(2), and OpenSSL on the socket itself. Each connection belongs to one of the transport's threads (reactors). A
+/// Uses Linux directly: io_uring or epoll, splice(2), and OpenSSL. Each connection belongs to one of the transport's threads (reactors). A
 /// process needs only one instance of this transport. <see cref="LinuxSupport"/> tells whether the system supports this transport.
 /// </summary>
 public sealed class LinuxTransport : IMailTransport, IDisposable

@@ -22,6 +22,12 @@ public interface ISpliceFollower
     /// </summary>
     long Unseen(bool isFromClient);
 
+    /// <summary>
+    /// If the follower needs to see only the last few of the octets that have arrived, returns their number. Otherwise returns 0. Report the octets before them
+    /// with <see cref="Pass"/>.
+    /// </summary>
+    int Tail(bool isFromClient) => 0;
+
     /// <summary>Reports octets that were passed on without <see cref="Follow"/>.</summary>
     void Pass(bool isFromClient, long octets);
 }

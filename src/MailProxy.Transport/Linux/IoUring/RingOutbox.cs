@@ -29,6 +29,19 @@ internal sealed unsafe class RingOutbox : IDisposable
         return Keep(octets);
     }
 
+    /// <summary>Makes a socket's data longer. Returns false if other data was kept after it, or if there is no room.</summary>
+    public bool TryAppend(ReadOnlySpan<byte> octets, ulong number)
+    {
+        if (_pieces is not [.., var last] || last.Number != number || last.Start + last.Length != _end || octets.Length > Room)
+        {
+            return false;
+        }
+
+        Keep(octets);
+        _pieces[^1] = (number, last.Start, last.Length + octets.Length);
+        return true;
+    }
+
     /// <summary>Returns the part of a socket's data that was not sent. The result is empty if this outbox does not hold the data.</summary>
     public ReadOnlySpan<byte> RestOf(ulong number, int sent)
     {

@@ -27,6 +27,9 @@ internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
     private readonly Ring _ring = new();
     private readonly RingOutbox _outbox = new();
 
+    // The latest send, until the next system call.
+    private RingSubmission* _openSend;
+
     /// <summary>Creates the queue. Returns null if io_uring is not available; <see cref="Probe"/> then says why.</summary>
     public static RingQueue? TryCreate(Reactor reactor)
     {
@@ -70,7 +73,6 @@ internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
     }
 
     /// <summary>Asks the kernel to read the next data that arrives on a socket.</summary>
-    /// <param name="descriptor">A socket without TLS.</param>
     /// <param name="most">The maximum number of octets. Data beyond this number stays in the socket.</param>
     public void RequestOctets(int descriptor, ulong number, int most)
     {
@@ -141,6 +143,19 @@ internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
 
         // With these flags the send completes at once, and succeeds only if everything is sent.
         submission.Events = Libc.NoSignal | Libc.DontWait | Libc.WaitForAll;
+        _openSend = (RingSubmission*)Unsafe.AsPointer(ref submission);
+        return true;
+    }
+
+    /// <summary>Adds data to the latest send, if that is this socket's. A TLS ticket and the greeting then share a segment.</summary>
+    public bool TryAppend(ulong number, ReadOnlySpan<byte> octets)
+    {
+        if (_openSend is null || _openSend->Length + octets.Length > MaxSend || !_outbox.TryAppend(octets, number))
+        {
+            return false;
+        }
+
+        _openSend->Length += (uint)octets.Length;
         return true;
     }
 
@@ -269,6 +284,7 @@ internal sealed unsafe class RingQueue(Reactor reactor) : KernelQueue
     private void Enter(uint completions)
     {
         var seen = _ring.CompletionCount;
+        _openSend = null;
         _ring.Enter(completions);
         if (!_outbox.IsEmpty)
         {

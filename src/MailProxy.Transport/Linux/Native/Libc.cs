@@ -51,6 +51,10 @@ internal static unsafe partial class Libc
 
     public const uint SpliceMove = 1;
     public const uint SpliceNonBlocking = 2;
+    public const uint SpliceMore = 4;
+
+    /// <summary>FIONREAD.</summary>
+    public const nuint UnreadOctets = 0x541B;
 
     public const int ReadAndWrite = 3;
 
@@ -119,6 +123,9 @@ internal static unsafe partial class Libc
 
     [LibraryImport(Name, EntryPoint = "fcntl", SetLastError = true)]
     public static partial int Control(int descriptor, int command, nint argument);
+
+    [LibraryImport(Name, EntryPoint = "ioctl", SetLastError = true)]
+    public static partial int DeviceControl(int descriptor, nuint request, int* value);
 
     [LibraryImport(Name, EntryPoint = "write", SetLastError = true)]
     public static partial nint Write(SafeDescriptor descriptor, void* buffer, nint length);

@@ -8,6 +8,11 @@ internal static unsafe partial class LibCrypto
     /// <summary>A wildcard in a certificate must be a whole label (RFC 6125 6.4.3).</summary>
     public const uint X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS = 4;
 
+    public const int BIO_TYPE_SOURCE_SINK = 0x400;
+    public const int BIO_CTRL_FLUSH = 11;
+    public const int BIO_FLAGS_READ = 0x1;
+    public const int BIO_FLAGS_SHOULD_RETRY = 0x8;
+
     // The bits of an error that contain its reason, as in ERR_GET_REASON. For system errors, the reason is in other bits.
     private const ulong ReasonMask = 0x7FFFFF;
 
@@ -28,10 +33,19 @@ internal static unsafe partial class LibCrypto
         return (int)(error & ReasonMask);
     }
 
+    /// <summary>Clears the thread's errors, as SSL_get_error(3) requires. Looking for one costs much less than clearing.</summary>
+    public static void ForgetErrors()
+    {
+        if (ERR_peek_last_error() != 0)
+        {
+            ERR_clear_error();
+        }
+    }
+
     public static string TextOfVerifyError(int error) => Marshal.PtrToStringUTF8(X509_verify_cert_error_string(error)) ?? "";
 
     [LibraryImport(Name), SuppressGCTransition] public static partial void ERR_clear_error();
-    [LibraryImport(Name)] private static partial ulong ERR_peek_last_error();
+    [LibraryImport(Name), SuppressGCTransition] private static partial ulong ERR_peek_last_error();
     [LibraryImport(Name)] private static partial nint ERR_reason_error_string(ulong error);
     [LibraryImport(Name)] private static partial nint X509_verify_cert_error_string(nint error);
     [LibraryImport(Name)] public static partial int X509_STORE_CTX_get_error(nint verification);
@@ -57,6 +71,13 @@ internal static unsafe partial class LibCrypto
     [LibraryImport(Name)] public static partial int OPENSSL_sk_num(nint list);
     [LibraryImport(Name)] public static partial nint OPENSSL_sk_value(nint list, int index);
     [LibraryImport(Name)] public static partial byte* CRYPTO_malloc(nuint length, nint file, int line);
+    [LibraryImport(Name)] public static partial int BIO_get_new_index();
+    [LibraryImport(Name, StringMarshalling = StringMarshalling.Utf8)] public static partial nint BIO_meth_new(int type, string name);
+    [LibraryImport(Name)] public static partial int BIO_meth_set_read(nint method, delegate* unmanaged[Cdecl]<nint, byte*, int, int> read);
+    [LibraryImport(Name)] public static partial int BIO_meth_set_write(nint method, delegate* unmanaged[Cdecl]<nint, byte*, int, int> write);
+    [LibraryImport(Name)] public static partial int BIO_meth_set_ctrl(nint method, delegate* unmanaged[Cdecl]<nint, int, nint, nint, nint> control);
+    [LibraryImport(Name)] public static partial nint BIO_new(nint method);
+    [LibraryImport(Name), SuppressGCTransition] public static partial void BIO_set_flags(nint bio, int flags);
     [LibraryImport(Name)] public static partial ulong OpenSSL_version_num();
     [LibraryImport(Name, StringMarshalling = StringMarshalling.Utf8)]
     public static partial nint EVP_CIPHER_fetch(nint library, string name, nint properties);

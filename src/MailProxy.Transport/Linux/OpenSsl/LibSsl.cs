@@ -6,10 +6,8 @@ namespace MailProxy.Transport.Linux.OpenSsl;
 /// </summary>
 internal static unsafe partial class LibSsl
 {
-    public const int SSL_ERROR_SSL = 1;
+    public const int SSL_ERROR_NONE = 0;
     public const int SSL_ERROR_WANT_READ = 2;
-    public const int SSL_ERROR_WANT_WRITE = 3;
-    public const int SSL_ERROR_SYSCALL = 5;
     public const int SSL_ERROR_ZERO_RETURN = 6;
 
     public const int SSL_R_CERTIFICATE_VERIFY_FAILED = 134;
@@ -19,7 +17,6 @@ internal static unsafe partial class LibSsl
     public const int SSL_R_TLSV1_ALERT_NO_APPLICATION_PROTOCOL = 1120;
 
     public const int SSL_CTRL_MODE = 33;
-    public const int SSL_CTRL_SET_READ_AHEAD = 41;
     public const int SSL_CTRL_SET_SESS_CACHE_MODE = 44;
     public const int SSL_CTRL_SET_TLSEXT_SERVERNAME_CB = 53;
     public const int SSL_CTRL_SET_TLSEXT_HOSTNAME = 55;
@@ -27,6 +24,7 @@ internal static unsafe partial class LibSsl
     public const int SSL_CTRL_SET_TLSEXT_STATUS_REQ_OCSP_RESP = 71;
     public const int SSL_CTRL_CHAIN_CERT = 89;
     public const int SSL_CTRL_SET_GROUPS_LIST = 92;
+    public const int SSL_CTRL_BUILD_CERT_CHAIN = 105;
     public const int SSL_CTRL_SET_DH_AUTO = 118;
     public const int SSL_CTRL_GET_EXTMS_SUPPORT = 122;
     public const int SSL_CTRL_SET_MIN_PROTO_VERSION = 123;
@@ -36,9 +34,12 @@ internal static unsafe partial class LibSsl
     public const int SSL_SESS_CACHE_CLIENT = 0x1;
     public const int SSL_SESS_CACHE_NO_INTERNAL = 0x300;
 
-    public const int SSL_MODE_ENABLE_PARTIAL_WRITE = 0x1;
-    public const int SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER = 0x2;
     public const int SSL_MODE_RELEASE_BUFFERS = 0x10;
+
+    public const int SSL_BUILD_CHAIN_FLAG_NO_ROOT = 0x2;
+    public const int SSL_BUILD_CHAIN_FLAG_IGNORE_ERROR = 0x8;
+
+    public const int SSL_SENT_SHUTDOWN = 1;
 
     public const int TLS1_2_VERSION = 0x0303;
     public const int TLS1_3_VERSION = 0x0304;
@@ -100,17 +101,19 @@ internal static unsafe partial class LibSsl
     [LibraryImport(Name)] public static partial nint SSL_get_SSL_CTX(nint session);
     [LibraryImport(Name)] public static partial nint SSL_new(SafeSslContext context);
     [LibraryImport(Name)] public static partial void SSL_free(nint session);
-    [LibraryImport(Name)] public static partial int SSL_set_fd(nint session, int descriptor);
+    [LibraryImport(Name)] public static partial void SSL_set_bio(nint session, nint reading, nint writing);
+    [LibraryImport(Name)] public static partial void SSL_set_shutdown(nint session, int mode);
+    [LibraryImport(Name)] public static partial int SSL_is_server(nint session);
     [LibraryImport(Name)] public static partial void SSL_set_accept_state(nint session);
     [LibraryImport(Name)] public static partial void SSL_set_connect_state(nint session);
     [LibraryImport(Name)] public static partial nint SSL_ctrl(nint session, int command, nint number, byte* argument);
     [LibraryImport(Name)] public static partial int SSL_set_alpn_protos(nint session, byte* list, uint length);
     [LibraryImport(Name)] public static partial nint SSL_set_SSL_CTX(nint session, SafeSslContext context);
     [LibraryImport(Name)] public static partial nint SSL_get0_param(nint session);
-    [LibraryImport(Name, SetLastError = true)] public static partial int SSL_do_handshake(nint session);
-    [LibraryImport(Name, SetLastError = true)] public static partial int SSL_read(nint session, byte* buffer, int length);
-    [LibraryImport(Name, SetLastError = true)] public static partial int SSL_write(nint session, byte* buffer, int length);
-    [LibraryImport(Name, SetLastError = true)] public static partial int SSL_shutdown(nint session);
+    [LibraryImport(Name)] public static partial int SSL_do_handshake(nint session);
+    [LibraryImport(Name)] public static partial int SSL_read(nint session, byte* buffer, int length);
+    [LibraryImport(Name)] public static partial int SSL_write(nint session, byte* buffer, int length);
+    [LibraryImport(Name)] public static partial int SSL_shutdown(nint session);
     [LibraryImport(Name), SuppressGCTransition] public static partial int SSL_get_error(nint session, int result);
 
     /// <summary>Returns 0 (TLS_ST_BEFORE) if nothing was sent or received.</summary>

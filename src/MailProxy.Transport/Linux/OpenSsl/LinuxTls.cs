@@ -2,7 +2,7 @@ using static MailProxy.Transport.Linux.OpenSsl.LibSsl;
 
 namespace MailProxy.Transport.Linux.OpenSsl;
 
-/// <summary>Runs TLS with OpenSSL directly on a connection's socket.</summary>
+/// <summary>Runs TLS with OpenSSL on a connection's socket.</summary>
 internal sealed class LinuxTls(LinuxConnection connection, TimeProvider time) : ITlsFeature, IDisposable
 {
     private nint _cipher;
@@ -52,7 +52,7 @@ internal sealed class LinuxTls(LinuxConnection connection, TimeProvider time) : 
     {
         var context = OpenSslServerContext.Of(settings, time);
         return HandshakeAsync(
-            descriptor => context.NewSession(descriptor, time.GetUtcNow()),
+            socket => context.NewSession(socket, time.GetUtcNow()),
             session => ReadResult(session, isServer: true),
             null,
             cancellationToken);
@@ -74,7 +74,7 @@ internal sealed class LinuxTls(LinuxConnection connection, TimeProvider time) : 
     public void Dispose() => _peer?.Dispose();
 
     private async ValueTask<TlsOutcome> HandshakeAsync(
-        Func<int, OpenSslSession> create, Action<OpenSslSession> readResult, string? host, CancellationToken cancellationToken)
+        Func<LinuxSocket, OpenSslSession> create, Action<OpenSslSession> readResult, string? host, CancellationToken cancellationToken)
     {
         if (IsEncrypted)
         {

@@ -29,11 +29,6 @@ internal sealed unsafe class OpenSslClientContext
         _time = time;
         _targetHost = AbsoluteNames.ForTls(settings.TargetHost);
         _isAddress = IPAddress.TryParse(_targetHost, out _);
-        if (settings.ClientCertificate is not null)
-        {
-            _context.Use(settings.ClientCertificate, ChainedCertificate.IntermediatesOf(settings.ClientCertificate));
-        }
-
         if (settings.Authorities is null)
         {
             _ = SSL_CTX_set_default_verify_paths(_context);
@@ -41,6 +36,11 @@ internal sealed unsafe class OpenSslClientContext
         else
         {
             _context.Trust(settings.Authorities, sendNames: false);
+        }
+
+        if (settings.ClientCertificate is not null)
+        {
+            _context.Use(settings.ClientCertificate, ChainedCertificate.IntermediatesOf(settings.ClientCertificate));
         }
 
         SSL_CTX_set_verify(_context, SSL_VERIFY_PEER, VerifyCallback.Pointer);
@@ -63,7 +63,7 @@ internal sealed unsafe class OpenSslClientContext
     /// Creates a session that sends a ClientHello and checks the server's name or address. A resumed session is not checked again, because its first handshake
     /// included the check.
     /// </summary>
-    public OpenSslSession NewSession(int descriptor)
+    public OpenSslSession NewSession(LinuxSocket socket)
     {
         var now = _time.GetUtcNow().ToUnixTimeSeconds();
         var session = SSL_new(_context);
@@ -87,7 +87,7 @@ internal sealed unsafe class OpenSslClientContext
         }
 
         OfferTicket(session, now);
-        return new OpenSslSession(session, descriptor);
+        return new OpenSslSession(session, socket);
     }
 
     /// <summary>Stores a ticket that a session has received. Takes ownership of the reference to the ticket.</summary>

@@ -9,6 +9,14 @@ namespace MailProxy.Transport.Linux.OpenSsl;
 /// <param name="Certificate">The peer's certificate if it was refused; otherwise null.</param>
 internal sealed record OpenSslFault(int Reason, string Words, bool HasBegun, RefusedCertificate? Certificate)
 {
+    public TlsOutcome Outcome => Reason switch
+    {
+        SSL_R_CERTIFICATE_VERIFY_FAILED or SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE => TlsOutcome.CertificateRejected,
+        SSL_R_NO_APPLICATION_PROTOCOL or SSL_R_TLSV1_ALERT_NO_APPLICATION_PROTOCOL => TlsOutcome.WrongApplicationProtocol,
+        0 => TlsOutcome.Aborted,
+        _ => TlsOutcome.HandshakeFailed,
+    };
+
     /// <summary>Returns the reason as a phrase for the log, or an empty text if the handshake had not begun.</summary>
     /// <param name="host">The name that the server should have; null if the peer is a client.</param>
     public string Describe(string? host) => Reason switch
@@ -17,7 +25,7 @@ internal sealed record OpenSslFault(int Reason, string Words, bool HasBegun, Ref
         SSL_R_CERTIFICATE_VERIFY_FAILED when Certificate is { } refused =>
             CertificateRefusal.Of(FlawOf(refused.Error), refused.Peer, refused.Flawed, host, LibCrypto.TextOfVerifyError(refused.Error)),
         SSL_R_NO_APPLICATION_PROTOCOL => TlsReasons.WrongApplicationProtocol,
-        0 or SSL_R_UNEXPECTED_EOF_WHILE_READING => HasBegun ? TlsReasons.Left : "",
+        0 => HasBegun ? TlsReasons.Left : "",
         _ => TlsReasons.Of(Reason, Words),
     };
 

@@ -53,12 +53,12 @@ internal sealed unsafe class OpenSslServerContext
     public static OpenSslServerContext Of(TlsServerSettings settings, TimeProvider time) =>
         Known.TryGetValue(settings, out var known) ? known : Known.GetValue(settings, key => new OpenSslServerContext(key, time));
 
-    public OpenSslSession NewSession(int descriptor, DateTimeOffset now)
+    public OpenSslSession NewSession(LinuxSocket socket, DateTimeOffset now)
     {
         var session = SSL_new(_certificates.Pick(null, now));
         SSL_set_accept_state(session);
         X509_VERIFY_PARAM_set_time(SSL_get0_param(session), now.ToUnixTimeSeconds());
-        return new OpenSslSession(session, descriptor);
+        return new OpenSslSession(session, socket);
     }
 
     public SafeSslContext Pick(string? serverName) => _certificates.Pick(serverName, _time.GetUtcNow());
@@ -93,6 +93,8 @@ internal sealed unsafe class OpenSslServerContext
             throw new CryptographicException(error);
         }
 
+        ApplyClientPolicy(context, settings);
+
         // OpenSSL keeps one certificate for each type of key, and takes the one that the client supports.
         foreach (var certificate in certificates)
         {
@@ -100,7 +102,6 @@ internal sealed unsafe class OpenSslServerContext
             _thumbprints[SSL_CTX_get0_certificate(context)] = certificate.Thumbprint;
         }
 
-        ApplyClientPolicy(context, settings);
         _ = SSL_CTX_set_timeout(context, (nint)TicketKeys.TicketLifetime.TotalSeconds);
         var policy = TicketPolicy.Of(certificates[0], settings);
         fixed (byte* name = policy)

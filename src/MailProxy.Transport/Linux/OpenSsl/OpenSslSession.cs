@@ -9,17 +9,29 @@ namespace MailProxy.Transport.Linux.OpenSsl;
 /// </summary>
 internal sealed unsafe class OpenSslSession : IDisposable
 {
+    // The most octets of data in a record (RFC 8446 5.1).
+    private const int RecordOctets = 16 * 1024;
+
     private static int _alive;
 
+    private readonly LinuxSocket _socket;
     private nint _session;
-    private bool _isBroken;
+
+    // Encrypted octets that were received, but for which the reader had no room.
+    private PooledOctets _kept;
+    private bool _hasDecrypted;
+    private bool _isShutDown;
+
+    // The result (-errno) of all further calls, or 0.
+    private int _failure;
 
     /// <summary>Creates the session and takes ownership of OpenSSL's SSL object.</summary>
-    public OpenSslSession(nint session, int descriptor)
+    public OpenSslSession(nint session, LinuxSocket socket)
     {
-        _session = session;
+        (_session, _socket) = (session, socket);
         Interlocked.Increment(ref _alive);
-        _ = SSL_set_fd(session, descriptor);
+        var bio = RecordBuffers.NewBio();
+        SSL_set_bio(session, bio, bio);
     }
 
     /// <summary>
@@ -37,37 +49,37 @@ internal sealed unsafe class OpenSslSession : IDisposable
     /// </summary>
     public int LateReason { get; private set; }
 
-    /// <summary>Continues the handshake. Returns null if the handshake must wait for the peer.</summary>
+    /// <summary>True if all data up to the peer's close_notify was read.</summary>
+    public bool HasReadEnd { get; private set; }
+
+    /// <summary>True if a read may have a result even if the socket has no data.</summary>
+    public bool IsReadable => _hasDecrypted || !_kept.IsEmpty || HasReadEnd || _failure != 0;
+
+    /// <summary>True if the last write must wait for the peer. OpenSSL writes nothing while it has only a part of a message, such as a ticket.</summary>
+    public bool WriteNeedsInput { get; private set; }
+
+    /// <summary>Continues the handshake. Returns null if the handshake must wait for the peer's data.</summary>
     /// <param name="fault">The reason for a failure; null if the handshake has not failed.</param>
     public TlsOutcome? Handshake(out OpenSslFault? fault)
     {
-        fault = null;
-        ERR_clear_error();
-        var result = SSL_do_handshake(_session);
-        if (result == 1)
+        var buffers = Begin();
+        var error = SSL_ERROR_WANT_READ;
+
+        // A server calls OpenSSL only when the client has sent something, because the first call allocates 60 KB.
+        for (var speaksFirst = SSL_is_server(_session) == 0 && SSL_get_state(_session) == 0;
+            error == SSL_ERROR_WANT_READ && (speaksFirst || (_socket.HasArrivals && Receive(buffers, RecordOctets)));
+            speaksFirst = false)
         {
-            return TlsOutcome.Done;
+            error = SSL_get_error(_session, SSL_do_handshake(_session));
         }
 
-        var error = SSL_get_error(_session, result);
-        if (error is SSL_ERROR_WANT_READ or SSL_ERROR_WANT_WRITE)
-        {
-            return null;
-        }
+        var hasFailed = error is not (SSL_ERROR_NONE or SSL_ERROR_WANT_READ) || _failure != 0;
+        fault = hasFailed ? new OpenSslFault(TakeReason(out var words), words, SSL_get_state(_session) != 0, VerifyCallback.Take()) : null;
+        _failure = hasFailed ? -Errno.ConnectionReset : 0;
 
-        _isBroken = true;
-        var hasBegun = SSL_get_state(_session) != 0;
-        var reason = TakeReason(out var words);
-        fault = new OpenSslFault(error == SSL_ERROR_SSL ? reason : 0, words, hasBegun, VerifyCallback.Take());
-        return error != SSL_ERROR_SSL
-            ? TlsOutcome.Aborted
-            : reason switch
-            {
-                SSL_R_CERTIFICATE_VERIFY_FAILED or SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE => TlsOutcome.CertificateRejected,
-                SSL_R_NO_APPLICATION_PROTOCOL or SSL_R_TLSV1_ALERT_NO_APPLICATION_PROTOCOL => TlsOutcome.WrongApplicationProtocol,
-                SSL_R_UNEXPECTED_EOF_WHILE_READING => TlsOutcome.Aborted,
-                _ => TlsOutcome.HandshakeFailed,
-            };
+        // If sending fails, the next read tells why: the peer may have left an alert.
+        _ = End(buffers);
+        return fault?.Outcome ?? (error == SSL_ERROR_NONE ? TlsOutcome.Done : null);
     }
 
     /// <summary>
@@ -76,67 +88,138 @@ internal sealed unsafe class OpenSslSession : IDisposable
     /// </summary>
     public int Read(Span<byte> target)
     {
-        ERR_clear_error();
+        var buffers = Begin();
+        var total = 0;
+
+        // OpenSSL may hold a part of a record. With room left for that, a large target takes all that is received, and nothing must be kept.
+        var most = Math.Clamp(target.Length - RecordOctets, RecordOctets, Reactor.SharedSize);
         fixed (byte* start = target)
         {
-            var read = SSL_read(_session, start, target.Length);
-            return read > 0 ? read : Failure(read);
+            for (var isFirst = true; total < target.Length && _failure == 0 && !HasReadEnd; isFirst = false)
+            {
+                if (!_hasDecrypted && buffers.Incoming.IsEmpty && !(total == 0 && (isFirst || _socket.HasArrivals) && Receive(buffers, most)))
+                {
+                    break;
+                }
+
+                var read = SSL_read(_session, start + total, target.Length - total);
+                if (read <= 0)
+                {
+                    NoteEmptyRead(read);
+                }
+
+                total += Math.Max(read, 0);
+                _hasDecrypted = total == target.Length;
+            }
         }
+
+        _ = End(buffers);
+        return total > 0 || HasReadEnd ? total : _failure != 0 ? _failure : LinuxSocket.WouldBlock;
     }
 
-    /// <summary>Encrypts and sends octets. On success, returns the number of octets sent: at least one, but possibly not all.</summary>
-    public int Write(ReadOnlySpan<byte> octets)
+    /// <summary>Encrypts octets and hands them to the socket. On success, returns their number: at least one, but possibly not all.</summary>
+    public int Write(ReadOnlySpan<byte> octets, bool isEndNext)
     {
-        ERR_clear_error();
+        if (_failure != 0)
+        {
+            return _failure;
+        }
+
+        var buffers = Begin();
+        int written;
         fixed (byte* start = octets)
         {
-            var written = SSL_write(_session, start, octets.Length);
-            var result = written > 0 ? written : Failure(written);
-
-            // After the peer's close_notify, OpenSSL reports a failed write as end of file (0), so that result is turned into an error.
-            return result == 0 && !octets.IsEmpty ? -Errno.ConnectionReset : result;
+            do
+            {
+                written = SSL_write(_session, start, Math.Min(octets.Length, Reactor.SharedSize));
+                WriteNeedsInput = written <= 0 && SSL_get_error(_session, written) == SSL_ERROR_WANT_READ;
+            }
+            while (WriteNeedsInput && _socket.HasArrivals && Receive(buffers, RecordOctets));
         }
+
+        var result = written > 0 ? written : WriteNeedsInput && _failure == 0 ? LinuxSocket.WouldBlock : -Errno.ConnectionReset;
+        return End(buffers, isEndNext) is < 0 and var error ? error : result;
     }
 
-    /// <summary>Sends close_notify, which ends only the sending direction.</summary>
+    /// <summary>Hands close_notify to the socket, once. The end of the sending direction must follow, because the system holds the record back for it.</summary>
     public int Shutdown()
     {
-        if (_isBroken)
+        if (_isShutDown || _failure != 0)
         {
-            return -Errno.ConnectionReset;
+            return _failure;
         }
 
-        ERR_clear_error();
-        var result = SSL_shutdown(_session);
-        return result >= 0 ? 0 : Failure(result);
+        var buffers = Begin();
+        _isShutDown = SSL_shutdown(_session) >= 0;
+        var sent = End(buffers, isEndNext: true);
+        return _isShutDown ? sent : -Errno.ConnectionReset;
     }
 
     public void Dispose()
     {
         if (_session != 0)
         {
+            // Otherwise OpenSSL would void the ticket of a connection that ends without close_notify. RFC 5246 7.2.1 does not ask for that.
+            SSL_set_shutdown(_session, SSL_SENT_SHUTDOWN);
             SSL_free(_session);
-            _session = 0;
+            (_session, _failure) = (0, -Errno.ConnectionAborted);
+            _kept.Clear(_socket.Reactor.Buffers);
             Interlocked.Decrement(ref _alive);
         }
     }
 
-    private int Failure(int result)
+    private RecordBuffers Begin()
     {
-        var errno = Marshal.GetLastPInvokeError();
-        switch (SSL_get_error(_session, result))
+        ForgetErrors();
+        var buffers = _socket.Reactor.Records;
+        buffers.Incoming = _kept.Memory;
+        buffers.Outgoing.ResetWrittenCount();
+        return buffers;
+    }
+
+    // Call this only when OpenSSL has read all earlier octets. Returns true if there are new ones.
+    private bool Receive(RecordBuffers buffers, int most)
+    {
+        _kept.Clear(_socket.Reactor.Buffers);
+
+        // A peer can make OpenSSL answer, with alerts that refuse a renegotiation. That must not fill the memory.
+        var received = buffers.Outgoing.WrittenCount + _socket.UnsentOctets > 4 * Reactor.SharedSize
+            ? -Errno.NoBuffers
+            : _socket.ReceiveClear(buffers.Room.AsSpan(0, most));
+        if (received > 0)
         {
-            case SSL_ERROR_WANT_READ or SSL_ERROR_WANT_WRITE:
-                return LinuxSocket.WouldBlock;
-            case SSL_ERROR_ZERO_RETURN:
-                return 0;
-            case SSL_ERROR_SYSCALL when errno is not 0 and not Errno.Again:
-                _isBroken = true;
-                return -errno;
-            default:
-                _isBroken = true;
-                LateReason = TakeReason();
-                return -Errno.ConnectionReset;
+            buffers.Incoming = buffers.Room.AsMemory(0, received);
+        }
+        else if (received != LinuxSocket.WouldBlock)
+        {
+            (_failure, LateReason) = received == 0 ? (-Errno.ConnectionReset, SSL_R_UNEXPECTED_EOF_WHILE_READING) : (received, 0);
+        }
+
+        return received > 0;
+    }
+
+    // Keeps what OpenSSL has not read, and sends what it has written. Returns 0 or -errno.
+    private int End(RecordBuffers buffers, bool isEndNext = false)
+    {
+        if (_kept.IsEmpty)
+        {
+            _kept.Add(buffers.Incoming.Span, _socket.Reactor.Buffers);
+        }
+        else
+        {
+            _kept.Remove(_kept.Length - buffers.Incoming.Length, _socket.Reactor.Buffers);
+        }
+
+        return buffers.Outgoing.WrittenCount == 0 ? 0 : _socket.SendRecords(buffers.Outgoing.WrittenSpan, isEndNext);
+    }
+
+    private void NoteEmptyRead(int result)
+    {
+        var error = SSL_get_error(_session, result);
+        HasReadEnd = error == SSL_ERROR_ZERO_RETURN;
+        if (!HasReadEnd && error != SSL_ERROR_WANT_READ)
+        {
+            (_failure, LateReason) = (-Errno.ConnectionReset, TakeReason());
         }
     }
 }

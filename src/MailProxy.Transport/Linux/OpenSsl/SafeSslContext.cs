@@ -23,15 +23,13 @@ internal sealed unsafe class SafeSslContext : SafeHandleZeroOrMinusOneIsInvalid
         _ = SSL_CTX_ctrl(context, SSL_CTRL_SET_MIN_PROTO_VERSION, TLS1_2_VERSION, 0);
         // Idle sessions release their empty buffers, which reduces an idle session from 47 KB to 13.9 KB (OpenSSL 3.0). Most of the 13.9 KB cannot be released:
         // 7.6 KB for the SSL object, 1.9 for ciphers, 0.9 for the session, and 0.9 for handshake keys.
-        _ = SSL_CTX_ctrl(context, SSL_CTRL_MODE, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS, 0);
-        // OpenSSL reads each TLS record with one system call, not with two (header and body). This saves a third of the system calls for small records.
-        _ = SSL_CTX_ctrl(context, SSL_CTRL_SET_READ_AHEAD, 1, 0);
+        _ = SSL_CTX_ctrl(context, SSL_CTRL_MODE, SSL_MODE_RELEASE_BUFFERS, 0);
         _ = SSL_CTX_ctrl(context, SSL_CTRL_SET_SESS_CACHE_MODE, SSL_SESS_CACHE_OFF, 0);
         _ = SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION);
         return context;
     }
 
-    /// <summary>Sets the certificate to present, its key and the intermediates to send with it.</summary>
+    /// <summary>Sets the certificate to present, its key and the intermediates to send with it. Call <see cref="Trust"/> first.</summary>
     public void Use(X509Certificate2 certificate, X509Certificate2Collection? intermediates)
     {
         using (var own = SafeX509.Of(certificate))
@@ -40,7 +38,15 @@ internal sealed unsafe class SafeSslContext : SafeHandleZeroOrMinusOneIsInvalid
         }
 
         UseKeyOf(certificate);
-        foreach (var intermediate in intermediates ?? [])
+        if (intermediates is not { Count: > 0 })
+        {
+            // Without a chain, OpenSSL would build and verify one from the trusted authorities in every handshake. A peer needs no root (RFC 8446 4.4.2).
+            _ = SSL_CTX_ctrl(this, SSL_CTRL_BUILD_CERT_CHAIN, SSL_BUILD_CHAIN_FLAG_NO_ROOT | SSL_BUILD_CHAIN_FLAG_IGNORE_ERROR, 0);
+            ERR_clear_error();
+            return;
+        }
+
+        foreach (var intermediate in intermediates)
         {
             using var sent = SafeX509.Of(intermediate);
             Require((int)SSL_CTX_ctrl(this, SSL_CTRL_CHAIN_CERT, 1, sent.Value), $"refuses the certificate '{intermediate.Subject}'");

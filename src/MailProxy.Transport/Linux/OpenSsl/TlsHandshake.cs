@@ -1,7 +1,7 @@
 namespace MailProxy.Transport.Linux.OpenSsl;
 
 internal sealed class TlsHandshake(
-    LinuxConnection connection, Func<int, OpenSslSession> create, Action<OpenSslSession> readResult, CancellationToken cancellationToken)
+    LinuxConnection connection, Func<LinuxSocket, OpenSslSession> create, Action<OpenSslSession> readResult, CancellationToken cancellationToken)
     : IReadinessWaiter
 {
     private readonly Completion<TlsOutcome> _completion = new();
@@ -49,19 +49,12 @@ internal sealed class TlsHandshake(
             return;
         }
 
-        // OpenSSL may be waiting for the socket to become readable or writable, so the handshake continues at either event.
-        socket.WaitToRead(this, most: 0);
-        socket.WaitToWrite(this);
+        socket.WaitToRead(this, RingBuffers.Size);
     }
 
     private void Start()
     {
         var socket = connection.Socket;
-        if (!socket.IsClosed)
-        {
-            socket.StartWatching();
-        }
-
         if (socket.IsClosed)
         {
             End(TlsOutcome.Aborted);
@@ -76,7 +69,7 @@ internal sealed class TlsHandshake(
 
         try
         {
-            _session = create(socket.Descriptor);
+            _session = create(socket);
         }
         catch (Exception exception)
         {
@@ -101,8 +94,6 @@ internal sealed class TlsHandshake(
         {
             readResult(_session!);
             socket.Tls = _session;
-            // OpenSSL may already have buffered the peer's first application data. No event will report that data, so the next read must not wait for one.
-            socket.ExpectData();
         }
         else
         {

@@ -15,8 +15,8 @@ internal sealed unsafe class Reactor : IDisposable
     // connections.
     private const int MaxSweeps = 100;
 
-    // The size of the shared buffer in octets, which is enough for four TLS records.
-    private const int SharedSize = 64 * 1024;
+    /// <summary>The size of the shared buffer in octets, which is enough for eight TLS records.</summary>
+    public const int SharedSize = 128 * 1024;
 
     // The number of the eventfd that wakes the thread. No connection ever gets this number.
     private const ulong WakeNumber = 0xFFFF_FFFF_00FF_FFFF;
@@ -95,6 +95,8 @@ internal sealed unsafe class Reactor : IDisposable
 
     public BufferPool Buffers { get; }
 
+    public RecordBuffers Records { get; } = new();
+
     /// <summary>The synchronization context that continues awaits on this thread.</summary>
     public SynchronizationContext Context { get; }
 
@@ -166,7 +168,7 @@ internal sealed unsafe class Reactor : IDisposable
         var number = Register(target);
         try
         {
-            Watch(target, number);
+            _queue.Watch(target.Descriptor, number);
             return number;
         }
         catch
@@ -180,8 +182,6 @@ internal sealed unsafe class Reactor : IDisposable
     /// Gives a target its number, but does not watch its descriptor yet. Throws <see cref="System.Net.Sockets.SocketException"/> if the reactor has ended.
     /// </summary>
     public ulong Register(EventTarget target) => _hasEnded ? throw Errno.ToException(Errno.ConnectionAborted) : _slots.Add(target);
-
-    public void Watch(EventTarget target, ulong number) => _queue.Watch(target.Descriptor, number);
 
     /// <summary>Removes a target. The caller closes the descriptor, which ends the target's events.</summary>
     public void Remove(ulong number) => _slots.Remove(number);

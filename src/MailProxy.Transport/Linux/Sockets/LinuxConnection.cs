@@ -53,7 +53,11 @@ internal sealed class LinuxConnection : ConnectionContext, IHomeThreadFeature, I
         set => base.ConnectionClosed = value;
     }
 
-    public override EndPoint? LocalEndPoint { get => base.LocalEndPoint ??= Socket.ReadLocalEndPoint(); set => base.LocalEndPoint = value; }
+    public override EndPoint? LocalEndPoint
+    {
+        get => base.LocalEndPoint ??= SocketOptions.LocalEndPoint(Socket.Descriptor);
+        set => base.LocalEndPoint = value;
+    }
 
     public LinuxSocket Socket { get; }
 

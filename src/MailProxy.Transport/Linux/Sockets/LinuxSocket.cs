@@ -34,26 +34,27 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
 
     public LinuxConnection Owner { get; }
 
-    public OpenSslSession? Tls
-    {
-        get;
-        set
-        {
-            field = value;
-            // OpenSSL may send several records before the peer answers, so Nagle's algorithm must not delay them.
-            _isAnswerDue = true;
-        }
-    }
+    public OpenSslSession? Tls { get; set; }
 
     /// <summary>False if there was no data at the last read, and no event has come since.</summary>
-    public bool IsReadable { get; protected set; }
+    public bool IsReadable => HasArrivals || Tls is { IsReadable: true };
+
+    /// <summary>Like <see cref="IsReadable"/>, but without what TLS has already taken from the socket.</summary>
+    public bool HasArrivals { get; protected set; }
 
     /// <summary>True if <see cref="Receive"/> may be called now, without waiting for an event. False if such a call could return data out of order.</summary>
     public virtual bool MayReceiveNow => true;
 
-    public bool IsWritable { get; private set; }
+    public bool HasReadEnd => Tls?.HasReadEnd ?? HasReadFin;
 
-    public bool HasReadEnd { get; protected set; }
+    /// <summary>The number of octets that count as sent, but still wait for room in the kernel.</summary>
+    public int UnsentOctets => Kept?.Unsent.Length ?? 0;
+
+    /// <summary>True if TLS records wait for room. A writer waits for them, so that a slow peer need not take them within the time limit for closing.</summary>
+    public bool HasUnsentRecords => Tls is not null && UnsentOctets > 0;
+
+    /// <summary>With TLS: the error (-errno) by which records may have stayed unsent. Otherwise 0.</summary>
+    public int Failure => Tls is null ? 0 : IsClosed ? -Errno.ConnectionAborted : -Error;
 
     /// <summary>True if the kernel has reported an error or a hang-up.</summary>
     public bool SawBreak { get; protected set; }
@@ -66,29 +67,39 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
     public IReadinessWaiter? WriteWaiter { get; protected set; }
 
     /// <summary>True if octets were received before TLS began.</summary>
-    public virtual bool HasEarlyOctets => false;
+    public bool HasEarlyOctets => Kept is { Early.IsEmpty: false };
 
     // True if the kernel has reported the end of incoming data: the peer has ended its sending direction, or the connection is broken.
     private bool IsEndReported => _sawPeerEnd || SawBreak;
 
     protected ulong Number { get; private set; }
 
+    protected bool HasReadFin { get; set; }
+
+    /// <summary>An errno that came when no caller could be told, or 0. The next read or send reports it.</summary>
+    protected int Error { get; set; }
+
+    protected KeptOctets? Kept { get; set; }
+
     /// <summary>Notifies a waiter once, as soon as a read could find data.</summary>
     /// <param name="most">The maximum number of octets that may be received in advance, before the read asks for them.</param>
-    public virtual void WaitToRead(IReadinessWaiter waiter, int most) => ReadWaiter = waiter;
+    public void WaitToRead(IReadinessWaiter waiter, int most)
+    {
+        ReadWaiter = waiter;
+        AwaitArrivals(Tls is null || most == 0 ? most : RingBuffers.Size);
+    }
 
     /// <summary>Notifies a waiter once, as soon as a write could find room.</summary>
-    public virtual void WaitToWrite(IReadinessWaiter waiter) => WriteWaiter = waiter;
+    public void WaitToWrite(IReadinessWaiter waiter)
+    {
+        WriteWaiter = waiter;
+        AwaitRoom();
+    }
 
     public void StopWaiting(IReadinessWaiter waiter)
     {
         ReadWaiter = ReadWaiter == waiter ? null : ReadWaiter;
         WriteWaiter = WriteWaiter == waiter ? null : WriteWaiter;
-    }
-
-    /// <summary>Called when TLS begins. OpenSSL reads the descriptor itself, so the kernel must then report every change of the socket's state.</summary>
-    public virtual void StartWatching()
-    {
     }
 
     /// <summary>Makes the socket tell its owner if the peer goes away while no read is waiting.</summary>
@@ -98,10 +109,7 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
 
     public override void OnEvents(uint events)
     {
-        var isForTls = Tls is not null;
-        // With TLS, every event counts for both directions. TLS may have to write before it can read, or read before it can write.
-        IsReadable |= isForTls || (events & (EpollEvents.In | EpollEvents.PeerHangUp | Broken)) != 0;
-        IsWritable |= isForTls || (events & (EpollEvents.Out | Broken)) != 0;
+        HasArrivals |= (events & (EpollEvents.In | EpollEvents.PeerHangUp | Broken)) != 0;
         SawBreak |= (events & Broken) != 0;
         if ((events & (EpollEvents.PeerHangUp | Broken)) != 0)
         {
@@ -113,9 +121,9 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
             NotifyReader();
         }
 
-        if (IsWritable)
+        if ((events & (EpollEvents.Out | Broken)) != 0)
         {
-            NotifyWriter();
+            OnRoom(events);
         }
     }
 
@@ -123,100 +131,63 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
     /// Returns the number of octets received, or 0 if the peer has ended its sending direction. Returns <see cref="WouldBlock"/> if there is no data. Other
     /// negative numbers are errors (-errno).
     /// </summary>
-    public int Receive(Span<byte> target) => Tls is null ? ReceiveClear(target) : ReceiveTls(target);
+    public int Receive(Span<byte> target) => Tls?.Read(target) ?? ReceiveClear(target);
 
     /// <summary>
     /// Returns the number of octets sent, which may be smaller than the number given. Returns <see cref="WouldBlock"/> if there is no room. Other negative
     /// numbers are errors (-errno).
     /// </summary>
-    /// <param name="isEndNext">True if the sending direction ends after these octets. Without TLS, the system may hold these octets back and send them together
+    /// <param name="isEndNext">True if the sending direction ends after these octets. The system may hold these octets back and send them together
     /// with the end.</param>
     public int Send(ReadOnlySpan<byte> octets, bool isEndNext = false)
     {
-        AvoidDelay();
-        var sent = Tls is null ? SendClear(octets, isEndNext) : Tls.Write(octets);
+        var sent = UnsentOctets > 0 ? WouldBlock : Tls?.Write(octets, isEndNext) ?? SendClear(octets, isEndNext);
+        if (Tls is { WriteNeedsInput: true } && !IsClosed)
+        {
+            AwaitArrivals(RingBuffers.Size);
+        }
 
-        // If only a part was written, the socket's buffer is full. When there is room again, the kernel reports it.
-        IsWritable = sent >= 0 ? Tls is not null || sent == octets.Length : sent != WouldBlock && IsWritable;
         return sent;
+    }
+
+    /// <summary>Sends TLS records, which cannot be taken back. What finds no room is kept, and sent when there is room. Returns 0 or -errno.</summary>
+    public int SendRecords(ReadOnlySpan<byte> records, bool isEndNext)
+    {
+        var sent = UnsentOctets > 0 ? 0 : SendClear(records, isEndNext);
+        if (sent is < 0 and not WouldBlock)
+        {
+            return sent;
+        }
+
+        SendLater(records[Math.Max(sent, 0)..]);
+        return 0;
     }
 
     /// <summary>Moves octets from this socket to a pipe within the kernel. Returns the same values as <see cref="Receive"/>.</summary>
     public virtual int SpliceTo(int pipe, int limit)
     {
         var moved = Result(Libc.Splice(Descriptor, null, pipe, null, limit, Libc.SpliceMove | Libc.SpliceNonBlocking));
-        HasReadEnd |= moved == 0;
+        HasReadFin |= moved == 0;
         _isAnswerDue &= moved <= 0;
         return moved;
     }
 
     /// <summary>Moves octets from a pipe to this socket within the kernel. Returns the same values as <see cref="Send"/>.</summary>
-    public virtual int SpliceFrom(int pipe, int limit)
+    /// <param name="hasMore">True if more octets follow at once, for which the system may hold these back.</param>
+    public virtual int SpliceFrom(int pipe, int limit, bool hasMore)
     {
         AvoidDelay();
-        var moved = Result(Libc.Splice(pipe, null, Descriptor, null, limit, Libc.SpliceMove | Libc.SpliceNonBlocking));
-        if (moved == WouldBlock)
-        {
-            IsWritable = false;
-        }
-
-        return moved;
+        return Result(Libc.Splice(pipe, null, Descriptor, null, limit, Libc.SpliceMove | Libc.SpliceNonBlocking | (hasMore ? Libc.SpliceMore : 0)));
     }
 
-    /// <summary>Makes the next read try the socket immediately, because there may be data that no event reports.</summary>
-    public void ExpectData() => IsReadable = true;
-
     /// <summary>Makes the next read wait for an event, because the last read found nothing.</summary>
-    public void Drained() => IsReadable = false;
+    public void Drained() => HasArrivals = false;
 
     /// <summary>
     /// Returns true if the kernel has taken all data that Send has accepted. While the result is false, the sending direction must not end, because the peer
     /// would get only a part of the data. Use <see cref="WaitToWrite"/> before you try again.
     /// </summary>
-    public virtual bool HasSentAll() => true;
-
-    /// <summary>
-    /// Must be called before <see cref="ShutdownSend"/>: checks that all data has left, and with TLS sends a close_notify. Returns 0 if ShutdownSend can
-    /// follow. Returns <see cref="WouldBlock"/> if the waiter must call this method again when it is notified. Other negative numbers are errors (-errno).
-    /// </summary>
-    public int FinishSending(IReadinessWaiter waiter)
-    {
-        var result = HasSentAll() ? Tls?.Shutdown() ?? 0 : WouldBlock;
-        if (result == WouldBlock)
-        {
-            WaitToWrite(waiter);
-        }
-
-        return result;
-    }
-
-    /// <summary>Ends the sending direction of the socket without a close_notify.</summary>
-    public void ShutdownSend()
-    {
-        if (!IsClosed)
-        {
-            // A shutdown fails only if the peer is gone, and the sending direction has then ended anyway.
-            _ = Libc.Shutdown(Descriptor, Libc.ShutdownWrite);
-        }
-    }
-
-    /// <summary>
-    /// Discards received data that was not read. Closing a socket with unread data causes a reset. A reset could make the peer lose the last octets sent to it.
-    /// </summary>
-    public void DiscardReceived()
-    {
-        var scrap = Reactor.Shared;
-        fixed (byte* start = scrap)
-        {
-            for (var left = ClosingLimits.DiscardedOctets; left > 0 && !HasReadEnd && !IsClosed; left -= scrap.Length)
-            {
-                if (Libc.Receive(Descriptor, start, scrap.Length, 0) <= 0)
-                {
-                    return;
-                }
-            }
-        }
-    }
+    public virtual bool HasSentAll() => UnsentOctets == 0;
 
     /// <summary>
     /// Closes the socket. If <paramref name="isReset"/> is true, the peer sees a reset. Waiters are notified and find the socket closed. Calling this method
@@ -232,12 +203,12 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
         var descriptor = Descriptor;
         if (isReset)
         {
-            // The fields of struct linger are l_onoff and l_linger (seconds). With 0 seconds, close() sends a reset (RST).
-            var linger = stackalloc int[] { 1, 0 };
-            _ = Libc.SetOption(descriptor, Libc.SolSocket, Libc.Linger, linger, 2 * sizeof(int));
+            SocketOptions.ResetAtClose(descriptor);
         }
 
         Tls?.Dispose();
+        Kept?.Early.Clear(Reactor.Buffers);
+        Kept?.Unsent.Clear(Reactor.Buffers);
         _descriptor = -1;
         End(descriptor);
         var (reader, writer) = (ReadWaiter, WriteWaiter);
@@ -256,14 +227,6 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
         Number = Begin();
     }
 
-    /// <summary>Returns the local address, or null if the system cannot tell it.</summary>
-    public IPEndPoint? ReadLocalEndPoint()
-    {
-        var address = stackalloc byte[SocketAddressCodec.MaxLength];
-        var length = SocketAddressCodec.MaxLength;
-        return Libc.SocketName(Descriptor, address, &length) == 0 ? SocketAddressCodec.Read(new ReadOnlySpan<byte>(address, length)) : null;
-    }
-
     /// <summary>Aborts the connection, because its reactor ends.</summary>
     public void Dispose() => Owner.Abort();
 
@@ -271,12 +234,7 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
     public Exception ErrorOf(int result) => IsClosed ? ChannelErrors.Aborted() : ChannelErrors.Reset(Errno.ToException(-result));
 
     /// <summary>Reads and clears the socket's pending error.</summary>
-    public virtual int TakeError()
-    {
-        var error = 0;
-        var length = sizeof(int);
-        return Libc.GetOption(Descriptor, Libc.SolSocket, Libc.SocketErrorOption, &error, &length) == 0 ? error : Marshal.GetLastPInvokeError();
-    }
+    public int TakeError() => Error != 0 ? Error : SocketOptions.TakeError(Descriptor);
 
     /// <summary>Turns on TCP keep-alive, so that a dead peer is noticed even if nothing is sent.</summary>
     public void KeepAlive()
@@ -316,15 +274,50 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
             ReadWaiter = null;
             reader.OnReady();
         }
+
+        if (Tls is { WriteNeedsInput: true })
+        {
+            NotifyWriter();
+        }
     }
 
     /// <summary>Called when a write could find room again.</summary>
     /// <param name="events">The changes, as EPOLL* bits.</param>
     protected void OnRoom(uint events)
     {
-        IsWritable = true;
         SawBreak |= (events & Broken) != 0;
-        NotifyWriter();
+        if (UnsentOctets > 0 && SendNow(Kept!.Unsent.Span, isEndNext: false) is not WouldBlock and var sent)
+        {
+            Error = sent < 0 ? -sent : Error;
+            Kept.Unsent.Remove(sent < 0 ? UnsentOctets : sent, Reactor.Buffers);
+        }
+
+        if (UnsentOctets > 0)
+        {
+            AwaitRoom();
+        }
+        else
+        {
+            NotifyWriter();
+        }
+    }
+
+    protected void SendLater(ReadOnlySpan<byte> octets)
+    {
+        if (!octets.IsEmpty && !IsClosed)
+        {
+            (Kept ??= new()).Unsent.Add(octets, Reactor.Buffers);
+            AwaitRoom();
+        }
+    }
+
+    // epoll reports data and room without being asked.
+    protected virtual void AwaitArrivals(int most)
+    {
+    }
+
+    protected virtual void AwaitRoom()
+    {
     }
 
     /// <summary>Records that the peer has answered. Earlier data is then acknowledged, so Nagle's algorithm will not delay the next write.</summary>
@@ -332,7 +325,7 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
 
     // Called before each write. Nagle's algorithm (RFC 9293 3.7.4) delays data only while earlier data is unacknowledged. In a dialogue each side waits for the
     // other's answer, so most sockets never have to turn the algorithm off. That saves a system call for each login.
-    private void AvoidDelay()
+    protected void AvoidDelay()
     {
         if (_isAnswerDue && !_isNoDelay)
         {
@@ -354,15 +347,23 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
 
     private static int Result(nint returned) => returned >= 0 ? (int)returned : -Marshal.GetLastPInvokeError();
 
-    protected virtual int SendClear(ReadOnlySpan<byte> octets, bool isEndNext)
+    protected virtual int SendClear(ReadOnlySpan<byte> octets, bool isEndNext) => Error != 0 ? -Error : SendNow(octets, isEndNext);
+
+    private int SendNow(ReadOnlySpan<byte> octets, bool isEndNext)
     {
+        if (!isEndNext)
+        {
+            AvoidDelay();
+        }
+
         fixed (byte* start = octets)
         {
             return Result(Libc.Send(Descriptor, start, octets.Length, isEndNext ? Libc.NoSignal | Libc.More : Libc.NoSignal));
         }
     }
 
-    protected virtual int ReceiveClear(Span<byte> target)
+    /// <summary>Like <see cref="Receive"/>, but does not decrypt.</summary>
+    public virtual int ReceiveClear(Span<byte> target)
     {
         int received;
         fixed (byte* start = target)
@@ -371,23 +372,15 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
         }
 
         // A read that does not fill the buffer has emptied the socket (epoll(7)), and later data causes a new event. But after epoll has reported that
-        // the peer closed the connection, no event follows. IsReadable must then stay true, or the next read would wait forever.
+        // the peer closed the connection, no event follows. HasArrivals must then stay true, or the next read would wait forever.
         if (received == WouldBlock || (received > 0 && received < target.Length && !IsEndReported))
         {
-            IsReadable = false;
+            HasArrivals = false;
         }
 
         // No more data can come if the kernel has already reported the end and this read did not fill the buffer. Recording the end now saves a system call.
-        HasReadEnd |= target.Length > 0 && (received == 0 || (received > 0 && received < target.Length && IsEndReported && !SawBreak));
+        HasReadFin |= target.Length > 0 && (received == 0 || (received > 0 && received < target.Length && IsEndReported && !SawBreak));
         _isAnswerDue &= received <= 0;
-        return received;
-    }
-
-    private int ReceiveTls(Span<byte> target)
-    {
-        var received = Tls!.Read(target);
-        IsReadable = received != WouldBlock;
-        HasReadEnd |= received == 0;
         return received;
     }
 }

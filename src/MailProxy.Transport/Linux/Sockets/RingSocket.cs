@@ -1,19 +1,16 @@
 namespace MailProxy.Transport.Linux.Sockets;
 
 /// <summary>
-/// A socket on a reactor with io_uring. Without TLS, a RingSocket waits for data with a request to the kernel. The completion of the request brings the data.
-/// With TLS, OpenSSL itself reads from the socket, and the reactor only watches for readiness.
+/// A socket on a reactor with io_uring. A RingSocket waits for data with a request to the kernel. The completion of the request brings the data.
 /// </summary>
 internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxConnection owner, bool isAccepted) :
     LinuxSocket(reactor, descriptor, owner, isAccepted)
 {
     private RingWait _requests;
-    private int _error;
 
     // The value that RingQueue.SubmitCount had when this socket last added data to the ring. As long as SubmitCount is unchanged, that data has not been
     // submitted.
     private int _lastSubmit = -1;
-    private Kept? _kept;
 
     // True if the socket has more data after the octets that were received.
     private bool _hasMore;
@@ -23,19 +20,16 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
     private byte* _octets;
     private int _length;
 
-    public override bool HasEarlyOctets => _kept is { Early.IsEmpty: false };
-
     // While an io_uring receive is pending, a direct system call could return the data out of order.
     public override bool MayReceiveNow => (_requests & RingWait.Octets) == 0;
 
-    private bool HasUnsent => _kept is { Unsent.IsEmpty: false };
+    private bool HasUnsent => UnsentOctets > 0;
 
     private RingQueue Ring => Reactor.Ring!;
 
-    public override void WaitToRead(IReadinessWaiter waiter, int most)
+    protected override void AwaitArrivals(int most)
     {
-        ReadWaiter = waiter;
-        if ((_requests & (RingWait.Changes | RingWait.Octets | RingWait.Readable)) != 0)
+        if ((_requests & (RingWait.Octets | RingWait.Readable)) != 0)
         {
             return;
         }
@@ -58,11 +52,7 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
         Ring.Connect(Descriptor, Number, address);
     }
 
-    public override void WaitToWrite(IReadinessWaiter waiter)
-    {
-        WriteWaiter = waiter;
-        Request(RingWait.Writable);
-    }
+    protected override void AwaitRoom() => Request(RingWait.Writable);
 
     public override void WatchPeer()
     {
@@ -72,9 +62,9 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
         }
     }
 
-    public override int SpliceTo(int pipe, int limit) => _error != 0 ? -_error : base.SpliceTo(pipe, limit);
+    public override int SpliceTo(int pipe, int limit) => Error != 0 ? -Error : base.SpliceTo(pipe, limit);
 
-    public override int SpliceFrom(int pipe, int limit) => HasSentAll() ? base.SpliceFrom(pipe, limit) : WouldBlock;
+    public override int SpliceFrom(int pipe, int limit, bool hasMore) => HasSentAll() ? base.SpliceFrom(pipe, limit, hasMore) : WouldBlock;
 
     public override bool HasSentAll()
     {
@@ -84,21 +74,6 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
         }
 
         return !HasUnsent;
-    }
-
-    public override void StartWatching()
-    {
-        if (!HasSentAll())
-        {
-            // A part of the last unencrypted reply is still unsent. The peer must read the whole reply before it begins with TLS, so the connection cannot go
-            // on.
-            Owner.Abort();
-            return;
-        }
-
-        CancelAndWait(RingWait.Octets | RingWait.Readable | RingWait.Writable);
-        Reactor.Watch(this, Number);
-        _requests |= RingWait.Changes;
     }
 
     public override void Detach()
@@ -116,8 +91,6 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
             Request(RingWait.Writable);
         }
     }
-
-    public override int TakeError() => _error != 0 ? _error : base.TakeError();
 
     public override void OnCompletion(RingWait wait, in RingCompletion completion, ReadOnlySpan<byte> octets)
     {
@@ -149,16 +122,7 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
         }
     }
 
-    protected override ulong Begin()
-    {
-        if (Tls is null)
-        {
-            return Reactor.Register(this);
-        }
-
-        _requests = RingWait.Changes;
-        return Reactor.Add(this);
-    }
+    protected override ulong Begin() => Reactor.Register(this);
 
     protected override void End(int descriptor)
     {
@@ -172,31 +136,32 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
             }
         }
 
-        _kept?.Early.Clear(Reactor.Buffers);
-        _kept?.Unsent.Clear(Reactor.Buffers);
         base.End(descriptor);
     }
 
     protected override int SendClear(ReadOnlySpan<byte> octets, bool isEndNext)
     {
-        if (!isEndNext && (_requests & RingWait.Changes) == 0 && _lastSubmit != Ring.SubmitCount && !HasUnsent && _error == 0
-            && Ring.TrySend(Descriptor, Number, octets))
+        if (!isEndNext && Error == 0)
         {
-            _lastSubmit = Ring.SubmitCount;
-            return octets.Length;
+            if (_lastSubmit == Ring.SubmitCount && Ring.TryAppend(Number, octets))
+            {
+                return octets.Length;
+            }
+
+            if (_lastSubmit != Ring.SubmitCount && Ring.TrySend(Descriptor, Number, octets))
+            {
+                AvoidDelay();
+                _lastSubmit = Ring.SubmitCount;
+                return octets.Length;
+            }
         }
 
         // Data that was passed to the ring must be sent first. A direct system call would otherwise send the data out of order.
-        return !HasSentAll() ? WouldBlock : _error != 0 ? -_error : base.SendClear(octets, isEndNext);
+        return !HasSentAll() ? WouldBlock : base.SendClear(octets, isEndNext);
     }
 
-    protected override int ReceiveClear(Span<byte> target)
+    public override int ReceiveClear(Span<byte> target)
     {
-        if (_error != 0)
-        {
-            return -_error;
-        }
-
         if (_length > 0)
         {
             var length = Math.Min(_length, target.Length);
@@ -208,21 +173,21 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
 
         if (HasEarlyOctets)
         {
-            ref var early = ref _kept!.Early;
+            ref var early = ref Kept!.Early;
             var length = Math.Min(early.Length, target.Length);
             early.Span[..length].CopyTo(target);
             early.Remove(length, Reactor.Buffers);
             return Taken(length, isAll: early.IsEmpty);
         }
 
-        return HasReadEnd ? 0 : base.ReceiveClear(target);
+        return Error != 0 ? -Error : HasReadFin ? 0 : !MayReceiveNow ? WouldBlock : base.ReceiveClear(target);
     }
 
     private static RingWait Next(RingWait wait) => (RingWait)((int)wait << 1);
 
     private void Request(RingWait wait)
     {
-        if ((_requests & (wait | RingWait.Changes)) == 0)
+        if ((_requests & wait) == 0)
         {
             _requests |= wait;
             Ring.RequestEvent(Descriptor, Number, wait);
@@ -233,18 +198,16 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
     {
         if ((result >= 0 || result == WouldBlock) && !rest.IsEmpty)
         {
-            (_kept ??= new()).Unsent.Add(rest, Reactor.Buffers);
-            Request(RingWait.Writable);
+            SendLater(rest);
         }
         else if (result >= 0 || result == WouldBlock)
         {
             // The number of octets sent is unknown, so the connection cannot go on.
             Owner.Abort();
         }
-        else if (_error == 0)
+        else if (Error == 0)
         {
-            // The next read or send reports the error.
-            _error = -result;
+            Error = -result;
         }
     }
 
@@ -261,33 +224,13 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
             return;
         }
 
-        if (HasUnsent)
-        {
-            var sent = base.SendClear(_kept!.Unsent.Span, isEndNext: false);
-            if (sent >= 0)
-            {
-                _kept!.Unsent.Remove(sent, Reactor.Buffers);
-            }
-            else if (sent != WouldBlock)
-            {
-                _error = -sent;
-                _kept!.Unsent.Clear(Reactor.Buffers);
-            }
-
-            if (HasUnsent)
-            {
-                Request(RingWait.Writable);
-                return;
-            }
-        }
-
         // Only the writer is notified. The reader has its own completion, which may still bring data.
         OnRoom(events);
     }
 
     private void OnConnected(int result)
     {
-        _error = -result;
+        Error = -result;
         SawBreak = result < 0;
         OnRoom(0);
     }
@@ -311,13 +254,13 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
         }
 
         // If no data came with the completion, the reader must try to read from the socket.
-        IsReadable = true;
+        HasArrivals = true;
         if (completion.Result < 0 && completion.Result is not (-Errno.NoBuffers or WouldBlock))
         {
-            _error = -completion.Result;
+            Error = -completion.Result;
         }
 
-        HasReadEnd = completion.Result == 0;
+        HasReadFin = completion.Result == 0;
         if (octets.IsEmpty)
         {
             NotifyReader();
@@ -335,7 +278,7 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
                 NotifyReader();
                 if (!IsClosed && _length > 0)
                 {
-                    (_kept ??= new()).Early.Add(new ReadOnlySpan<byte>(_octets, _length), Reactor.Buffers);
+                    (Kept ??= new()).Early.Add(new ReadOnlySpan<byte>(_octets, _length), Reactor.Buffers);
                 }
             }
             finally
@@ -358,29 +301,19 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
                 // single TCP segment.
                 byte next;
                 var seen = Libc.Receive(Descriptor, &next, 1, Libc.Peek);
-                HasReadEnd = seen == 0;
+                HasReadFin = seen == 0;
                 _hasMore = seen != 0;
                 if (seen < 0 && Marshal.GetLastPInvokeError() is not Errno.Again and var errno)
                 {
                     // The error is stored, because the kernel reports it only once. To the next system call, the connection would seem to have closed normally.
-                    _error = errno;
+                    Error = errno;
                 }
             }
 
-            IsReadable = _hasMore;
+            HasArrivals = _hasMore || HasReadFin;
             _isEndLikely = false;
         }
 
         return length;
-    }
-
-    // These fields are in a separate object, because only few sockets need them, and idle sockets never do.
-    private sealed class Kept
-    {
-        /// <summary>Octets that were received while no read was waiting, or that a read left over.</summary>
-        public PooledOctets Early;
-
-        /// <summary>Octets that were passed to io_uring but not sent, because the peer's window was full.</summary>
-        public PooledOctets Unsent;
     }
 }

@@ -1,10 +1,38 @@
 namespace MailProxy.Transport.Linux.Sockets;
 
-/// <summary>Sets the options of TCP sockets. Accepted sockets inherit these options from their listener (tcp(7)), which saves system calls.</summary>
-internal static class SocketOptions
+/// <summary>Sets and reads the options of TCP sockets. Accepted sockets inherit them from their listener (tcp(7)), which saves system calls.</summary>
+internal static unsafe class SocketOptions
 {
     /// <summary>Turns Nagle's algorithm off, so that small writes are sent immediately. Errors are ignored.</summary>
     public static void NoDelay(int descriptor) => _ = Libc.TrySetOption(descriptor, Libc.IpTcp, Libc.TcpNoDelay, 1);
+
+    public static void ResetAtClose(int descriptor)
+    {
+        // The fields of struct linger are l_onoff and l_linger (seconds). With 0 seconds, close() sends a reset (RST).
+        var linger = stackalloc int[] { 1, 0 };
+        _ = Libc.SetOption(descriptor, Libc.SolSocket, Libc.Linger, linger, 2 * sizeof(int));
+    }
+
+    public static int TakeError(int descriptor)
+    {
+        var (error, length) = (0, sizeof(int));
+        return Libc.GetOption(descriptor, Libc.SolSocket, Libc.SocketErrorOption, &error, &length) == 0 ? error : Marshal.GetLastPInvokeError();
+    }
+
+    /// <summary>Returns the local address, or null if the system cannot tell it.</summary>
+    public static IPEndPoint? LocalEndPoint(int descriptor)
+    {
+        var address = stackalloc byte[SocketAddressCodec.MaxLength];
+        var length = SocketAddressCodec.MaxLength;
+        return Libc.SocketName(descriptor, address, &length) == 0 ? SocketAddressCodec.Read(new ReadOnlySpan<byte>(address, length)) : null;
+    }
+
+    /// <summary>Returns how many received octets wait in the kernel, or 0 if the system cannot tell it.</summary>
+    public static int Unread(int descriptor)
+    {
+        var octets = 0;
+        return Libc.DeviceControl(descriptor, Libc.UnreadOctets, &octets) == 0 ? octets : 0;
+    }
 
     public static void KeepAlive(int descriptor)
     {

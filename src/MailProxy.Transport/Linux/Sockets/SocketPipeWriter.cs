@@ -190,7 +190,13 @@ internal sealed class SocketPipeWriter(LinuxConnection connection) : PipeWriter,
         }
 
         Drop();
-        return true;
+        if (_isPending && connection.Socket.Failure is < 0 and var failure)
+        {
+            // The last records were waiting for room when the connection ended.
+            throw connection.Socket.ErrorOf(failure);
+        }
+
+        return !connection.Socket.HasUnsentRecords;
     }
 
     private void Drop()

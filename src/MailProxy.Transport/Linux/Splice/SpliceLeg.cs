@@ -120,6 +120,12 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
     {
         var isClear = From.Socket.Tls is null && To.Socket.Tls is null;
         var unseen = join.Follower?.Unseen(isToStore) ?? long.MaxValue;
+        var tail = _isBulk && isClear && unseen == 0 ? join.Follower!.Tail(isToStore) : 0;
+        if (tail > 0)
+        {
+            unseen = SocketOptions.Unread(From.Socket.Descriptor) - tail;
+        }
+
         if (_isBulk && isClear && unseen >= BulkPiece && (_pipe ??= From.Reactor.Pipes.TryRent()) is { } pipe)
         {
             var wanted = (int)Math.Min(unseen, SplicePipe.Capacity);
@@ -132,7 +138,11 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
                 join.Follower?.Pass(isToStore, filled);
             }
 
-            Count(filled);
+            if (Count(filled) && tail > 0)
+            {
+                MoveTail(tail);
+            }
+
             ReleaseEmptyPipe();
             return;
         }
@@ -141,7 +151,7 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
         // If a large transfer cannot use a pipe, its pieces are as large as the shared buffer.
         var piece = shared.AsSpan(0, isClear && !_isBulk ? SmallPiece : shared.Length);
         var received = From.Socket.Receive(piece);
-        _isBulk = received >= SmallPiece;
+        _isBulk = received >= SmallPiece || (_isBulk && tail > 0 && received == LinuxSocket.WouldBlock);
         if (!Count(received))
         {
             return;
@@ -168,6 +178,17 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
             }
 
             octets = octets[sent..];
+        }
+    }
+
+    // The octets are known to be in the socket. They are sent after the pipe's.
+    private void MoveTail(int length)
+    {
+        var tail = From.Reactor.Shared.AsSpan(0, length);
+        var received = From.Socket.Receive(tail);
+        if (Count(received))
+        {
+            _unsent.Add(tail[..Follow(tail[..received])], Buffers);
         }
     }
 
@@ -199,7 +220,7 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
     {
         while (_pipe is { Filled: > 0 } pipe)
         {
-            var sent = To.Socket.SpliceFrom(pipe.ReadEnd, pipe.Filled);
+            var sent = To.Socket.SpliceFrom(pipe.ReadEnd, pipe.Filled, hasMore: !_unsent.IsEmpty);
             if (!MayGoOn(sent))
             {
                 return false;
@@ -220,7 +241,7 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
             _unsent.Remove(sent, Buffers);
         }
 
-        return true;
+        return !To.Socket.HasUnsentRecords || MayGoOn(LinuxSocket.WouldBlock);
     }
 
     private bool MayGoOn(int sent)
