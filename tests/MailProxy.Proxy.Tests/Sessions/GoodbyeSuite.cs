@@ -131,6 +131,43 @@ public abstract class GoodbyeSuite(RigTransport on)
         await proxy.ExpectGoneAsync();
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(4)]
+    [InlineData(300_000)]
+    public async Task Large_pop3_answers_arrive_whole_before_the_goodbye(int octetsAfterMove)
+    {
+        await using var rig = new ProxyRig(on);
+        await using var store = await rig.StoreAsync("store-1", 110);
+        var client = await rig.ConnectAsync(MailProtocol.Pop3);
+        await client.SendAsync("USER alice@example.org\r\nPASS secret\r\n");
+        var proxy = await store.AcceptPop3LoginAsync();
+        await client.ExpectUntilAsync("+OK maildrop ready");
+        var (random, rest) = (new Random(octetsAfterMove), "");
+        foreach (var withheld in new[] { 0, 0, octetsAfterMove })
+        {
+            var answer = $"+OK\r\n{string.Concat(Enumerable.Range(0, 20_000).Select(_ => $"..{random.GetHexString(random.Next(70))}\r\n"))}.\r\n";
+            await client.SendLineAsync("RETR 1");
+            await proxy.ExpectAsync("RETR 1");
+            await PassAsync(answer[..^withheld]);
+            rest = answer[^withheld..];
+        }
+
+        await Eventually.TrueAsync(() => rig.Node.Sessions.Page(null, null, 1).Sessions is [{ BytesIn: > 0 }]);
+        Move(rig);
+        await (rest.Length == 0 ? Task.CompletedTask : PassAsync(rest));
+        await client.SendLineAsync("DELE 1");
+        await client.ExpectAsync($"-ERR [SYS/TEMP] {Moved}");
+
+        async Task PassAsync(string text)
+        {
+            var sending = proxy.SendAsync(text);
+            Assert.True(text == await client.ReadAsync(text.Length));
+            await sending;
+        }
+    }
+
     [Fact]
     public async Task A_message_under_way_is_answered_before_submission_says_goodbye()
     {

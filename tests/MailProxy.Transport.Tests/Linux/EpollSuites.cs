@@ -20,6 +20,8 @@ public sealed class EpollTlsPeerTests() : TlsPeerSuite(LinuxTransports.CreateEpo
 
 public sealed class EpollTlsReasonTests() : TlsReasonSuite(LinuxTransports.CreateEpoll);
 
+public sealed class EpollTlsRecordTests() : TlsRecordSuite(LinuxTransports.CreateEpoll);
+
 public sealed class EpollResetTests() : ResetSuite(LinuxTransports.CreateEpoll);
 
 public sealed class EpollFamilyTests() : FamilySuite(LinuxTransports.CreateEpoll);

@@ -55,6 +55,19 @@ public sealed class LinuxStoreTicketTests() : TransportSuite(LinuxTransports.Cre
     }
 
     [Fact]
+    public async Task A_ticket_outlives_the_reset_of_its_connection()
+    {
+        var (client, server) = (Authority.ClientSettings(), Authority.ServerSettings());
+        var (dialled, accepted) = await PairAsync();
+        await EncryptAsync(dialled, client, accepted, server);
+        await accepted.SendLineAsync("hello");
+        await dialled.ExpectAsync("hello");
+        dialled.Connection.Abort();
+        await accepted.ExpectGoneAsync();
+        Assert.True(await IsResumedAsync(client, server));
+    }
+
+    [Fact]
     public async Task A_ticket_is_used_once()
     {
         var (client, server) = (Authority.ClientSettings(), Authority.ServerSettings());
