@@ -159,10 +159,13 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
         var kept = await source.ByImapAsync(
             async session =>
             {
+                // Without the mark, a move by an outdated route would take the purged mail for expunged, and delete it at the new store too.
+                await OldCopy.CreateFolderAsync(session, old, cancellationToken);
                 var names = new List<string>();
                 foreach (var folder in old.Folders.OrderByDescending(folder => folder.Name.Length))
                 {
                     names.AddRange(await session.DeleteAsync(folder, cancellationToken) ? [] : [PrintableText.Of(folder.Path)]);
+                    await (folder.Path == OldCopy.Mark ? OldCopy.CreateFolderAsync(session, old, cancellationToken) : Task.CompletedTask);
                 }
 
                 return names;

@@ -6,14 +6,21 @@ namespace MailProxy.ForeignStores;
 /// </summary>
 internal static class OldCopy
 {
-    public const string Mark = "MailProxy-old-copy";
+    public const string Mark = ForeignMail.OldCopyMark;
+
+    /// <summary>Creates the folder, unless an earlier move has.</summary>
+    public static async Task CreateFolderAsync(ImapSession session, Mailbox mailbox, CancellationToken stop)
+    {
+        var name = ImapClient.Quote(mailbox.Prefix + Mark);
+        await session.Imap.RunAsync($"CREATE {name}", stop);
+        ImapClient.Require(await session.Imap.RunAsync($"STATUS {name} (MESSAGES)", stop), $"the new folder {Mark}");
+    }
 
     /// <param name="mailbox">What the store had when it was found to have nothing but copies.</param>
     public static Task MarkAsync(Account account, Mailbox mailbox, TimeProvider time, CancellationToken stop) => account.ByImapAsync(
         async session =>
         {
-            // The folder may be there from an earlier move.
-            await session.Imap.RunAsync($"CREATE {ImapClient.Quote(mailbox.Prefix + Mark)}", stop);
+            await CreateFolderAsync(session, mailbox, stop);
             var text = "Subject: This mailbox is an old copy\r\n\r\nThe user lives at another store. A move to this store replaces the mail below these UIDs:\r\n"
                 + Watermarks.Of(mailbox);
             await session.Imap.AppendAsync(mailbox.Prefix + Mark, @"\Seen", time.GetUtcNow(), Encoding.ASCII.GetBytes(text), stop);
@@ -36,8 +43,9 @@ internal static class OldCopy
         var original = await source.ReadAsync(stop, withMessages: false);
         var marks = known ?? (await ReadMarkAsync(target, present, stop) is { } found && found.IsContinuedBy(original.Inbox) ? found : null);
         var unknown = await target.ReadDigestsAsync(filled.Where(folder => folder.UidNext > (marks?.Of(folder) ?? 1)), stop, marks);
+        var isSourceOld = known is null && original.Folders.Any(folder => folder.Path == Mark);
         IReadOnlyList<(string Folder, int Count)> Find(List<MailFolder> originals) =>
-            ForeignMail.Find(isFresh && marks is not null ? [.. originals.Select(folder => folder with { UidNext = 0 })] : originals, unknown);
+            ForeignMail.Find(originals, unknown, excusesExpunged: !isSourceOld && !(isFresh && marks is not null));
 
         // Copies usually have the UIDs of their originals. Only if that does not explain them, all mail at the old store is read.
         var foreign = unknown.TrueForAll(folder => folder.Messages.Count == 0)
@@ -45,7 +53,9 @@ internal static class OldCopy
         foreign = foreign.Count == 0 || marks is null ? foreign : Find(await source.ReadDigestsAsync(original.Folders, stop));
         return foreign.Count == 0 ? null
             : $"{ForeignMail.Describe(foreign, target.Name, source.Node.Id, target.Node.Id)}. "
-            + $"A move would delete it. Look at that mail, bring what is needed to {source.Node.Id}, and remove it from {target.Node.Id}";
+            + (isSourceOld
+                ? $"A move would delete it. {source.Node.Id} has only an old copy, so the route is out of date: pin the user to the store with the mail"
+                : $"A move would delete it. Look at that mail, bring what is needed to {source.Node.Id}, and remove it from {target.Node.Id}");
     }
 
     private static async Task<Watermarks?> ReadMarkAsync(Account account, Mailbox mailbox, CancellationToken stop) =>

@@ -69,7 +69,7 @@ internal sealed class MoveContext(
 
     /// <summary>Returns the user with this name or address.</summary>
     /// <exception cref="MoveException">There is no such user, or the directory gave no answer.</exception>
-    public async Task<DirectoryUser> FindUserAsync(string name, CancellationToken stop) => await LookUpAsync(name, stop) switch
+    public async Task<DirectoryUser> FindUserAsync(string name, CancellationToken stop) => OwnerOf(name, await LookUpAsync(name, stop)) switch
     {
         { Outcome: LookupOutcome.Found, Users: [var user] } => ConsulKey.Problem(user.Name) is { } problem
             ? throw new MoveException($"{user.Name} cannot be moved or held, because this name cannot be a key in Consul: {problem}.")
@@ -122,6 +122,10 @@ internal sealed class MoveContext(
         Routes.Dispose();
         await _routing.DisposeAsync();
     }
+
+    // The address of a user who forwards mail and keeps a copy stands for other users too.
+    private static LookupResult OwnerOf(string name, LookupResult found) =>
+        found.Users.FirstOrDefault(user => user.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } owner ? found with { Users = [owner] } : found;
 }
 
 /// <summary>What a move needs to reach the stores.</summary>

@@ -14,12 +14,15 @@ internal sealed class SimulatedDirectory : IDirectoryProvider, IHomeWriter
     /// <summary>If not null, no home is written, for this reason.</summary>
     public string? Refusal { get; set; }
 
+    /// <summary>Users who get a copy of everybody's mail.</summary>
+    public List<string> Readers { get; } = [];
+
     public string? Notice => null;
 
     public string? Unreadiness => null;
 
     public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken) =>
-        new(new LookupResult(LookupOutcome.Found, [new DirectoryUser(address, Homes.GetValueOrDefault(address), NoAttributes)]));
+        new(new LookupResult(LookupOutcome.Found, [.. Readers.Append(address).Select(user => new DirectoryUser(user, Homes.GetValueOrDefault(user), NoAttributes))]));
 
     public Task<IReadOnlyDictionary<string, string>> WriteAsync(IReadOnlyList<HomeChange> changes, CancellationToken stop) =>
         Task.FromResult<IReadOnlyDictionary<string, string>>(changes

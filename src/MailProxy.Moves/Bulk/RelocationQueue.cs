@@ -158,6 +158,18 @@ internal sealed class RelocationQueue(
         }
     }
 
+    // Another command may have moved the user since the plan was made, and removed the pin. A second move would copy from the old copy.
+    private async Task RequireUnmovedAsync(Relocation user, string? home, CancellationToken stop)
+    {
+        var store = context.StoreWithoutPin(user.User, home);
+        if (store != user.From
+            && !(context.Router.Route(user.User, home).StoreId == user.From && (await context.Routes.Pins.TwinsAsync(stop)).Contains(user.User)))
+        {
+            var rule = home is null ? "the slot or domain" : "the home in the directory";
+            throw new MoveException($"{rule} names {store ?? home ?? "no store"} now, and no longer {user.From}. Repeat the command to plan anew");
+        }
+    }
+
     private async Task<MoveResult> MoveAsync(Relocation user, string? home, MoveSettings settings, CancellationToken stop)
     {
         var pin = await context.Moves.PinAsync(user.User, stop);
@@ -172,9 +184,9 @@ internal sealed class RelocationQueue(
             return new MoveResult(MoveOutcome.Moved, "", TimeSpan.Zero);
         }
 
-        if (pin is null && home is not null && home != user.From)
+        if (pin is null)
         {
-            throw new MoveException($"the home in the directory names {home} now, and no longer {user.From}. Repeat the command to plan anew");
+            await RequireUnmovedAsync(user, user.UnfinishedMove is null ? home : (await context.RereadAsync(user.User, stop))?.Home, stop);
         }
 
         // Only reference stores and doveadm list their users with sizes.

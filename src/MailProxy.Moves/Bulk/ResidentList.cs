@@ -94,8 +94,9 @@ internal sealed class ResidentList(MoveContext context, string? file)
 
     private static (string? Home, string? Problem) Judge(string user, LookupResult found) => found switch
     {
-        { Outcome: LookupOutcome.Found, Users: [var one] } when one.Name == user => (string.IsNullOrEmpty(one.Home) ? null : one.Home, ConsulKey.Problem(user)),
-        { Outcome: LookupOutcome.Found } => (null, "this name is an alias in the directory, so nobody can read this mail. Move or delete it by hand"),
+        { Outcome: LookupOutcome.Found } when found.Users.FirstOrDefault(named => named.Name == user) is { } one =>
+            (string.IsNullOrEmpty(one.Home) ? null : one.Home, ConsulKey.Problem(user)),
+        { Outcome: LookupOutcome.Found } => (null, "this name is an alias in the directory for other addresses. If it is a user too, add the user to the alias"),
         _ => (null, "the directory does not know this user, so nobody can read this mail. Move or delete it by hand"),
     };
 

@@ -159,6 +159,14 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
                 $"{homes} of the moved users have a home in the directory, which their pin overrides now. Set it to their new store ('mailproxy pins export'), then run 'mailproxy pins prune'.");
         }
 
+        if (left.Count == 0 && run.Residents.AsksStores)
+        {
+            var pins = (await context.Routes.Pins.ListAsync(stop)).Count(pin => pin.Value.Pin.Store == store);
+            remarks.Add(
+                $"Users who have no mailbox yet were not moved. Change each home in the directory that still names {store}"
+                + (pins > 0 ? $", and the {pins} pins of 'mailproxy pins --store {store}'." : "."));
+        }
+
         remarks.Add(
             finish.IsCancellationRequested ? $"Interrupted: {left.Count} users are left at {store}. Continue with 'mailproxy stores drain {store} --resume'."
             : left.Count > 0 ? $"{store} still serves {left.Count} users and keeps draining. Solve the problems listed above, then repeat the command."

@@ -5,6 +5,9 @@ namespace MailProxy.Moves.Copying;
 /// <summary>Finds the messages at a new store that never came from the old one.</summary>
 internal static class ForeignMail
 {
+    /// <summary>The folder that marks a mailbox from which the user has moved. What such a mailbox lacks was purged, and not expunged by the user.</summary>
+    public const string OldCopyMark = "MailProxy-old-copy";
+
     private const int NamedFolders = 10;
 
     /// <summary>Words a result of <see cref="Find"/> as a sentence without a full stop.</summary>
@@ -18,13 +21,15 @@ internal static class ForeignMail
     /// folder of the old store, and that folder has given out the UID and does not have it any more.
     /// </summary>
     /// <returns>The folders of the new store that have other messages, each with their number.</returns>
-    public static IReadOnlyList<(string Folder, int Count)> Find(IReadOnlyList<MailFolder> source, IReadOnlyList<MailFolder> target)
+    /// <param name="excusesExpunged">False if no message counts as expunged.</param>
+    public static IReadOnlyList<(string Folder, int Count)> Find(
+        IReadOnlyList<MailFolder> source, IReadOnlyList<MailFolder> target, bool excusesExpunged = true)
     {
         var known = source.SelectMany(folder => folder.Messages.Values).ToHashSet();
         var byValidity = source.ToLookup(folder => folder.UidValidity);
         foreach (var folder in target)
         {
-            if (OriginalOf(folder, [.. byValidity[folder.UidValidity]]) is { } original)
+            if (excusesExpunged && OriginalOf(folder, [.. byValidity[folder.UidValidity]]) is { } original)
             {
                 known.UnionWith(
                     folder.Messages.Where(message => message.Key < original.UidNext && !original.Messages.ContainsKey(message.Key))

@@ -33,7 +33,7 @@ internal sealed class TargetCheck(
                 + $"The login there failed: {problem}";
         }
 
-        var foreign = ForeignMail.Find(source, target);
+        var foreign = ForeignMail.Find(source, target, !source.Exists(folder => folder.Name.EndsWith(ForeignMail.OldCopyMark, StringComparison.Ordinal)));
         return foreign.Count == 0 ? null : throw new MoveException(
             $"{ForeignMail.Describe(foreign, move.User, move.From, move.To)}. "
             + $"The copy command could delete it, and was not run. Look at that mail, bring what is needed to {move.From}, and remove it from {move.To} (docs/moving-users.md)");

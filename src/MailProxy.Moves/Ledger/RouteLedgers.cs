@@ -21,6 +21,8 @@ internal sealed class RouteLedgers(RetryingConsul consul) : IDisposable
 
     public HomesLock Homes { get; } = new(consul);
 
+    public UnsettledHomes UnsettledHomes { get; } = new(consul);
+
     public ServingProxies Proxies { get; } = new(consul);
 
     public Room.RoomLedger Rooms { get; } = new(consul);

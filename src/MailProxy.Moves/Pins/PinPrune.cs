@@ -51,7 +51,7 @@ internal sealed class PinPrune(MoveContext context, bool writes, bool isDryRun, 
         {
             Stays = moving.Contains(entry.Key) ? "it belongs to a move" : Obstacle(entry.Key, entry.Value.Pin),
         }).ToList();
-        pins = await StepAsync(pins, pin => pin.IsOnItsWay, _remover.PrepareAsync, "compared with the directory", stop);
+        pins = await StepAsync(pins, pin => pin.IsOnItsWay, PrepareAsync, "compared with the directory", stop);
         if (!isDryRun && pins.Exists(pin => pin.IsOnItsWay))
         {
             await Task.Delay(context.PinTools.Settle, context.Time, stop);
@@ -59,6 +59,18 @@ internal sealed class PinPrune(MoveContext context, bool writes, bool isDryRun, 
 
         // In a dry run, the proxies cannot judge homes that were not written.
         return await StepAsync(pins, pin => pin.IsOnItsWay && !(isDryRun && pin.IsWritten), _remover.RemoveAsync, "put to the proxies", stop);
+    }
+
+    // After a restore of Consul, a pin may be older than the home. These lines are then the only record of where the mail is.
+    private async Task<IReadOnlyList<RetiringPin>> PrepareAsync(IReadOnlyList<RetiringPin> pins, bool changesNothing, CancellationToken stop)
+    {
+        var prepared = await _remover.PrepareAsync(pins, changesNothing, stop);
+        foreach (var pin in prepared.Where(pin => pin is { IsWritten: true, OldHome: not null }))
+        {
+            say(Runtime.ControlCharacters.Escape($"{pin.User}: the home {pin.OldHome} {(changesNothing ? "would be" : "was")} replaced by {pin.Store}"));
+        }
+
+        return prepared;
     }
 
     private async Task<List<RetiringPin>> StepAsync(

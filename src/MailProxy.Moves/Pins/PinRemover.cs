@@ -47,7 +47,16 @@ internal sealed class PinRemover(MoveContext context)
     public async Task<IReadOnlyList<RetiringPin>> RemoveAsync(IReadOnlyList<RetiringPin> pins, bool isDryRun, CancellationToken stop)
     {
         await (isDryRun ? Task.CompletedTask : context.Routes.Homes.AwaitFreeAsync(stop));
+        var unsettled = await context.Routes.UnsettledHomes.ListAsync(tidies: !isDryRun, stop);
         var needed = await AskProxiesAsync(pins.ToDictionary(pin => pin.User, pin => pin.Store), isDryRun, stop);
+        foreach (var pin in pins)
+        {
+            foreach (var (home, key) in unsettled[pin.User].Where(write => write.Home != pin.Store))
+            {
+                needed[pin.User] = $"an earlier write of the home {home} got no answer, and may still happen. If it cannot, delete {key}";
+            }
+        }
+
         var needless = pins.Where(pin => !needed.ContainsKey(pin.User)).Select(pin => KeyValuePair.Create(pin.User, pin.Entry!)).ToList();
         var changed = isDryRun ? [] : await context.Routes.Pins.DropAsync(needless, stop);
         return [.. pins.Select(pin => pin with { Stays = needed.GetValueOrDefault(pin.User), IsOutdated = changed.Contains(pin.User) })];
@@ -60,7 +69,8 @@ internal sealed class PinRemover(MoveContext context)
         var entries = await context.Routes.Pins.ReadAsync([.. pins.Select(pin => pin.User)], stop);
         var judged = pins.Select(pin => Judge(pin, users[pin.User], entries.GetValueOrDefault(pin.User))).ToList();
         List<HomeChange> changes = [.. judged.Where(pin => pin.IsWritten).Select(pin => new HomeChange(pin.User, pin.Store, users[pin.User]!.Home))];
-        var refused = changes.Count == 0 || isDryRun ? null : await AskWriterAsync(writer => writer.WriteAsync(changes, stop));
+        var refused = changes.Count == 0 || isDryRun ? null
+            : await AskWriterAsync(writer => context.Routes.UnsettledHomes.WriteAsync(changes, () => writer.WriteAsync(changes, stop), stop));
         return judged.ConvertAll(pin => refused?.GetValueOrDefault(pin.User) is { } reason ? pin with { IsWritten = false, Stays = reason } : pin);
     }
 
@@ -75,7 +85,7 @@ internal sealed class PinRemover(MoveContext context)
             // A directory that names an address is judged by the proxies, which know the stores' addresses.
             : (user.Address is not null && user.Home is null && !pin.MayWrite) || user.Home == pin.Store
                 || (context.StoreWithoutPin(pin.User, user.Home) == pin.Store && !pin.WantsHome) ? pin
-            : pin.MayWrite ? pin with { IsWritten = true }
+            : pin.MayWrite ? pin with { IsWritten = true, OldHome = user.Home }
             : pin with { Stays = $"without the pin, the {(user.Home is null ? "domain or slot" : "home")} leads elsewhere" };
     }
 

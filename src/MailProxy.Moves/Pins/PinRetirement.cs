@@ -102,7 +102,7 @@ internal sealed class PinRetirement(MoveContext context, Action<string> say) : I
     }
 
     private string Reason() => _waiting.Values.Where(one => one.Pin.Stays is not null).MinBy(one => one.Pin.User, StringComparer.Ordinal) is { Pin: var pin }
-        ? $"That of {pin.User}: {pin.Stays!.TrimEnd('.')}." : "";
+        ? $"That of {pin.User}: {pin.Stays!.TrimEnd('.')}." : "The directory or a proxy has not answered in time.";
 
     private async Task RunAsync()
     {

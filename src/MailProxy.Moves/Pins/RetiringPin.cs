@@ -13,6 +13,9 @@ internal sealed record RetiringPin(string User, string Store, bool MayWrite)
     /// <summary>True if the last step has written the home, or would have in a dry run.</summary>
     public bool IsWritten { get; init; }
 
+    /// <summary>The home that the write replaces, or null.</summary>
+    public string? OldHome { get; init; }
+
     /// <summary>True if somebody else has changed or deleted the pin.</summary>
     public bool IsOutdated { get; init; }
 

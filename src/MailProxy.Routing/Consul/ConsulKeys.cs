@@ -44,6 +44,9 @@ internal sealed record ConsulKeys(string Prefix)
     /// <summary>Locked by a command while it writes homes into the directory.</summary>
     public string HomesLock => $"{Plans}.homes";
 
+    /// <summary>The folder with the writes of homes that the directory has not answered.</summary>
+    public string UnsettledHomes => $"{Plans}.unsettled/";
+
     public string Plans => $"{Prefix}/plans/";
 
     public string Plan(string id) => Plans + id;

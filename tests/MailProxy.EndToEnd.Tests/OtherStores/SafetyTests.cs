@@ -125,6 +125,31 @@ public sealed class SafetyTests(MixedCluster stores) : IClassFixture<MixedCluste
         Assert.Contains("since", await stores.DoveadmAsync("mdbox", "fetch", "-u", user, "hdr.message-id", "all"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("maildir", Maildir)]
+    [InlineData("mdbox", Mdbox)]
+    public async Task A_purged_mailbox_is_not_mirrored_over_the_mail_but_can_take_the_user_back(string to, string location)
+    {
+        var user = await stores.TakeUserAsync(await stores.DovecotAsync("old"));
+        await Cluster.DeliverAsync(user, "only");
+        await stores.MoveAsync(user, await stores.DovecotAsync(to, location), "--purge");
+
+        // A restored Consul brings back the old route, or the move itself.
+        await stores.PinAsync(user, "old");
+        Assert.Contains("old has only an old copy", await stores.RunAsync(1, "user", "move", user, to), StringComparison.Ordinal);
+        Assert.Contains("not known to come from old", await stores.RunAsync(1, "user", "move", user, to, "--via", "/bin/true"), StringComparison.Ordinal);
+        var id = Guid.NewGuid().ToString("N");
+        await Cluster.Consul.WriteAsync(
+            $"moves/{id}", $$"""{"user":"{{user}}","from":"old","to":"{{to}}","step":"freezing","fromKind":"dovecot","toKind":"dovecot","pinned":true}""");
+        await Cluster.Consul.WriteAsync($"users/{user}", $$"""{"store":"old","state":"held","moving":"{{to}}","move":"{{id}}"}""");
+        Assert.Contains("old has only an old copy", await stores.RunAsync(1, "user", "move", user, "--resume"), StringComparison.Ordinal);
+
+        await stores.PinAsync(user, to);
+        await stores.MoveAsync(user, "old");
+        Assert.Equal(["only"], await Cluster.IdsAsync(user));
+        Assert.DoesNotContain("old-copy", await stores.DoveadmAsync("old", "mailbox", "list", "-u", user), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_move_waits_for_a_backup_that_is_still_running()
     {

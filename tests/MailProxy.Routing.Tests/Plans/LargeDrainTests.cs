@@ -51,8 +51,49 @@ public sealed class LargeDrainTests
         Assert.All(await rig.PruneAsync(), pin => Assert.Equal("without the pin, the home leads elsewhere", pin.Stays));
         rig.Cluster.Directory.Refusal = null;
         Assert.All(await rig.PruneAsync(writes: true), pin => Assert.True(pin is { IsOnItsWay: true, IsWritten: true }));
+        Assert.Contains("s1-0@example.org: the home s1 was replaced by s2", rig.Output, StringComparison.Ordinal);
         Assert.Empty(await rig.PinsAsync());
         Assert.True(rig.RoutesAreRight());
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("s1")]
+    public async Task A_drain_that_has_waited_for_the_same_drain_moves_nobody_again(string? home)
+    {
+        await using var rig = await DrainRig.StartAsync();
+        var user = Enumerable.Range(0, 99).Select(number => $"user{number}@example.org").First(name => SlotHash.SlotOf(name, 4) == 0);
+        rig.Cluster.Stores.Mail[user] = "s1";
+        _ = home is not null && rig.Cluster.Directory.Homes.TryAdd(user, home);
+        var goOn = new TaskCompletionSource();
+        rig.Cluster.Stores.Arrived = _ => goOn.Task;
+        var first = rig.DrainAsync("s1", "s2");
+        await Eventually.TrueAsync(() => rig.Cluster.Stores.Moved == 1, () => rig.Output);
+        var second = rig.DrainAsync("s1", "s2");
+        await Eventually.TrueAsync(() => rig.Output.Contains("waiting for its lock", StringComparison.Ordinal), () => rig.Output);
+        goOn.SetResult();
+
+        Assert.Equal((0, 1), (await first, await second));
+        Assert.Contains("names s2 now, and no longer s1", rig.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Users_who_forward_or_have_a_pin_in_capitals_move_and_pins_without_a_mailbox_are_named()
+    {
+        await using var rig = await DrainRig.StartAsync();
+        rig.AddHomes("s1", 2);
+        rig.Cluster.Directory.Readers.Add("boss@example.org");
+        rig.Cluster.Directory.Homes["s1-1@example.org"] = "s3";
+        await rig.Consul.PutAsync("mailproxy/users/S1-1@example.org", "s1");
+        await rig.Consul.PutAsync("mailproxy/users/new@example.org", "s1");
+
+        Assert.True(await rig.DrainAsync("s1", "s2") == 0, rig.Output);
+
+        Assert.Equal(["s2", "s2"], rig.Cluster.Stores.Mail.Values);
+        await Eventually.TrueAsync(rig.RoutesAreRight);
+        Assert.Contains("the 2 pins of 'mailproxy pins --store s1'", rig.Output, StringComparison.Ordinal);
+        await using var context = rig.Cluster.OpenMoves();
+        Assert.Equal("s1-0@example.org", (await context.FindUserAsync("s1-0@example.org", default)).Name);
     }
 
     [Fact]

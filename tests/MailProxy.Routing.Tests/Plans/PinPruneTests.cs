@@ -88,6 +88,23 @@ public sealed class PinPruneTests
     }
 
     [Fact]
+    public async Task A_pin_stays_for_a_day_while_an_unanswered_write_could_send_its_user_elsewhere()
+    {
+        await using var rig = await DrainRig.StartAsync();
+        await PinAsync(rig, [("back@example.org", "s1", "s1"), ("there@example.org", "s2", "s2"), ("long-ago@example.org", "s1", "s1")]);
+        await using var other = rig.Cluster.OpenMoves();
+        await Assert.ThrowsAsync<IOException>(() => other.Routes.UnsettledHomes.WriteAsync<bool>(
+            [new("back@example.org", "s2", "s1"), new("there@example.org", "s2", "s1")], () => throw new IOException("no answer"), default));
+        await rig.Consul.PutAsync("mailproxy/plans/.unsettled/old", "2001-01-01 00:00:00Z\ns2 long-ago@example.org");
+
+        var kept = Assert.Single(await rig.PruneAsync(), pin => !pin.IsOnItsWay);
+
+        Assert.Equal(["back@example.org"], await rig.PinsAsync());
+        var key = Assert.Single((await rig.Consul.Consul.Kv.KeysAsync("mailproxy/plans/", default, default)).Value);
+        Assert.EndsWith($"delete {key}", kept.Stays, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Proxies_believe_at_once_that_a_command_has_deleted_all_pins_but_not_that_somebody_else_has()
     {
         await using var rig = await DrainRig.StartAsync();
