@@ -2,6 +2,7 @@
 import collections
 import contextlib
 import os
+import pathlib
 import signal
 import socket
 import subprocess
@@ -66,6 +67,16 @@ class LoadedProxy:
             result |= {"resumed_clients_%": 100 * figures["resumed"] / count, "resumed_stores_%": 100 * resumed / handshakes}
         return result
 
+    def warm_up(self, case: Case, seconds: float, most_turns: int) -> None:
+        """Loads the proxy until .NET has optimized the code for this case: its compiler then takes less than 2 % of a turn's CPU time."""
+        for _ in range(most_turns):
+            compiled, cpu = self._compiler_us(), self.group.cpu_us()
+            self.load(case, seconds)
+            # .NET begins to optimize only when it has met no new code for 0.1 s.
+            time.sleep(0.2)
+            if 0 <= self._compiler_us() - compiled < 0.02 * (self.group.cpu_us() - cpu):
+                return
+
     def hold(self, case: Case, sessions: int, seconds: float) -> None:
         """Opens sessions, which stay until the proxy ends. `seconds` is the length of each `play`."""
         self._tickets(case.resumes)
@@ -90,10 +101,18 @@ class LoadedProxy:
                 shares[next((name for name in shares if f"{name}." in library), "program")] += float(share)
         return {f"{name}_%": share for name, share in shares.items()}
 
+    def _compiler_us(self) -> float:
+        for thread in pathlib.Path(f"/proc/{self.process.pid}/task").iterdir():
+            with contextlib.suppress(OSError):
+                if (thread / "comm").read_text().startswith(".NET Tiered"):
+                    return int((thread / "schedstat").read_text().split()[0]) / 1000
+        return 0
+
     def _loadgen(self, case: Case, clients: int, seconds: float) -> subprocess.Popen:
         protocol = "smtp" if case.listener in ("submission", "mx") else case.listener
         tls = "resumed" if case.resumes else "tls" if case.listener == "imaps" else "plain"
-        return subprocess.Popen([self.setup.keys / "loadgen", case.mode, protocol, str(self.setup.ports[case.listener]), str(clients), str(seconds), tls],
+        port = (self.setup.ports | (self.setup.bulk_ports if case.mode == "bulk" else {}))[case.listener]
+        return subprocess.Popen([self.setup.keys / "loadgen", case.mode, protocol, str(port), str(clients), str(seconds), tls],
                                 stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=os.environ | {"LOADGEN_MARKS": "1"})
 
     @staticmethod

@@ -21,6 +21,7 @@ class Setup:
     is_deployed: bool
     ports: dict[str, int] = dataclasses.field(default_factory=lambda: {name: loopback.free_port() for name in (*LISTENERS, "metrics")})
     store: dict[str, int] = dataclasses.field(default_factory=lambda: {name: loopback.free_port() for name in STORE_PORTS})
+    bulk_ports: dict[str, int] = dataclasses.field(default_factory=dict)  # for a proxy that needs other settings for large transfers
 
     @property
     def log(self) -> pathlib.Path:
@@ -68,6 +69,10 @@ def haproxy(setup: Setup, root: pathlib.Path | None = None) -> list:
     back = f" ssl crt {keys}/client.pem ca-file {keys}/ca.crt verify required verifyhost localhost\n option tcp-smart-connect\n log stdout format raw local0\n option tcplog"
     routes = [("imaps", front, "imaps", back)] if setup.is_deployed else [
         ("imap", "", "imap", ""), ("pop3", "", "pop3", ""), ("submission", "", "smtp", ""), ("imaps", front, "imap", "")]
+    # Splicing is for large answers, and splice-auto does not notice these. So the bulk cases get listeners of their own.
+    for name in () if setup.is_deployed else ("imap", "pop3"):
+        setup.ports[f"{name}-bulk"] = setup.bulk_ports[name] = loopback.free_port()
+        routes.append((f"{name}-bulk", "\n option splice-response", name, ""))
     config = setup.write("haproxy.cfg", f"""global
  nbthread {os.cpu_count()}
  maxconn {CONNECTIONS}
@@ -75,7 +80,6 @@ def haproxy(setup: Setup, root: pathlib.Path | None = None) -> list:
  tune.pipesize 1048576
 defaults
  mode tcp
- option splice-auto
  timeout client 1h
  timeout server 1h
  timeout connect 5s

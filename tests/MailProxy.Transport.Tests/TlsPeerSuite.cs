@@ -2,6 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using System.Net.Security;
 using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using MailProxy.Transport.Tls;
 using Xunit;
 
@@ -44,6 +46,41 @@ public abstract class TlsPeerSuite(Func<TimeProvider, IMailTransport> create) : 
         Assert.Equal(TlsOutcome.Done, await dialling.WaitAsync(Patience));
         Assert.Equal((version, version), (ssl.SslProtocol, TlsOf(client).Protocol));
         Assert.Equal("CN=proxy-1", ssl.RemoteCertificate!.Subject);
+    }
+
+    [Theory]
+    [InlineData("RSA", SslProtocols.Tls12)]
+    [InlineData("RSA", SslProtocols.Tls13)]
+    [InlineData("P-384", SslProtocols.Tls12)]
+    [InlineData("P-384", SslProtocols.Tls13)]
+    public async Task Other_kinds_of_keys_work_on_both_sides(string kind, SslProtocols version)
+    {
+        using AsymmetricAlgorithm key = kind == "RSA" ? RSA.Create(2048) : ECDsa.Create(ECCurve.NamedCurves.nistP384);
+        var request = key is RSA rsa ? new CertificateRequest("CN=localhost", rsa, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
+            : new CertificateRequest("CN=localhost", (ECDsa)key, HashAlgorithmName.SHA384);
+        var own = request.CreateSelfSigned(Testing.TestAuthority.NotBefore, Testing.TestAuthority.NotAfter);
+        var (client, server) = await PairAsync();
+        await EncryptAsync(client, new("localhost", [own], own), server, new([own], []) { ClientAuthorities = [own], Policy = new() { Versions = version } });
+        Assert.Equal((version, own, own), (TlsOf(client).Protocol, TlsOf(client).VerifiedPeerCertificate, TlsOf(server).VerifiedPeerCertificate));
+    }
+
+    [Theory]
+    [InlineData("expired")]
+    [InlineData("forged")]
+    public async Task A_verified_certificate_excuses_neither_another_nor_its_own_end(string flaw)
+    {
+        var settings = Authority.ClientSettings();
+        var good = new TlsServerSettings([Authority.Issuer.IssueServer("store", ["localhost"], [], Time.GetUtcNow(), Time.GetUtcNow().AddSeconds(1))], []);
+        async Task<TlsOutcome> ConnectAsync(TlsServerSettings to)
+        {
+            var (client, server) = await PairAsync();
+            return (await HandshakeAsync(client, settings, server, to)).Client;
+        }
+
+        Assert.Equal((TlsOutcome.Done, TlsOutcome.Done), (await ConnectAsync(good), await ConnectAsync(good)));
+        Time.Advance(TimeSpan.FromSeconds(flaw == "expired" ? 2 : 0));
+        var bad = flaw == "expired" ? good : new Testing.TestAuthority().ServerSettings();
+        Assert.Equal((TlsOutcome.CertificateRejected, TlsOutcome.CertificateRejected), (await ConnectAsync(bad), await ConnectAsync(bad)));
     }
 
     [Theory]

@@ -20,7 +20,7 @@ public sealed class YardstickTests
         (await ForeignProgram.RunAsync(
             Path.GetFullPath("../bench/yardstick", ExampleFiles.Source),
             [
-                "--cases", "login-both,login-both-resumed,bulk-both", "--peers", "haproxy", "--rounds", "1", "--seconds", "0.05",
+                "--cases", "login-both,login-both-resumed,bulk-both", "--peers", "haproxy", "--rounds", "1", "--seconds", "0.05", "--warm-up", "0",
                 "--json", folder.File("figures.json"), "--picture", folder.File("picture.svg"), .. program,
             ],
             patience: TimeSpan.FromMinutes(6))).Expect(0);

@@ -9,7 +9,6 @@ internal static unsafe partial class LibCrypto
     public const uint X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS = 4;
 
     public const int BIO_TYPE_SOURCE_SINK = 0x400;
-    public const int BIO_CTRL_FLUSH = 11;
     public const int BIO_FLAGS_READ = 0x1;
     public const int BIO_FLAGS_SHOULD_RETRY = 0x8;
 
@@ -49,6 +48,9 @@ internal static unsafe partial class LibCrypto
     [LibraryImport(Name)] private static partial nint ERR_reason_error_string(ulong error);
     [LibraryImport(Name)] private static partial nint X509_verify_cert_error_string(nint error);
     [LibraryImport(Name)] public static partial int X509_STORE_CTX_get_error(nint verification);
+    [LibraryImport(Name)] public static partial nint X509_STORE_CTX_get0_param(nint verification);
+    [LibraryImport(Name)] public static partial int X509_verify_cert(nint verification);
+    [LibraryImport(Name)] public static partial long X509_VERIFY_PARAM_get_time(nint parameters);
 
     /// <summary>The peer's certificate, which OpenSSL owns: do not free it.</summary>
     [LibraryImport(Name)] public static partial nint X509_STORE_CTX_get0_cert(nint verification);
@@ -75,9 +77,21 @@ internal static unsafe partial class LibCrypto
     [LibraryImport(Name, StringMarshalling = StringMarshalling.Utf8)] public static partial nint BIO_meth_new(int type, string name);
     [LibraryImport(Name)] public static partial int BIO_meth_set_read(nint method, delegate* unmanaged[Cdecl]<nint, byte*, int, int> read);
     [LibraryImport(Name)] public static partial int BIO_meth_set_write(nint method, delegate* unmanaged[Cdecl]<nint, byte*, int, int> write);
-    [LibraryImport(Name)] public static partial int BIO_meth_set_ctrl(nint method, delegate* unmanaged[Cdecl]<nint, int, nint, nint, nint> control);
+    [LibraryImport(Name)] public static partial int BIO_meth_set_ctrl(nint method, nint control);
+    [LibraryImport(Name)] public static partial nint BIO_meth_get_ctrl(nint method);
+    [LibraryImport(Name)] public static partial nint BIO_s_null();
     [LibraryImport(Name)] public static partial nint BIO_new(nint method);
     [LibraryImport(Name), SuppressGCTransition] public static partial void BIO_set_flags(nint bio, int flags);
+    [LibraryImport(Name)] public static partial int EVP_default_properties_is_fips_enabled(nint library);
+    [LibraryImport(Name)] public static partial nint OSSL_LIB_CTX_new();
+    [LibraryImport(Name, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int OSSL_PROVIDER_add_builtin(nint library, string name, delegate* unmanaged[Cdecl]<nint, nint, nint*, nint*, int> load);
+    [LibraryImport(Name, StringMarshalling = StringMarshalling.Utf8)] public static partial nint OSSL_PROVIDER_load(nint library, string name);
+    [LibraryImport(Name)] public static partial int OSSL_PROVIDER_do_all(nint library, delegate* unmanaged[Cdecl]<nint, nint, int> visit, nint argument);
+    [LibraryImport(Name)] public static partial nint OSSL_PROVIDER_get0_name(nint provider);
+    [LibraryImport(Name)] public static partial nint OSSL_PROVIDER_get0_provider_ctx(nint provider);
+    [LibraryImport(Name)] public static partial nint OSSL_PROVIDER_query_operation(nint provider, int operation, int* isUncached);
+    [LibraryImport(Name)] public static partial int OSSL_PROVIDER_get_capabilities(nint provider, nint name, nint callback, nint argument);
     [LibraryImport(Name)] public static partial ulong OpenSSL_version_num();
     [LibraryImport(Name, StringMarshalling = StringMarshalling.Utf8)]
     public static partial nint EVP_CIPHER_fetch(nint library, string name, nint properties);

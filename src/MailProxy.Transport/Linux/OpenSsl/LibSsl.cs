@@ -73,7 +73,7 @@ internal static unsafe partial class LibSsl
     [LibraryImport(Name)] public static partial int OPENSSL_init_ssl(ulong options, nint settings);
     [LibraryImport(Name)] public static partial nint TLS_server_method();
     [LibraryImport(Name)] public static partial nint TLS_client_method();
-    [LibraryImport(Name)] public static partial nint SSL_CTX_new(nint method);
+    [LibraryImport(Name)] public static partial nint SSL_CTX_new_ex(nint library, nint properties, nint method);
     [LibraryImport(Name)] public static partial void SSL_CTX_free(nint context);
     [LibraryImport(Name)] public static partial nint SSL_CTX_ctrl(SafeSslContext context, int command, nint number, nint argument);
     [LibraryImport(Name)] public static partial nint SSL_CTX_callback_ctrl(SafeSslContext context, int command, nint callback);
@@ -90,6 +90,7 @@ internal static unsafe partial class LibSsl
     [LibraryImport(Name)] public static partial int SSL_CTX_add_client_CA(SafeSslContext context, nint certificate);
     [LibraryImport(Name)] public static partial int SSL_CTX_set_default_verify_paths(SafeSslContext context);
     [LibraryImport(Name)] public static partial void SSL_CTX_set_verify(SafeSslContext context, int mode, nint callback);
+    [LibraryImport(Name)] public static partial void SSL_CTX_set_cert_verify_callback(SafeSslContext context, nint callback, nint argument);
     [LibraryImport(Name)] public static partial void SSL_CTX_set_alpn_select_cb(SafeSslContext context, nint callback, nint argument);
     [LibraryImport(Name)] public static partial void SSL_CTX_set_client_hello_cb(SafeSslContext context, nint callback, nint argument);
     [LibraryImport(Name)] public static partial int SSL_CTX_set_tlsext_ticket_key_evp_cb(SafeSslContext context, nint callback);

@@ -16,7 +16,7 @@ internal sealed unsafe class OpenSslClientContext
 
     private static readonly ConditionalWeakTable<TlsClientSettings, OpenSslClientContext> Known = [];
 
-    private readonly SafeSslContext _context = SafeSslContext.Create(TLS_client_method());
+    private readonly SafeSslContext _context = SafeSslContext.Create(TLS_client_method(), ClientLibrary.Handle);
     private readonly KeptTickets _tickets = new();
     private readonly TimeProvider _time;
     private readonly string _targetHost;
@@ -50,6 +50,8 @@ internal sealed unsafe class OpenSslClientContext
     }
 
     ~OpenSslClientContext() => CallbackTargets<OpenSslClientContext>.Remove(_number);
+
+    public VerifiedCertificate Server { get; } = new();
 
     /// <summary>
     /// Returns the context for these settings. Throws <see cref="System.Security.Cryptography.CryptographicException"/> if OpenSSL refuses a certificate or

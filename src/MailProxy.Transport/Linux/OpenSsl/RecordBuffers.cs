@@ -26,7 +26,9 @@ internal sealed unsafe class RecordBuffers
         var method = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "reactor");
         _ = BIO_meth_set_read(method, &OnRead);
         _ = BIO_meth_set_write(method, &OnWrite);
-        _ = BIO_meth_set_ctrl(method, &OnControl);
+
+        // OpenSSL asks several times for each record whether the kernel encrypts. Its null BIO denies that, and confirms a flush, without a call into .NET.
+        _ = BIO_meth_set_ctrl(method, BIO_meth_get_ctrl(BIO_s_null()));
         return method;
     }
 
@@ -55,7 +57,4 @@ internal sealed unsafe class RecordBuffers
         outgoing.Advance(length);
         return length;
     }
-
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static nint OnControl(nint bio, int command, nint number, nint argument) => command == BIO_CTRL_FLUSH ? 1 : 0;
 }

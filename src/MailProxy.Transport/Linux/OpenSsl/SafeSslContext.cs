@@ -12,9 +12,9 @@ internal sealed unsafe class SafeSslContext : SafeHandleZeroOrMinusOneIsInvalid
     /// <summary>
     /// Creates a context for TLS 1.2 and later. Renegotiation and the session cache are off. A session releases its buffers whenever they are empty.
     /// </summary>
-    public static SafeSslContext Create(nint method)
+    public static SafeSslContext Create(nint method, nint library = 0)
     {
-        var context = new SafeSslContext(SSL_CTX_new(method));
+        var context = new SafeSslContext(SSL_CTX_new_ex(library, 0, method));
         if (context.IsInvalid)
         {
             throw Broken("cannot make a TLS context");

@@ -21,16 +21,17 @@ internal sealed unsafe class SafeX509() : SafeHandleZeroOrMinusOneIsInvalid(owns
     }
 
     /// <summary>Copies a certificate that OpenSSL owns. Throws <see cref="CryptographicException"/> if .NET cannot read the certificate.</summary>
-    public static X509Certificate2 Copy(nint borrowed)
+    public static X509Certificate2 Copy(nint certificate) => X509CertificateLoader.LoadCertificate(Encode(certificate));
+
+    /// <summary>Returns a certificate as DER, or nothing if OpenSSL fails.</summary>
+    public static byte[] Encode(nint certificate)
     {
-        var octets = new byte[i2d_X509(borrowed, null)];
+        var octets = new byte[Math.Max(i2d_X509(certificate, null), 0)];
         fixed (byte* start = octets)
         {
             var at = start;
-            _ = i2d_X509(borrowed, &at);
+            return octets.Length > 0 && i2d_X509(certificate, &at) == octets.Length ? octets : [];
         }
-
-        return X509CertificateLoader.LoadCertificate(octets);
     }
 
     public X509Certificate2 ToCertificate()

@@ -181,10 +181,10 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
         }
     }
 
-    // The octets are known to be in the socket. They are sent after the pipe's.
+    // The octets are known to be in the socket. They are sent after the pipe's. Asking for one more tells whether the socket is empty then.
     private void MoveTail(int length)
     {
-        var tail = From.Reactor.Shared.AsSpan(0, length);
+        var tail = From.Reactor.Shared.AsSpan(0, length + 1);
         var received = From.Socket.Receive(tail);
         if (Count(received))
         {

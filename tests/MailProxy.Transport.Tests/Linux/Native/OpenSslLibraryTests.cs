@@ -25,6 +25,13 @@ public sealed class OpenSslLibraryTests
     public void A_complete_library_of_version_3_is_accepted(ulong version) => Assert.Null(OpenSslLibrary.ProblemWith((_, _) => true, () => version));
 
     [Fact]
+    public void Clients_have_a_library_context_of_their_own_before_version_3_2()
+    {
+        Assert.SkipUnless(MailProxy.Transport.Linux.LinuxSupport.Problem is null, "needs the Linux transport");
+        Assert.Equal(LibCrypto.OpenSSL_version_num() < 0x30200000, ClientLibrary.Handle != 0);
+    }
+
+    [Fact]
     public void A_missing_function_is_named() => Assert.Equal(
         "This system's OpenSSL lacks SSL_CTX_set_tlsext_ticket_key_evp_cb; install OpenSSL 3 (on Debian the package libssl3) or use Transport: portable.",
         OpenSslLibrary.ProblemWith((_, name) => name != "SSL_CTX_set_tlsext_ticket_key_evp_cb", () => Good));
