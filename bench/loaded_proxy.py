@@ -68,13 +68,15 @@ class LoadedProxy:
         return result
 
     def warm_up(self, case: Case, seconds: float, most_turns: int) -> None:
-        """Loads the proxy until .NET has optimized the code for this case: its compiler then takes less than 2 % of a turn's CPU time."""
+        """Loads the proxy until .NET has optimized the code for this case: its compiler then takes less than 2 % of the CPU time in three turns in a row."""
+        calm = 0
         for _ in range(most_turns):
             compiled, cpu = self._compiler_us(), self.group.cpu_us()
             self.load(case, seconds)
             # .NET begins to optimize only when it has met no new code for 0.1 s.
             time.sleep(0.2)
-            if 0 <= self._compiler_us() - compiled < 0.02 * (self.group.cpu_us() - cpu):
+            calm = calm + 1 if 0 <= self._compiler_us() - compiled < 0.02 * (self.group.cpu_us() - cpu) else 0
+            if calm == 3 or not self._compiler_us():
                 return
 
     def hold(self, case: Case, sessions: int, seconds: float) -> None:

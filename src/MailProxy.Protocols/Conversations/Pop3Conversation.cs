@@ -74,10 +74,8 @@ public struct Pop3Conversation : IConversation, IConversationSteps
         // This method is called only if the proxy cannot follow the conversation, so there is nothing to count.
     }
 
-    public readonly void PassFromStore(long octets)
-    {
-        // An answer has no announced length, so there is nothing to count.
-    }
+    // Unseen octets may stand between those that began to look like the answer's end and the next ones.
+    public void PassFromStore(long octets) => _state.StoreMark = 0;
 
     int IConversationSteps.ClientStep(ReadOnlySpan<byte> octets)
     {

@@ -23,6 +23,9 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
     private bool _isBulk;
     private bool _isEnding;
 
+    // True if the octets that follow the pipe's were left in the socket, for the follower to see.
+    private bool _hasTail;
+
     private LinuxConnection From => isToStore ? join.Client : join.Store;
 
     private LinuxConnection To => isToStore ? join.Store : join.Client;
@@ -138,11 +141,7 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
                 join.Follower?.Pass(isToStore, filled);
             }
 
-            if (Count(filled) && tail > 0)
-            {
-                MoveTail(tail);
-            }
-
+            _hasTail = Count(filled) && tail > 0;
             ReleaseEmptyPipe();
             return;
         }
@@ -151,7 +150,8 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
         // If a large transfer cannot use a pipe, its pieces are as large as the shared buffer.
         var piece = shared.AsSpan(0, isClear && !_isBulk ? SmallPiece : shared.Length);
         var received = From.Socket.Receive(piece);
-        _isBulk = received >= SmallPiece || (_isBulk && tail > 0 && received == LinuxSocket.WouldBlock);
+        _isBulk = received >= SmallPiece || (_hasTail && tail > 0);
+        _hasTail = false;
         if (!Count(received))
         {
             return;
@@ -178,17 +178,6 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
             }
 
             octets = octets[sent..];
-        }
-    }
-
-    // The octets are known to be in the socket. They are sent after the pipe's. Asking for one more tells whether the socket is empty then.
-    private void MoveTail(int length)
-    {
-        var tail = From.Reactor.Shared.AsSpan(0, length + 1);
-        var received = From.Socket.Receive(tail);
-        if (Count(received))
-        {
-            _unsent.Add(tail[..Follow(tail[..received])], Buffers);
         }
     }
 
@@ -220,7 +209,7 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
     {
         while (_pipe is { Filled: > 0 } pipe)
         {
-            var sent = To.Socket.SpliceFrom(pipe.ReadEnd, pipe.Filled, hasMore: !_unsent.IsEmpty);
+            var sent = To.Socket.SpliceFrom(pipe.ReadEnd, pipe.Filled, hasMore: _hasTail);
             if (!MayGoOn(sent))
             {
                 return false;
