@@ -22,7 +22,8 @@ internal sealed class SimulatedDirectory : IDirectoryProvider, IHomeWriter
     public string? Unreadiness => null;
 
     public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken) =>
-        new(new LookupResult(LookupOutcome.Found, [.. Readers.Append(address).Select(user => new DirectoryUser(user, Homes.GetValueOrDefault(user), NoAttributes))]));
+        new(new LookupResult(
+            LookupOutcome.Found, [.. Readers.Append(address).Select(user => new DirectoryUser(user, Homes.GetValueOrDefault(user), NoAttributes))]));
 
     public Task<IReadOnlyDictionary<string, string>> WriteAsync(IReadOnlyList<HomeChange> changes, CancellationToken stop) =>
         Task.FromResult<IReadOnlyDictionary<string, string>>(changes

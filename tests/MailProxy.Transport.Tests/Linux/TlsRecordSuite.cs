@@ -4,13 +4,12 @@ using MailProxy.Testing;
 using MailProxy.Transport.Linux;
 using MailProxy.Transport.Linux.Native;
 using MailProxy.Transport.Linux.Sockets;
+using MailProxy.Transport.Splice;
 using MailProxy.Transport.Tls;
 using Microsoft.AspNetCore.Connections;
 using Xunit;
 
 namespace MailProxy.Transport.Tests.Linux;
-
-public sealed class LinuxTlsRecordTests() : TlsRecordSuite(LinuxTransports.Create);
 
 /// <summary>TLS records that are cut, damaged or held up on their way.</summary>
 public abstract class TlsRecordSuite(Func<TimeProvider, LinuxTransport> create) : TransportSuite(create)
@@ -109,6 +108,30 @@ public abstract class TlsRecordSuite(Func<TimeProvider, LinuxTransport> create) 
         (isByPeer ? client : server).Connection.Abort();
         var thrown = await Record.ExceptionAsync(() => writing);
         Assert.IsType(isByPeer ? typeof(ConnectionResetException) : typeof(ConnectionAbortedException), thrown);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_slow_client_gets_the_whole_answer_of_a_store_that_closes_without_close_notify(bool hasTls)
+    {
+        var (client, inside) = await PairAsync();
+        var (outside, store) = await PairAsync();
+        await (hasTls ? EncryptAsync(client, Authority.ClientSettings(), inside, Authority.ServerSettings()) : Task.CompletedTask);
+        await EncryptAsync(outside, Authority.ClientSettings(), store, Authority.ServerSettings());
+
+        // The answer fits into the proxy's socket, but not into the client's.
+        Assert.True(Libc.TrySetOption(SocketOf(inside).Descriptor, Libc.SolSocket, SendBuffer, 200_000));
+        Assert.True(Libc.TrySetOption(SocketOf(client).Descriptor, Libc.SolSocket, ReceiveBuffer, 32_768));
+        var splice = inside.Connection.Features.Get<ISpliceFeature>()!.SpliceAsync(
+            outside.Connection, new SpliceSettings(Patience, Patience, Patience), CancellationToken.None);
+        var answer = new Random(1).GetHexString(200_000);
+        await store.SendAsync(answer);
+        await SocketOf(store).Reactor.RunAsync(SocketOf(store).ShutdownSend);
+
+        Assert.Equal(SpliceEnd.StoreReset, (await splice.WaitAsync(Patience)).End);
+        Assert.True(answer == await client.ReadAsync(answer.Length));
+        await client.ExpectGoneAsync();
     }
 
     [DllImport("libssl.so.3"), DefaultDllImportSearchPaths(DllImportSearchPath.System32)]

@@ -4,8 +4,8 @@ namespace MailProxy.Transport.Linux.OpenSsl;
 internal sealed class KeptTickets
 {
     /// <summary>
-    /// The maximum number of tickets that are kept. A ticket takes about 2 KB. Every connection attempt in progress needs its own ticket. 128 tickets are enough
-    /// for 1,000 logins a second, if a store needs 128 ms from connect to greeting.
+    /// The maximum number of tickets that are kept. A ticket takes about 2 KB. Every connection attempt in progress needs its own ticket. 128 tickets are
+    /// enough for 1,000 logins a second, if a store needs 128 ms from connect to greeting.
     /// </summary>
     public const int Capacity = 128;
 

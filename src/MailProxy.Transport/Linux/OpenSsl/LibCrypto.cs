@@ -49,6 +49,7 @@ internal static unsafe partial class LibCrypto
     [LibraryImport(Name)] private static partial nint X509_verify_cert_error_string(nint error);
     [LibraryImport(Name)] public static partial int X509_STORE_CTX_get_error(nint verification);
     [LibraryImport(Name)] public static partial nint X509_STORE_CTX_get0_param(nint verification);
+    [LibraryImport(Name)] public static partial nint X509_STORE_CTX_get0_untrusted(nint verification);
     [LibraryImport(Name)] public static partial int X509_verify_cert(nint verification);
     [LibraryImport(Name)] public static partial long X509_VERIFY_PARAM_get_time(nint parameters);
 

@@ -141,7 +141,7 @@ internal sealed unsafe class OpenSslSession : IDisposable
         return End(buffers, isEndNext) is < 0 and var error ? error : result;
     }
 
-    /// <summary>Hands close_notify to the socket, once. The end of the sending direction must follow, because the system holds the record back for it.</summary>
+    /// <summary>Hands close_notify to the socket, once. The end of the sending direction must follow: the system holds the record back for it.</summary>
     public int Shutdown()
     {
         if (_isShutDown || _failure != 0)

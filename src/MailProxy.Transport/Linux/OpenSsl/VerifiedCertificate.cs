@@ -8,22 +8,31 @@ namespace MailProxy.Transport.Linux.OpenSsl;
 /// </summary>
 internal sealed class VerifiedCertificate
 {
+    private static readonly EqualityComparer<byte[]> SameOctets = EqualityComparer<byte[]>.Create((one, other) => one.AsSpan().SequenceEqual(other));
+
     private volatile Verdict? _last;
 
     /// <param name="verification">OpenSSL's X509_STORE_CTX.</param>
     public bool Verify(nint verification)
     {
         var second = X509_VERIFY_PARAM_get_time(X509_STORE_CTX_get0_param(verification));
-        var shown = SafeX509.Encode(X509_STORE_CTX_get0_cert(verification));
-        if (_last is { } last && last.Second == second && last.Certificate.AsSpan().SequenceEqual(shown))
+        var sent = X509_STORE_CTX_get0_untrusted(verification);
+        var shown = new byte[Math.Max(OPENSSL_sk_num(sent), 0)][];
+        for (var i = 0; i < shown.Length; i++)
+        {
+            // The first is the server's own certificate, and the others are its intermediates.
+            shown[i] = SafeX509.Encode(OPENSSL_sk_value(sent, i));
+        }
+
+        if (_last is { } last && last.Second == second && last.Chain.SequenceEqual(shown, SameOctets))
         {
             return true;
         }
 
         var isGood = X509_verify_cert(verification) == 1;
-        _last = isGood && shown.Length > 0 ? new(shown, second) : null;
+        _last = isGood && shown is [{ Length: > 0 }, ..] ? new(shown, second) : null;
         return isGood;
     }
 
-    private sealed record Verdict(byte[] Certificate, long Second);
+    private sealed record Verdict(byte[][] Chain, long Second);
 }

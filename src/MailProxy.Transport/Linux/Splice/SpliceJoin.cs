@@ -139,12 +139,20 @@ internal sealed class SpliceJoin : ISplice
     }
 
     /// <summary>Called when a connection broke. Breaks the other connection as well, because a truncated message could otherwise look complete.</summary>
-    public void Broken(SpliceEnd end)
+    public void Broken(SpliceEnd end, bool resetsClient = true)
     {
         _end ??= end;
         var mine = !HasStopped;
         HasStopped = true;
-        Client.Abort();
+        if (resetsClient)
+        {
+            Client.Abort();
+        }
+        else
+        {
+            Client.CloseNow();
+        }
+
         if (!_settings.KeepsStore || end != SpliceEnd.ClientReset)
         {
             Store.Abort();

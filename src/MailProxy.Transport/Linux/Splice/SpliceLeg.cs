@@ -198,6 +198,14 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
             case LinuxSocket.WouldBlock:
                 From.Socket.Drained();
                 return false;
+            case < 0 when !isToStore && From.Socket.Tls is { LateReason: LibSsl.SSL_R_UNEXPECTED_EOF_WHILE_READING }:
+                // Some stores close without close_notify. The client gets the same end, because a reset would destroy the answers that are still on their way.
+                if (To.Socket.HasSentAll())
+                {
+                    join.Broken(FromReset, resetsClient: false);
+                }
+
+                return false;
             default:
                 join.Broken(FromReset);
                 return false;
@@ -230,7 +238,7 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
             _unsent.Remove(sent, Buffers);
         }
 
-        return !To.Socket.HasUnsentRecords || MayGoOn(LinuxSocket.WouldBlock);
+        return To.Socket.UnsentOctets == 0 || (From.Socket.Tls ?? To.Socket.Tls) is null || MayGoOn(LinuxSocket.WouldBlock);
     }
 
     private bool MayGoOn(int sent)
