@@ -92,16 +92,19 @@ class LoadedProxy:
         return {"cpu_s_per_1000_users": (self._cpu_after() - before) / days / 1000, "p50_us": figures["p50_us"], "p99_us": figures["p99_us"]}
 
     def profile(self, load: typing.Callable[[], Figures]) -> Figures:
-        """Returns where perf finds the CPU time, in per cent."""
+        """Returns where perf finds the CPU time, in per cent. Returns nothing if perf got no samples."""
         data, shares = self.setup.folder / "perf.data", collections.Counter({"kernel": 0, "libcrypto": 0, "libssl": 0, "libc": 0, "program": 0})
+        data.unlink(missing_ok=True)
         with subprocess.Popen(["perf", "record", "-qBN", "-e", "cpu-clock", "-o", data, "-p", ",".join(map(str, self.group.pids()))]) as perf:
+            while perf.poll() is None and not (data.exists() and data.stat().st_size):
+                time.sleep(0.05)
             load()
             perf.send_signal(signal.SIGINT)
         for line in subprocess.check_output(["perf", "report", "-q", "--stdio", "--sort", "dso", "-i", data], text=True).splitlines():
             if "%" in line:
                 share, library = line.split("%", 1)
                 shares[next((name for name in shares if f"{name}." in library), "program")] += float(share)
-        return {f"{name}_%": share for name, share in shares.items()}
+        return {f"{name}_%": share for name, share in shares.items()} if shares.total() else {}
 
     def _compiler_us(self) -> float:
         for thread in pathlib.Path(f"/proc/{self.process.pid}/task").iterdir():
