@@ -1,5 +1,6 @@
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Routing.Catalog;
+using MailProxy.Routing.Health;
 using MailProxy.Testing;
 using MailProxy.Transport.Linux;
 using Xunit;
@@ -92,6 +93,7 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
 
         var talk = new MailSender(await rig.ConnectAsync(isLmtp ? MailProtocol.Lmtp : MailProtocol.Mx), isLmtp, HearAsync);
         await talk.OpenAsync();
+        rig.Node.Health.ProbeWith(new InstantProbe());
         string[] recipients = isSeveral ? [Alice, Bob] : [Alice];
         var codes = await talk.SendAsync(recipients, First, step == StoreStep.MidData ? LongMessage : 0);
         Assert.True(step == StoreStep.Quit || bad.ReachedAsync.IsCompleted, "The store did not get to where it breaks.");
@@ -165,5 +167,12 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
             () => $"Left: {bad.Live} and {good.Live} at the stores, {rig.Node.Limits.Count} clients, {Usage()}",
             () => rig.Time.Advance(TimeSpan.FromSeconds(20)),
             within: Patience);
+    }
+
+    // The proxy probes a store that stalls. A real probe would race with the test's clock, and the store would count as down if it lost.
+    private sealed class InstantProbe : IStoreProbe
+    {
+        public Task<string?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken) =>
+            Task.FromResult<string?>(null);
     }
 }
