@@ -19,8 +19,14 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
     private static readonly StoreService[] Order =
         [StoreService.Imaps, StoreService.Imap, StoreService.Pop3s, StoreService.Pop3, StoreService.Lmtp, StoreService.Submission, StoreService.Sieve];
 
-    public Task<string?> ProbeAsync(StoreNode store, StoreCandidate server, CancellationToken cancellationToken) =>
-        LookAsync(store, server, Array.Find(Order, service => server.For(service) is not null), cancellationToken);
+    public async Task<string?> ProbeAsync(StoreNode store, StoreCandidate server, CancellationToken cancellationToken)
+    {
+        var began = time.GetTimestamp();
+        var problem = await LookAsync(store, server, Array.Find(Order, service => server.For(service) is not null), cancellationToken);
+
+        // A storm at one service slows down the others.
+        return Array.Exists(Order, service => server.For(service) is { } endpoint && health.Queues.Of(endpoint).WasBusySince(began)) ? null : problem;
+    }
 
     public async Task<ServiceVerdict> JudgeAsync(StoreNode store, StoreCandidate server, CancellationToken cancellationToken)
     {

@@ -56,6 +56,7 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
     /// <summary>Tests an address for an operator, but does not change its state. Returns what is wrong, or null if the address works.</summary>
     public async Task<string?> LookAsync(StoreNode store, StoreService service, EndpointHealth endpoint, TimeSpan limit, CancellationToken cancellationToken)
     {
+        var began = time.GetTimestamp();
         using var patience = new CancellationTokenSource(limit, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
         try
@@ -65,7 +66,7 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
         catch (Exception exception)
             when (exception is OperationCanceledException or ObjectDisposedException && !cancellationToken.IsCancellationRequested)
         {
-            return $"no greeting within {limit.TotalSeconds:0.#} s";
+            return Queues.Of(endpoint).WasBusySince(began) ? null : $"no greeting within {limit.TotalSeconds:0.#} s";
         }
     }
 

@@ -1,6 +1,6 @@
 namespace MailProxy.Routing.Health;
 
-/// <summary>Limits the logins, and the new connections for mail, that are under way at each address of a store.</summary>
+/// <summary>Limits the logins, and the new connections for mail and HTTP, that are under way at each address of a store.</summary>
 public sealed class StoreQueues
 {
     private readonly StoreHealthOptions _options;

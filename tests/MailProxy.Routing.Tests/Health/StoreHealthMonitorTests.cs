@@ -46,6 +46,26 @@ public sealed class StoreHealthMonitorTests : IDisposable
         Assert.Single(CandidateOrder.Of(_store, StoreService.Lmtp, "alice"));
     }
 
+    [Theory]
+    [InlineData(StoreService.Imap, true, true)]
+    [InlineData(StoreService.Lmtp, true, false)]
+    [InlineData(StoreService.Imap, false, false)]
+    public async Task A_probe_that_is_late_behind_our_own_storm_finds_no_fault(StoreService stormed, bool isServing, bool imapWorks)
+    {
+        _options.LoginsAtOnce = 1;
+        var server = _monitor.Servers.ProbeAsync(_store, _store.Candidates[0], CancellationToken.None);
+        var address = _monitor.LookAsync(_store, StoreService.Imap, Imap, _options.ProbeTimeout, CancellationToken.None);
+        var turns = _monitor.Queues.Of(_store.Candidates[0].For(stormed)!);
+        Assert.True(turns.TryTake(_time.GetTimestamp(), out var turn));
+        var queued = turns.WaitAsync(Patience, () => false, CancellationToken.None);
+        _time.Advance(TimeSpan.FromMilliseconds(10));
+        turn.End(isServing);
+        await queued;
+
+        _time.Advance(Patience);
+        Assert.Equal((isServing, imapWorks), (await server is null, await address is null));
+    }
+
     [Fact]
     public async Task A_suspected_address_is_tested_at_once_and_goes_down_if_it_is_dead()
     {
