@@ -175,6 +175,9 @@ public sealed record StoreHttpClientSettings(Func<string, TlsClientSettings> Tls
     /// <summary>Returns the longest time that a request waits while its user is on hold, for example during a move to another store.</summary>
     public Func<TimeSpan> Hold { get; init; } = () => TimeSpan.Zero;
 
+    /// <summary>Returns the longest time that a request waits for its turn to connect to a store.</summary>
+    public Func<TimeSpan> Patience { get; init; } = () => TimeSpan.FromSeconds(60);
+
     /// <summary>Returns the source addresses for connections to a store's host, or null if the system chooses.</summary>
     public Func<string, Transport.Connections.SourceAddresses?> Sources { get; init; } = _ => null;
 

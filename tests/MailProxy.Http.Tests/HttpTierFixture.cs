@@ -28,7 +28,11 @@ public abstract class HttpTierFixture : IAsyncLifetime
     internal FixedRouter Router { get; } = new();
 
     /// <summary>Health of the stores' addresses.</summary>
-    protected StoreHealthMonitor Health { get; } = new(new StoreHealthOptions(), NullLogger.Instance, TimeProvider.System, new Random(1));
+    protected StoreHealthMonitor Health => field ??= new(HealthOptions, NullLogger.Instance, Time, new Random(1));
+
+    protected virtual StoreHealthOptions HealthOptions => new();
+
+    protected virtual TimeProvider Time => TimeProvider.System;
 
     internal TestStore? First { get; private set; }
 
@@ -77,7 +81,7 @@ public abstract class HttpTierFixture : IAsyncLifetime
         await _tier.StartAsync(CancellationToken.None);
     }
 
-    public async ValueTask DisposeAsync()
+    public virtual async ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);
         Client.Dispose();
@@ -101,7 +105,7 @@ public abstract class HttpTierFixture : IAsyncLifetime
         () => Report,
         _ => new SslServerAuthenticationOptions { ServerCertificateContext = Certificate },
         NullLoggerFactory.Instance,
-        TimeProvider.System,
+        Time,
         Health,
         Mail,
         transport: _transport);

@@ -16,9 +16,6 @@ namespace MailProxy.Http.Users;
 /// </summary>
 internal sealed class StoreConnections : IDisposable
 {
-    // The mail protocols also wait 5 seconds for a connection to a store.
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
-
     // If a store has not answered "100 Continue" after this time, the proxy sends the body anyway.
     private static readonly TimeSpan ContinueTimeout = TimeSpan.FromSeconds(0.2);
 
@@ -78,13 +75,14 @@ internal sealed class StoreConnections : IDisposable
         AutomaticDecompression = DecompressionMethods.None,
         EnableMultipleHttp2Connections = true,
         ActivityHeadersPropagator = null,
-        ConnectTimeout = ConnectTimeout,
         Expect100ContinueTimeout = ContinueTimeout,
 
         // With Latin-1, every octet of a header is forwarded unchanged, whatever the header's real encoding.
         RequestHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
         ResponseHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
-        ConnectCallback = (connection, cancellationToken) => connect(connection.DnsEndPoint, cancellationToken),
+        ConnectCallback = (connection, cancellationToken) => connection.InitialRequestMessage.Options.TryGetValue(ConnectionAttempt.Key, out var attempt)
+            ? attempt.ConnectAsync(stop => connect(connection.DnsEndPoint, stop), cancellationToken)
+            : throw new InvalidOperationException("The request has no connection attempt."),
     });
 
     // The transport serves each connection on the thread that opened it. So the connection to the store is opened on the thread of the client's connection.

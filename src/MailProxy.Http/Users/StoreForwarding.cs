@@ -8,7 +8,8 @@ namespace MailProxy.Http.Users;
 
 /// <summary>Forwards a request to one of the store's addresses. If the connection fails, tries the store's next address.</summary>
 internal sealed class StoreForwarding(
-    IHttpForwarder forwarder, StoreConnections connections, HttpOptions options, StoreHealthMonitor? health, ILogger logger)
+    IHttpForwarder forwarder, StoreConnections connections, HttpOptions options, StoreHealthMonitor? health, Func<TimeSpan> patience,
+    TimeProvider time, ILogger logger)
 {
     private readonly ForwarderRequestConfig _request = new() { ActivityTimeout = options.IdleTimeout, Version = HttpVersion.Version11 };
     private readonly ConcurrentDictionary<(string Address, int Port), StoreWebServer> _servers = new();
@@ -24,6 +25,7 @@ internal sealed class StoreForwarding(
             var endpoint = candidates[i].For(StoreService.Http)!;
             var server = transformer.Server = ServerOf(candidates[i]);
             var client = server.ClosesConnections ? connections.Once(store) : connections.For(store, home);
+            using var attempt = transformer.Attempt = new(store, endpoint, health?.Queues, patience(), time);
             var error = await forwarder.SendAsync(context, server.Prefix, client, _request, transformer, CancellationToken.None);
             if (error == ForwarderError.None)
             {
@@ -31,7 +33,8 @@ internal sealed class StoreForwarding(
                 return error;
             }
 
-            if (!Failed(context, store, endpoint) || i == candidates.Count - 1 || context.Response.HasStarted || context.RequestAborted.IsCancellationRequested)
+            if (!Failed(context, store, endpoint, attempt) || i == candidates.Count - 1 || context.Response.HasStarted
+                || context.RequestAborted.IsCancellationRequested)
             {
                 return error;
             }
@@ -51,7 +54,7 @@ internal sealed class StoreForwarding(
         _servers.GetOrAdd((candidate.Address, candidate.Ports[StoreService.Http]), static key => new StoreWebServer(key.Address, key.Port));
 
     // Returns true only if the connection failed before the store received anything.
-    private bool Failed(HttpContext context, StoreNode store, EndpointHealth endpoint)
+    private bool Failed(HttpContext context, StoreNode store, EndpointHealth endpoint, ConnectionAttempt attempt)
     {
         var failure = context.GetForwarderErrorFeature()?.Exception;
 
@@ -61,16 +64,17 @@ internal sealed class StoreForwarding(
             return false;
         }
 
-        health?.Failed(store, StoreService.Http, endpoint, failure!.Message);
+        if (!attempt.WasCrowdedOut)
+        {
+            health?.Failed(store, StoreService.Http, endpoint, failure!.Message);
+        }
+
         return true;
     }
 
-    // If connecting takes too long, SocketsHttpHandler throws an OperationCanceledException with a TimeoutException inside.
-    private static bool IsWithoutConnection(Exception? exception) => exception switch
+    // SocketsHttpHandler reports each exception of a ConnectionAttempt as one of these errors.
+    private static bool IsWithoutConnection(Exception? exception) => exception is HttpRequestException
     {
-        HttpRequestException request =>
-            request.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.SecureConnectionError or HttpRequestError.NameResolutionError,
-        OperationCanceledException { InnerException: TimeoutException } => true,
-        _ => false,
+        HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.SecureConnectionError or HttpRequestError.NameResolutionError,
     };
 }

@@ -28,12 +28,16 @@ internal sealed class StoreTransformer(HttpOptions options, string user, StoreTo
     /// <summary>The server that gets the request.</summary>
     public StoreWebServer? Server { get; set; }
 
+    /// <summary>Opens the connection to that server, if none is free.</summary>
+    public ConnectionAttempt? Attempt { get; set; }
+
     public override async ValueTask TransformRequestAsync(
         HttpContext httpContext, HttpRequestMessage proxyRequest, string destinationPrefix, CancellationToken cancellationToken)
     {
         await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
         var (request, headers) = (httpContext.Request, proxyRequest.Headers);
         RemoveOurs(headers);
+        proxyRequest.Options.Set(ConnectionAttempt.Key, Attempt!);
 
         proxyRequest.RequestUri = TargetOf(request, destinationPrefix);
         var host = request.SentHost();

@@ -81,7 +81,8 @@ internal static class UserTrafficHost
                     application.UseMiddleware<SignInMiddleware>(options.SignIn, home, new SignInPage(options.Realm, home), sessions, authentication, time);
                 }
 
-                var forwarding = new StoreForwarding(application.Services.GetRequiredService<IHttpForwarder>(), connections, options, health, logger);
+                var forwarding = new StoreForwarding(
+                    application.Services.GetRequiredService<IHttpForwarder>(), connections, options, health, stores.Patience, time, logger);
                 application.Run(new HomeStoreMiddleware(
                     options, origins, authentication, router, stores, forwarding, running, metrics, time, logger).InvokeAsync);
             },
@@ -127,6 +128,9 @@ internal static class UserTrafficHost
     private static TlsHandshakeCallbackOptions HandshakeWith(Func<string?, SslServerAuthenticationOptions> tlsFor) => new()
     {
         OnConnection = handshake => ValueTask.FromResult(tlsFor(handshake.ClientHelloInfo.ServerName is { Length: > 0 } name ? name : null)),
+
+        // As in nginx. The handshakes of a storm would pass Kestrel's 10 s together.
+        HandshakeTimeout = TimeSpan.FromSeconds(60),
     };
 }
 

@@ -262,7 +262,12 @@ internal sealed class ProxyHost : INode
         _logins,
         _routing.Router,
         new StoreHttpClientSettings(_tls.Stores.Identity.SettingsFor, (store, user) => StoreTokenFile.Source(_reload.Running.Stores, tokens)(store, user))
-        { Hold = () => _reload.Running.Limits.Hold, Claims = _proxy.Claims, Sources = host => _reload.Running.Stores.SourcesAt(host, _routing.Router) },
+        {
+            Hold = () => _reload.Running.Limits.Hold,
+            Patience = () => _reload.Running.Limits.StoreLogin,
+            Claims = _proxy.Claims,
+            Sources = host => _reload.Running.Stores.SourcesAt(host, _routing.Router),
+        },
         _checks,
         () => new AgentReport(IsDraining ? AgentState.Drain : IsReady ? AgentState.Ready : AgentState.Down),
         _tls.Server is null ? null : _tls.Server.Tls.OptionsFor,
