@@ -14,7 +14,6 @@ public sealed class ProxyNode : IDisposable
 
     private readonly IMailTransport _transport;
     private readonly IRouter _router;
-    private readonly SessionDeadlines _deadlines;
     private readonly SessionIds _ids;
     private readonly OwnListeners _own = new();
     private readonly StoreHealthMonitor? _ownHealth;
@@ -34,7 +33,7 @@ public sealed class ProxyNode : IDisposable
         _ownHealth = health is null ? new StoreHealthMonitor(settings.Stores.Health, logger, time, random) : null;
         Health = health ?? _ownHealth!;
         Health.ProbeWith(new StoreProbe(transport, settings.StoreTls, settings.HostName, settings.Stores));
-        _deadlines = new(time);
+        Deadlines = new(time);
         Limits = new ConnectionLimits(limits.Connections, limits.ConnectionsPerAddress);
         _ids = new(random);
         var shared = new SessionServices(
@@ -45,7 +44,7 @@ public sealed class ProxyNode : IDisposable
             new ReturningUsers(Health, settings.Stores.Health),
             new UserClaims(router),
             new SessionCounts(limits, sharedSessions),
-            _deadlines,
+            Deadlines,
             new SessionMetrics(() => router.ViewAge, time),
             logger,
             time,
@@ -55,7 +54,7 @@ public sealed class ProxyNode : IDisposable
             shared,
             new LoginServices(shared, new SessionRegistry(router)),
             new RelayServices(shared, SmarthostOf(settings, logger, time, random), new SubmissionRates(sharedRates, time)));
-        Sessions = new LiveSessions(_services.Login.Registry, _deadlines);
+        Sessions = new LiveSessions(_services.Login.Registry, Deadlines);
     }
 
     public StoreHealthMonitor Health { get; }
@@ -72,6 +71,8 @@ public sealed class ProxyNode : IDisposable
     public IServerProbe ServerProbe => Health.Servers;
 
     public LiveSessions Sessions { get; }
+
+    internal SessionDeadlines Deadlines { get; }
 
     public RefusedLogins RefusedLogins => _services.Shared.RefusedLogins;
 
@@ -170,7 +171,7 @@ public sealed class ProxyNode : IDisposable
 
     public void Dispose()
     {
-        _deadlines.Dispose();
+        Deadlines.Dispose();
         _services.Relay.IdleConnections.Dispose();
         _services.Relay.Smarthost?.Dispose();
         _services.Login.Registry.Dispose();

@@ -181,6 +181,10 @@ public sealed class PortableGoodbyeTests() : GoodbyeSuite(RigTransport.Portable)
 public sealed class LinuxGoodbyeTests() : GoodbyeSuite(RigTransport.Linux);
 
 // The portable transport notices that a client has left only when it reads.
+public sealed class PortableHandshakeCrowdTests() : HandshakeCrowdSuite(RigTransport.Portable);
+
+public sealed class LinuxHandshakeCrowdTests() : HandshakeCrowdSuite(RigTransport.Linux);
+
 public sealed class LinuxStormTests() : StormSuite(RigTransport.Linux);
 
 public sealed class MemoryStoreHealthTests() : StoreHealthSuite(RigTransport.Memory);

@@ -77,7 +77,7 @@ internal static class AcceptedConnection
             return false;
         }
 
-        var failure = await ClientTls.BecomeServerAsync(session, tls, services.Settings.Limits.Handshake, deadline);
+        var failure = await ClientTls.BecomeServerAsync(session, tls, services.Settings.Limits, deadline);
         if (failure is not { } failed)
         {
             return true;

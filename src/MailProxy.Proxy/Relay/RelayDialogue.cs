@@ -161,7 +161,7 @@ internal sealed class RelayDialogue(
 
         await ResetAsync();
         await wire.SendAsync("220 2.0.0 Begin TLS now.\r\n", stop);
-        var failure = await ClientTls.BecomeServerAsync(session, settings.Tls!, settings.Limits.Handshake, settings.Deadline);
+        var failure = await ClientTls.BecomeServerAsync(session, settings.Tls!, settings.Limits, settings.Deadline);
 
         // After STARTTLS, everything that the client said before is forgotten, including EHLO (RFC 3207 4.2).
         _helo = "";

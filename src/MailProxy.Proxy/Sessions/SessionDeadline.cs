@@ -16,6 +16,8 @@ internal sealed class SessionDeadline : IDisposable
     private long _preLoginEnd;
     private long _phaseEnd = Never;
     private long _slowAt = Never;
+    private long _usualHandshakeEnd = Never;
+    private long _latestHandshakeEnd;
     private ISlowPhaseWatcher? _watcher;
     private readonly TimeSpan _halfClose;
     private bool _isHalfClosed;
@@ -49,6 +51,8 @@ internal sealed class SessionDeadline : IDisposable
     /// <summary>True if the client has closed its sending side. Most such clients have gone.</summary>
     public bool IsHalfClosed => Volatile.Read(ref _isHalfClosed);
 
+    public bool IsInHandshake => Volatile.Read(ref _usualHandshakeEnd) != Never;
+
     public DeadlineCause Cause { get; private set; }
 
     /// <summary>
@@ -64,6 +68,27 @@ internal sealed class SessionDeadline : IDisposable
     {
         Volatile.Write(ref _phaseEnd, _sweep.After(limit, now));
         return new PhaseLimit(this);
+    }
+
+    /// <summary>Like <see cref="Within"/>, for the TLS handshake with the client. Its limit grows in a storm.</summary>
+    public PhaseLimit WithinHandshake(LimitOptions limits)
+    {
+        var limit = Within(limits.Handshake);
+        _latestHandshakeEnd = _sweep.After(limits.PreLogin - limits.Handshake, _phaseEnd);
+        Volatile.Write(ref _usualHandshakeEnd, _phaseEnd);
+        return limit;
+    }
+
+    /// <summary>Gives a handshake this much more than its usual time. Time is never taken back, because the last of a storm has waited longest.</summary>
+    public void ExtendHandshake(TimeSpan extra)
+    {
+        lock (_gate)
+        {
+            if (IsInHandshake)
+            {
+                _phaseEnd = Math.Max(_phaseEnd, Math.Min(_sweep.After(extra, _usualHandshakeEnd), _latestHandshakeEnd));
+            }
+        }
     }
 
     /// <summary>Calls the watcher if the current phase is not over after this time.</summary>
@@ -154,7 +179,7 @@ internal sealed class SessionDeadline : IDisposable
     {
         lock (_gate)
         {
-            (_phaseEnd, _slowAt) = (Never, Never);
+            (_phaseEnd, _slowAt, _usualHandshakeEnd) = (Never, Never, Never);
             if (Cause == DeadlineCause.PhaseLimit)
             {
                 Cause = DeadlineCause.None;

@@ -6,9 +6,15 @@ internal sealed class SessionDeadlines(TimeProvider time) : IDisposable
     // The interval between checks of the deadlines. Time limits are seconds or minutes long, so a second more does not matter.
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
+    // In a storm, handshakes wait for each other: here, on a full line, or in a webmail server. One busy core does a whole login in less than this time.
+    private static readonly TimeSpan ForEachOtherHandshake = TimeSpan.FromMilliseconds(20);
+
     private readonly Lock _gate = new();
     private readonly List<SessionDeadline> _all = [];
     private ITimer? _timer;
+
+    /// <summary>The number of TLS handshakes with clients that are under way.</summary>
+    public int Handshakes => Snapshot().Count(deadline => deadline.IsInHandshake);
 
     /// <summary>Returns the timestamp at which a time limit ends.</summary>
     /// <param name="now">The current timestamp, or null to read the time here.</param>
@@ -48,8 +54,10 @@ internal sealed class SessionDeadlines(TimeProvider time) : IDisposable
     private void Pass()
     {
         var now = time.GetTimestamp();
+        var extra = ForEachOtherHandshake * Math.Max(Handshakes - 1, 0);
         foreach (var deadline in Snapshot())
         {
+            deadline.ExtendHandshake(extra);
             deadline.Check(now);
         }
     }

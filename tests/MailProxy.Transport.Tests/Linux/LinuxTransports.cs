@@ -11,11 +11,10 @@ internal static class LinuxTransports
 
     public static LinuxTransport CreateEpoll(TimeProvider time) => Create(time, mayRing: false);
 
-    private static LinuxTransport Create(TimeProvider time, bool mayRing)
+    /// <param name="reactors">By default two on any machine, so that connections also move between reactors.</param>
+    public static LinuxTransport Create(TimeProvider time, bool mayRing, int reactors = 2)
     {
         Assert.SkipUnless(LinuxSupport.Problem is null, LinuxSupport.Problem ?? "");
-
-        // Two reactors on any machine, so that connections also move between reactors.
-        return new LinuxTransport(time, reactors: 2, mayRing: mayRing);
+        return new LinuxTransport(time, reactors: reactors, mayRing: mayRing);
     }
 }

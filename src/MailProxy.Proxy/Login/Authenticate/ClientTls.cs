@@ -7,9 +7,9 @@ internal static class ClientTls
     /// waiting for TLS, the session ends (CVE-2021-33515).
     /// </summary>
     public static async ValueTask<ProxyFailure?> BecomeServerAsync(
-        SessionContext session, TlsServerSettings settings, TimeSpan limit, SessionDeadline deadline)
+        SessionContext session, TlsServerSettings settings, LimitOptions limits, SessionDeadline deadline)
     {
-        using var handshake = deadline.Within(limit);
+        using var handshake = deadline.WithinHandshake(limits);
         var outcome = await session.Tls!.BecomeServerAsync(settings, deadline.Token);
         if (outcome == TlsOutcome.Done)
         {
@@ -17,15 +17,16 @@ internal static class ClientTls
             return null;
         }
 
+        var seconds = Math.Min(limits.Handshake.TotalSeconds, limits.PreLogin.TotalSeconds);
         var (failure, detail) = session.Tls.Problem switch
         {
             _ when outcome == TlsOutcome.BytesBehindUpgrade => (ProxyFailure.ClientProtocolError, "commands sent after STARTTLS without TLS"),
             { Length: > 0 } problem => (ProxyFailure.ClientTlsFailed, problem),
 
             // The client sent nothing before the timeout. It is probably a mail program without TLS, which waits for the server's greeting.
-            _ when handshake.HasPassed =>
+            _ when handshake.HasPassed || deadline.Cause == DeadlineCause.PreLogin =>
                 (ProxyFailure.ClientTlsFailed,
-                    $"it started no TLS within {limit.TotalSeconds:0.#} s; a mail program without encryption would wait for a greeting here"),
+                    $"it started no TLS within {seconds:0.#} s; a mail program without encryption would wait for a greeting here"),
 
             // Load balancers and monitors connect only to see whether the port is open.
             _ => (ProxyFailure.ClientLeft, "closed before TLS"),

@@ -149,7 +149,7 @@ internal abstract class CommandDialogue<TCommand>(ProtocolConnection wire, Dialo
         }
 
         await wire.SendAsync(BeginTls, cancellationToken);
-        var failure = await ClientTls.BecomeServerAsync(settings.Session, settings.Tls!, settings.Limits.Handshake, settings.Deadline);
+        var failure = await ClientTls.BecomeServerAsync(settings.Session, settings.Tls!, settings.Limits, settings.Deadline);
         return failure is { } failed ? Outcome<LoginAttempt>.Failed(failed, settings.Session.FailureDetail) : await TlsBegunAsync(cancellationToken);
     }
 

@@ -58,6 +58,8 @@ internal sealed unsafe class OpenSslSession : IDisposable
     /// <summary>True if the last write must wait for the peer. OpenSSL writes nothing while it has only a part of a message, such as a ticket.</summary>
     public bool WriteNeedsInput { get; private set; }
 
+    public bool IsServer => SSL_is_server(_session) != 0;
+
     /// <summary>Continues the handshake. Returns null if the handshake must wait for the peer's data.</summary>
     /// <param name="fault">The reason for a failure; null if the handshake has not failed.</param>
     public TlsOutcome? Handshake(out OpenSslFault? fault)
@@ -66,7 +68,7 @@ internal sealed unsafe class OpenSslSession : IDisposable
         var error = SSL_ERROR_WANT_READ;
 
         // A server calls OpenSSL only when the client has sent something, because the first call allocates 60 KB.
-        for (var speaksFirst = SSL_is_server(_session) == 0 && SSL_get_state(_session) == 0;
+        for (var speaksFirst = !IsServer && SSL_get_state(_session) == 0;
             error == SSL_ERROR_WANT_READ && (speaksFirst || (_socket.HasArrivals && Receive(buffers, RecordOctets)));
             speaksFirst = false)
         {

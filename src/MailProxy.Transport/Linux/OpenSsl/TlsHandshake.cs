@@ -8,6 +8,7 @@ internal sealed class TlsHandshake(
     private CancellationTokenRegistration _registration;
     private OpenSslSession? _session;
     private bool _isDone;
+    private bool _needsTurn;
 
     /// <summary>OpenSSL's reason for a failed handshake; null if OpenSSL reported none.</summary>
     public OpenSslFault? Fault { get; private set; }
@@ -42,6 +43,16 @@ internal sealed class TlsHandshake(
             return;
         }
 
+        if (_needsTurn && socket.HasArrivals)
+        {
+            _needsTurn = false;
+            if (!connection.Reactor.Handshakes.Admit(this))
+            {
+                socket.WatchPeer();
+                return;
+            }
+        }
+
         if (_session!.Handshake(out var fault) is { } outcome)
         {
             Fault = fault;
@@ -50,6 +61,25 @@ internal sealed class TlsHandshake(
         }
 
         socket.WaitToRead(this, RingBuffers.Size);
+    }
+
+    /// <summary>Answers the ClientHello that has waited. Returns false if that has become needless.</summary>
+    public bool TakeTurn()
+    {
+        if (_isDone)
+        {
+            return false;
+        }
+
+        // A client that sends nothing more cannot finish the handshake.
+        if (connection.Socket.IsEndReported)
+        {
+            End(TlsOutcome.Aborted);
+            return false;
+        }
+
+        OnReady();
+        return true;
     }
 
     private void Start()
@@ -78,6 +108,7 @@ internal sealed class TlsHandshake(
             return;
         }
 
+        _needsTurn = _session.IsServer;
         _registration = cancellationToken.UnsafeRegister(static self => ((TlsHandshake)self!).PostCancelled(), this);
         OnReady();
     }

@@ -97,6 +97,8 @@ internal sealed unsafe class Reactor : IDisposable
 
     public RecordBuffers Records { get; } = new();
 
+    public HandshakeQueue Handshakes => field ??= new(this);
+
     /// <summary>The synchronization context that continues awaits on this thread.</summary>
     public SynchronizationContext Context { get; }
 

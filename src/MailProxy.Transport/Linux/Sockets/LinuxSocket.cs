@@ -69,8 +69,8 @@ internal unsafe class LinuxSocket : EventTarget, IDisposable
     /// <summary>True if octets were received before TLS began.</summary>
     public bool HasEarlyOctets => Kept is { Early.IsEmpty: false };
 
-    // True if the kernel has reported the end of incoming data: the peer has ended its sending direction, or the connection is broken.
-    private bool IsEndReported => _sawPeerEnd || SawBreak;
+    /// <summary>True if the kernel has reported the end of incoming data: the peer has ended its sending direction, or the connection is broken.</summary>
+    public bool IsEndReported => _sawPeerEnd || SawBreak;
 
     protected ulong Number { get; private set; }
 
