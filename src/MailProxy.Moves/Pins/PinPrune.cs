@@ -51,6 +51,8 @@ internal sealed class PinPrune(MoveContext context, bool writes, bool isDryRun, 
         {
             Stays = moving.Contains(entry.Key) ? "it belongs to a move" : Obstacle(entry.Key, entry.Value.Pin),
         }).ToList();
+        var stale = new StalePins(context);
+        pins = await StepAsync(pins, pin => writes && pin.IsOnItsWay, (some, _, cancel) => stale.SetAsideAsync(some, cancel), "put to their stores", stop);
         pins = await StepAsync(pins, pin => pin.IsOnItsWay, PrepareAsync, "compared with the directory", stop);
         if (!isDryRun && pins.Exists(pin => pin.IsOnItsWay))
         {

@@ -23,6 +23,11 @@ public sealed class PinsTests
         Assert.Empty(await cluster.KeysAsync("users"));
         Assert.DoesNotContain("store-1", await File.ReadAllTextAsync(cluster.FileOf("users.json")), StringComparison.Ordinal);
 
+        // A restore of Consul brings back a pin from before the drain.
+        await cluster.PutAsync($"users/{users[1]}", "store-1");
+        Assert.Contains("store-1 says that the user has moved", await cluster.RunAsync(0, ["pins", "prune", "--write", .. Writing]), StringComparison.Ordinal);
+        Assert.DoesNotContain("store-1", await File.ReadAllTextAsync(cluster.FileOf("users.json")), StringComparison.Ordinal);
+
         // A second proxy has its own copy of the users' file, which nobody has brought up to date.
         File.Copy(cluster.FileOf("users.json"), cluster.FileOf("copy.json"));
         await using var second = await StartProxyAsync(cluster);

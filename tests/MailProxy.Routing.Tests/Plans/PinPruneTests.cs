@@ -66,6 +66,20 @@ public sealed class PinPruneTests
     }
 
     [Fact]
+    public async Task No_home_is_written_for_a_reference_store_that_does_not_answer()
+    {
+        await using var rig = await DrainRig.StartAsync();
+        using var closed = new HeldPort();
+        await rig.Consul.Consul.Agent.RegisterServiceAsync(
+            new() { Id = "s5", Name = "mail-store", Address = "127.0.0.1", Meta = new Dictionary<string, string> { ["http"] = $"{closed.Port}" } }, default);
+        await PinAsync(rig, [("alice@example.org", "s5", "s1")]);
+
+        Assert.StartsWith("s5 does not tell", Assert.Single(await rig.PruneAsync(writes: true)).Stays, StringComparison.Ordinal);
+
+        Assert.Equal("s1", rig.Cluster.Directory.Homes["alice@example.org"]);
+    }
+
+    [Fact]
     public async Task A_pin_that_names_no_store_does_not_become_a_home()
     {
         await using var rig = await DrainRig.StartAsync();
