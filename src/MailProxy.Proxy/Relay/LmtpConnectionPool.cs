@@ -10,12 +10,19 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
     // connection that the store has closed.
     private static readonly TimeSpan IdleLimit = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan SweepPeriod = TimeSpan.FromSeconds(5);
+    // In Dovecot, each connection holds one of few processes, for which other proxies may wait. So only the newest on each thread are kept that long.
+    private const int KeptLong = 2;
+    private static readonly TimeSpan SurplusLimit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SweepPeriod = TimeSpan.FromSeconds(1);
+
+    // A third of the shortest time limit for a greeting.
+    private static readonly TimeSpan MakeRoomEvery = TimeSpan.FromMilliseconds(500);
 
     // The maximum number of idle connections to one store on one thread. Further connections are closed after their transaction.
     private const int MaxIdle = 32;
 
     private readonly Dictionary<(object? Home, string Store), Stack<LmtpConnection>> _idle = [];
+    private readonly List<Opening> _starving = [];
     private readonly Lock _gate = new();
     private ITimer? _timer;
     private bool _isDisposed;
@@ -47,13 +54,18 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
         }
     }
 
-    /// <summary>Keeps a connection whose transaction is complete. Returns false if the store has closed the connection, or if the pool is full.</summary>
+    /// <summary>Keeps a connection whose transaction is complete. Returns false if it is closed, must make room, or finds the pool full.</summary>
     public bool TryKeep(LmtpConnection idle)
     {
         var connection = idle.Connection.Connection;
         lock (_gate)
         {
             if (_isDisposed || connection.ConnectionClosed.IsCancellationRequested)
+            {
+                return false;
+            }
+
+            if (TakeStarving(idle.Node.Key))
             {
                 return false;
             }
@@ -76,6 +88,9 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
             return true;
         }
     }
+
+    /// <summary>Closes kept connections to a store, one by one, while a new one is slow to open. Dispose the result when the opening is over.</summary>
+    public IDisposable MakeRoomAt(StoreNode node) => new Opening(this, node.Key, time);
 
     public void Dispose()
     {
@@ -113,8 +128,8 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
         {
             foreach (var (key, connections) in _idle.ToList())
             {
-                var (keep, leave) = (connections.Where(IsFresh).Reverse().ToList(), connections.Where(idle => !IsFresh(idle)));
-                old.AddRange(leave);
+                var keep = connections.TakeWhile(IsFresh).Reverse().ToList();
+                old.AddRange(connections.Skip(keep.Count));
                 if (keep.Count == 0)
                 {
                     _idle.Remove(key);
@@ -132,5 +147,53 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
         }
     }
 
-    private bool IsFresh(LmtpConnection idle) => time.GetElapsedTime(idle.IdleSince) < IdleLimit;
+    private bool IsFresh(LmtpConnection idle, int newer) => time.GetElapsedTime(idle.IdleSince) < (newer < KeptLong ? IdleLimit : SurplusLimit);
+
+    private bool TakeStarving(string store) => _starving.Find(opening => opening.Store == store) is { } first && _starving.Remove(first);
+
+    private sealed class Opening : IDisposable
+    {
+        private readonly LmtpConnectionPool _pool;
+        private readonly ITimer _timer;
+        private bool _isOver;
+
+        public Opening(LmtpConnectionPool pool, string store, TimeProvider time)
+        {
+            (_pool, Store) = (pool, store);
+            _timer = time.CreateTimer(static self => ((Opening)self!).MakeRoom(), this, MakeRoomEvery, MakeRoomEvery);
+        }
+
+        public string Store { get; }
+
+        public void Dispose()
+        {
+            _timer.Dispose();
+            lock (_pool._gate)
+            {
+                _isOver = true;
+                _pool._starving.Remove(this);
+            }
+        }
+
+        // If no connection is idle, the next one that finishes its transaction is closed.
+        private void MakeRoom()
+        {
+            LmtpConnection? idle;
+            lock (_pool._gate)
+            {
+                if (_isOver || _pool._starving.Contains(this))
+                {
+                    return;
+                }
+
+                idle = _pool._idle.FirstOrDefault(kept => kept.Key.Store == Store && kept.Value.Count > 0).Value?.Pop();
+                if (idle is null)
+                {
+                    _pool._starving.Add(this);
+                }
+            }
+
+            _ = idle?.QuitAsync().AsTask();
+        }
+    }
 }

@@ -63,6 +63,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
                 }
             }
 
+            using var room = hop.IsLmtp ? services.IdleConnections.MakeRoomAt(node) : null;
             return await TryAddressesAsync(node, hop, begun.Value, deadline);
         }
         finally

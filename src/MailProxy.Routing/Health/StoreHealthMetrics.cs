@@ -18,7 +18,7 @@ internal sealed class StoreHealthMetrics : IDisposable
         _failures = _meter.CreateCounter<long>("mailproxy.store.failures", "{failure}", "Connections to stores that failed before a login was answered.");
         _opened = _meter.CreateCounter<long>("mailproxy.store.opened", "{event}", "How often addresses of stores went down.");
         _open = _meter.CreateUpDownCounter<long>("mailproxy.store.down", "{address}", "Addresses of stores that are down.");
-        _waiting = _meter.CreateUpDownCounter<long>("mailproxy.store.waiting", "{login}", "Logins that wait for their turn at a store that was down.");
+        _waiting = _meter.CreateUpDownCounter<long>("mailproxy.store.waiting", "{login}", "Logins that wait for their turn at a busy or returning store.");
     }
 
     public void Failed(StoreNode store, EndpointHealth endpoint) => _failures.Add(1, Store(store), Address(endpoint), Port(endpoint));

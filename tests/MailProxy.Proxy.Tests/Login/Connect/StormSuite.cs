@@ -87,6 +87,72 @@ public abstract class StormSuite(RigTransport on)
         await client.ExpectAsync("a OK *");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_kept_connection_makes_room_for_one_that_gets_no_greeting(bool isIdleAlready)
+    {
+        await using var rig = new ProxyRig(on);
+        await using var store = await rig.StoreAsync("store-1", 24);
+        var first = await NameRecipientAsync(await rig.ConnectAsync(MailProtocol.Mx));
+        var process = ServeLmtpAsync(await store.AcceptOneAsync());
+        await first.ExpectAsync("250 *");
+        var second = await NameRecipientAsync(await rig.ConnectAgainAsync());
+        var starving = await store.AcceptOneAsync();
+
+        rig.Time.Advance(TimeSpan.FromSeconds(isIdleAlready ? 0 : 0.5));
+        await SendMessageAsync(first);
+        rig.Time.Advance(TimeSpan.FromSeconds(isIdleAlready ? 0.5 : 0));
+
+        await process;
+        _ = ServeLmtpAsync(starving);
+        await second.ExpectAsync("250 *");
+    }
+
+    [Fact]
+    public async Task The_connections_of_a_storm_are_soon_left_to_other_proxies()
+    {
+        await using var rig = new ProxyRig(on, reactors: 1);
+        await using var store = await rig.StoreAsync("store-1", 24);
+        var (clients, processes) = (new List<DialogueClient>(), new List<Task>());
+        while (clients.Count < 5)
+        {
+            clients.Add(await NameRecipientAsync(await rig.ConnectAsync(MailProtocol.Mx)));
+            processes.Add(ServeLmtpAsync(await store.AcceptOneAsync()));
+            await clients[^1].ExpectAsync("250 *");
+        }
+
+        await Task.WhenAll(clients.Select(SendMessageAsync));
+        rig.Time.Advance(TimeSpan.FromSeconds(2));
+        await Eventually.TrueAsync(() => processes.Count(process => process.IsCompletedSuccessfully) == 3);
+    }
+
+    private static async Task SendMessageAsync(DialogueClient client)
+    {
+        foreach (var (command, answer) in new[] { ("DATA", "354 *"), ("Subject: hello\r\n\r\n.", "250 *"), ("NOOP", "250 *") })
+        {
+            await client.SendLineAsync(command);
+            await client.ExpectAsync(answer);
+        }
+    }
+
+    private static async Task ServeLmtpAsync(DialogueClient proxy)
+    {
+        await proxy.SendLineAsync("220 store");
+        while (await proxy.ReadLineAsync() is not (null or "QUIT") and var command)
+        {
+            if (command == "DATA")
+            {
+                await proxy.SendLineAsync("354 go on");
+                await proxy.ExpectUntilAsync(".");
+            }
+
+            await proxy.SendLineAsync("250 2.0.0 done");
+        }
+
+        await proxy.DisposeAsync();
+    }
+
     private static Task WaitingAsync(ProxyRig rig, int count, MailProtocol protocol = MailProtocol.Imap)
     {
         var server = rig.Router.Route("alice@example.org", "store-1").Store!.Candidates[0];
