@@ -25,3 +25,5 @@ public sealed class EpollTlsRecordTests() : TlsRecordSuite(LinuxTransports.Creat
 public sealed class EpollResetTests() : ResetSuite(LinuxTransports.CreateEpoll);
 
 public sealed class EpollFamilyTests() : FamilySuite(LinuxTransports.CreateEpoll);
+
+public sealed class EpollHandshakeQueueTests() : HandshakeQueueSuite(mayRing: false);

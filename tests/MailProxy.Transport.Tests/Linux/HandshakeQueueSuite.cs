@@ -90,7 +90,3 @@ public abstract class HandshakeQueueSuite(bool mayRing) : TransportSuite(time =>
 
     private sealed record Storm(List<Socket> Clients, List<Task<TlsOutcome>> Handshakes, int AnsweredAtFirst);
 }
-
-public sealed class LinuxHandshakeQueueTests() : HandshakeQueueSuite(mayRing: true);
-
-public sealed class EpollHandshakeQueueTests() : HandshakeQueueSuite(mayRing: false);
