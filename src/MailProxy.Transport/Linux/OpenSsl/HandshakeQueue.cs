@@ -6,7 +6,7 @@ namespace MailProxy.Transport.Linux.OpenSsl;
 /// </summary>
 internal sealed class HandshakeQueue(Reactor reactor)
 {
-    // An answer takes up to 1 ms with ECDSA, and up to 10 ms with RSA 4096.
+    // Few, because each answer needs a key exchange, during which the thread's other sessions wait.
     private const int LeastPerRound = 8;
 
     private readonly Queue<TlsHandshake> _waiting = new();
