@@ -5,6 +5,7 @@ internal sealed class ScriptedProvider : IDirectoryProvider
 {
     private TaskCompletionSource _gate = Open();
     private CancellationToken _token;
+    private int _asked;
 
     public AuthenticationOutcome Answer { get; set; } = AuthenticationOutcome.Authenticated;
 
@@ -22,7 +23,7 @@ internal sealed class ScriptedProvider : IDirectoryProvider
 
     public DecidingFacts DecidesBy { get; set; }
 
-    public int Asked { get; private set; }
+    public int Asked => Volatile.Read(ref _asked);
 
     public int LookedUp { get; private set; }
 
@@ -39,7 +40,7 @@ internal sealed class ScriptedProvider : IDirectoryProvider
 
     public async ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken)
     {
-        Asked++;
+        Interlocked.Increment(ref _asked);
         Secret = request.Secret;
         _token = cancellationToken;
         await _gate.Task.WaitAsync(cancellationToken);

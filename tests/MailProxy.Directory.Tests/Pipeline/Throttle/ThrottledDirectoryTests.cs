@@ -73,12 +73,12 @@ public sealed class ThrottledDirectoryTests : IAsyncDisposable
         Assert.Contains(here, one => one.IsCompleted && one.Result.Outcome == AuthenticationOutcome.Throttled);
         Assert.Contains(everywhere, one => one.IsCompleted && one.Result.Outcome == AuthenticationOutcome.Throttled);
         _provider.LetGo();
-        for (var second = 0; second < 40; second++)
-        {
-            _time.Advance(TimeSpan.FromSeconds(1));
-        }
 
-        var results = await Task.WhenAll(here.Concat(everywhere));
+        // The answers go on in other threads, which may start a refusal's delay at any moment. So the clock runs until all have ended.
+        var all = Task.WhenAll(here.Concat(everywhere));
+        await Eventually.TrueAsync(() => all.IsCompleted, between: () => _time.Advance(TimeSpan.FromSeconds(1)));
+
+        var results = await all;
         Assert.Equal(_provider.Asked, results.Count(result => result.Outcome == AuthenticationOutcome.WrongPassword));
         Assert.True(_provider.Asked < 40, $"{_provider.Asked}");
     }

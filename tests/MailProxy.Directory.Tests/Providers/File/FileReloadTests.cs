@@ -176,14 +176,9 @@ public sealed class FileReloadTests : IAsyncDisposable
         Write("alice");
         await StartAsync();
 
-        // The fake clock is stopped, so only the file watcher can notice the change. The watcher may fire several times for one change.
-        var looked = _directory!.NextCheck;
+        // The fake clock is stopped, so only the file watcher can notice the change.
         Write("bobby");
-        while (!await KnowsAsync("bobby"))
-        {
-            await looked.WaitAsync(TimeSpan.FromSeconds(20), TestContext.Current.CancellationToken);
-            looked = _directory.NextCheck;
-        }
+        await Testing.Eventually.TrueAsync(() => KnowsAsync("bobby"));
 
         Assert.False(await KnowsAsync("alice"));
     }
