@@ -107,8 +107,7 @@ internal sealed class RedisLink : IAsyncDisposable
         }
         catch (TimeoutException)
         {
-            // If the request fails later, its exception is observed here, so that .NET does not report an unobserved task exception.
-            _ = asking?.ContinueWith(static late => _ = late.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+            asking?.IgnoreLateFault();
             GoDown($"no answer within {_timeout.TotalMilliseconds:0} ms");
         }
         catch (Exception exception) when (exception is RedisException or ObjectDisposedException or OperationCanceledException or InvalidOperationException)

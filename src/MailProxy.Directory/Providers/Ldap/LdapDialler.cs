@@ -11,20 +11,26 @@ internal sealed class LdapDialler(LdapDirectoryOptions options, TimeProvider tim
         // libldap takes one name for DNS and for TLS, and no certificate has the dot at the end of an absolute name.
         server = (server.IsTls || options.StartTls) && server.Host is [_, .., '.'] ? server with { Host = server.Host[..^1] } : server;
         var connection = LibLdap.Create(server, deadline.AtMost(options.ConnectTimeout), options.Timeout);
+
+        // The time limit is rounded up to whole seconds, as libldap does with its own limit for searches.
+        var limit = TimeSpan.FromSeconds(Math.Ceiling(options.Timeout.TotalSeconds));
+        var link = new LdapLink(connection, time, limit);
         try
         {
-            Prepare(connection, server);
+            LibLdap.ReportConnecting(LdapSocket.HandleOf(connection));
+
+            // StartTLS is a request and a handshake in one call.
+            link.Call(() => Prepare(connection, server), options.StartTls ? limit + options.ConnectTimeout : options.ConnectTimeout);
             if (!isForUsers)
             {
-                Bind(connection, server);
+                link.Call(() => Bind(connection, server), limit);
             }
 
-            // The time limit is rounded up to whole seconds, as libldap does with its own limit for searches.
-            return new LdapLink(connection, time, TimeSpan.FromSeconds(Math.Ceiling(options.Timeout.TotalSeconds)));
+            return link;
         }
         catch
         {
-            connection.Dispose();
+            link.Dispose();
             throw;
         }
     }
@@ -53,6 +59,10 @@ internal sealed class LdapDialler(LdapDirectoryOptions options, TimeProvider tim
             {
                 step = "StartTLS failed";
                 connection.SessionOptions.StartTransportLayerSecurity(null);
+            }
+            else if (server.IsTls && !LibLdap.TryConnect(LdapSocket.HandleOf(connection)))
+            {
+                throw new LdapFaultException(LdapFault.Unreachable, $"cannot connect{Advice(server)}");
             }
         }
         catch (Exception exception) when (exception is DirectoryException or IOException or TlsOperationException)

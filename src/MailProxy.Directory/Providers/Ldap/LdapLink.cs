@@ -1,6 +1,6 @@
 namespace MailProxy.Directory.Providers.Ldap;
 
-/// <summary>An open connection to an LDAP server, which only one thread may use at a time.</summary>
+/// <summary>A connection to an LDAP server, which only one thread may use at a time.</summary>
 internal sealed class LdapLink : IDisposable
 {
     private readonly LdapConnection _connection;
@@ -20,20 +20,36 @@ internal sealed class LdapLink : IDisposable
     public long RestsSince { get; set; }
 
     /// <summary>Calls the LDAP library with a time limit.</summary>
-    public T Call<T>(Func<LdapConnection, T> call)
+    public T Call<T>(Func<LdapConnection, T> call) => Call(call, _limit);
+
+    /// <param name="limit">If the call has to connect, the time counts from the TCP connection. Until then, the library's own limit applies.</param>
+    public T Call<T>(Func<LdapConnection, T> call, TimeSpan limit)
     {
-        // Before its first call, a connection has no socket to shut down. The first call is a bind, for which the library has its own timeout.
-        _socket ??= LdapSocket.Of(_connection);
-        using var timer = _socket is null ? null : _time.CreateTimer(static link => ((LdapLink)link!).Cut(), this, _limit, Timeout.InfiniteTimeSpan);
+        var never = Timeout.InfiniteTimeSpan;
+        using var timer = _time.CreateTimer(static link => ((LdapLink)link!).Cut(), this, _socket is null ? never : limit, never);
         try
         {
-            return call(_connection);
+            return LdapConnectCallback.During(() => call(_connection), connected: () =>
+            {
+                _socket?.Dispose();
+                _socket = LdapSocket.Of(_connection);
+                LibLdap.LiftNetworkTimeout(LdapSocket.HandleOf(_connection));
+                timer.Change(limit, never);
+            });
         }
         catch (LdapFaultException fault) when (Volatile.Read(ref _isCut) == 1)
         {
-            throw new LdapFaultException(LdapFault.TimedOut, $"no answer within {_limit.TotalSeconds:0.#} s", fault);
+            throw new LdapFaultException(LdapFault.TimedOut, $"no answer within {limit.TotalSeconds:0.#} s", fault);
         }
     }
+
+    public void Call(Action call, TimeSpan limit) => Call(
+        _ =>
+        {
+            call();
+            return true;
+        },
+        limit);
 
     public void Dispose()
     {

@@ -15,8 +15,7 @@ internal sealed class LdapRequest<T>(Func<Deadline, T> ask, Deadline deadline)
     public void Drop()
     {
         Volatile.Write(ref _isDropped, 1);
-        // If the request fails later, its exception is observed here, so that .NET does not report an unobserved task exception.
-        _ = _answer.Task.ContinueWith(static task => _ = task.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        _answer.Task.IgnoreLateFault();
     }
 
     public void Run()

@@ -31,6 +31,7 @@ internal static class LibLdap
         Timeout = 0x5002,
         NetworkTimeout = 0x5005,
         Uri = 0x5006,
+        ConnectCallback = 0x5011,
         AuthoritiesFile = 0x6002,
         RequireCertificate = 0x6006,
         TlsMinimum = 0x6007,
@@ -42,7 +43,7 @@ internal static class LibLdap
         : "OpenLDAP's client library is not installed (Debian 12: libldap-2.5-0; later ones: libldap2)";
 
     /// <summary>Creates a connection with time limits, but does not connect yet.</summary>
-    /// <param name="connect">The time limit for the TCP connection. The TLS handshake has the same limit.</param>
+    /// <param name="connect">The time limit for the TCP connection.</param>
     /// <param name="operation">The time limit for logging in to the server and for StartTLS.</param>
     public static LdapConnection Create(LdapServerAddress server, TimeSpan connect, TimeSpan operation)
     {
@@ -62,6 +63,20 @@ internal static class LibLdap
 
     /// <summary>Makes a connection trust only the CAs in a PEM file. The change takes effect when libldap next creates a TLS context.</summary>
     public static void Trust(nint handle, string authorities) => Check(Option.AuthoritiesFile, SetOption(handle, Option.AuthoritiesFile, authorities));
+
+    public static void ReportConnecting(nint handle) => Check(Option.ConnectCallback, SetOption(handle, Option.ConnectCallback, LdapConnectCallback.Native));
+
+    /// <summary>
+    /// Makes the TLS handshake block. With a network timeout, libldap 2.5 waits for the server in a busy loop, and never looks at the time (ITS#8047).
+    /// </summary>
+    public static void LiftNetworkTimeout(nint handle)
+    {
+        var none = new TimeValue { Seconds = -1 };
+        Check(Option.NetworkTimeout, SetOption(handle, Option.NetworkTimeout, ref none));
+    }
+
+    /// <summary>Connects, with TLS for ldaps. Returns false if that fails. libldap 2.4 lacks this function, and connects with the first request.</summary>
+    public static bool TryConnect(nint handle) => !NativeLibrary.TryGetExport(Library, "ldap_connect", out _) || Connect(handle) == 0;
 
     /// <summary>Returns the descriptor of the connection's socket, or a negative number if the connection is not open.</summary>
     public static int DescriptorOf(nint handle)
@@ -104,6 +119,12 @@ internal static class LibLdap
 
         return 0;
     }
+
+    [DllImport(Name, EntryPoint = "ldap_connect")]
+    private static extern int Connect(nint handle);
+
+    [DllImport(Name, EntryPoint = "ldap_set_option")]
+    private static extern int SetOption(nint handle, Option option, nint value);
 
     [DllImport(Name, EntryPoint = "ldap_get_option")]
     private static extern int GetOption(nint handle, Option option, ref int value);

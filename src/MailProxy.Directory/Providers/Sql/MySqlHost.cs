@@ -8,6 +8,7 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
     private readonly Admission _admission = new(options.Connections, options.Waiting);
     private readonly CancellationTokenSource _stopping = new();
     private readonly string _connectionString = settings.ConnectionString;
+    private readonly TimeSpan _longest = TimeSpan.FromSeconds(settings.ConnectionTimeout + settings.DefaultCommandTimeout);
 
     public string Address { get; } = settings.Server.StartsWith('/') ? settings.Server : $"{settings.Server}:{settings.Port}";
 
@@ -61,7 +62,11 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
 
             try
             {
-                return await ConnectAndQueryAsync(query, arguments, mayRepeat: true, given.Token);
+                // MySqlConnector has no time limit for a login over TLS or for preparing a query, and no way to end them. Such a connection loses its place
+                // when the library's limits for connecting and for a query would both have passed.
+                var asking = ConnectAndQueryAsync(query, arguments, mayRepeat: true, given.Token);
+                asking.IgnoreLateFault();
+                return await asking.WaitAsync(_longest, time);
             }
             finally
             {
@@ -70,7 +75,8 @@ internal sealed class MySqlHost(SqlDirectoryOptions options, MySqlConnectionStri
         }
         catch (Exception exception)
         {
-            return exception is OperationCanceledException ? TimedOut(query, patience) : SqlAnswer.Of(MySqlFault.Of(exception, query, Name));
+            return exception is OperationCanceledException or TimeoutException
+                ? TimedOut(query, patience) : SqlAnswer.Of(MySqlFault.Of(exception, query, Name));
         }
     }
 

@@ -37,7 +37,9 @@ internal static class MySqlSettings
         return HostsOf(new MySqlConnectionStringBuilder(options.ConnectionString)).Select(host => new MySqlConnectionStringBuilder(options.ConnectionString)
         {
             Server = host,
-            MaximumPoolSize = (uint)options.Connections,
+
+            // MySqlHost limits the connections in use. The second half replaces those that it has given up, which the pool still counts.
+            MaximumPoolSize = 2 * (uint)options.Connections,
             MinimumPoolSize = 0,
 
             // Pooled connections are not reset, because the proxy changes no session state, and a reset would discard the prepared statements.

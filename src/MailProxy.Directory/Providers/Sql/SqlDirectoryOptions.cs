@@ -19,7 +19,10 @@ public sealed class SqlDirectoryOptions
     /// <summary>Domain that is added to user names without a domain. Empty: every user name must have a domain.</summary>
     public string DefaultDomain { get; set; } = "";
 
-    /// <summary>PostgreSQL and MySQL: maximum number of connections to each server. SQLite: number of threads.</summary>
+    /// <summary>
+    /// PostgreSQL and MySQL: maximum number of connections to each server; with MySQL, as many again may replace connections that hang. SQLite: number of
+    /// threads.
+    /// </summary>
     /// <remarks>
     /// A query takes less than a millisecond, so eight connections serve thousands of logins per second. By default, a PostgreSQL server allows 100
     /// connections, which is enough for a dozen proxies.

@@ -1,5 +1,6 @@
 using MailProxy.Directory.Providers.Ldap;
 using MailProxy.Testing;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
@@ -88,6 +89,41 @@ public sealed class LdapTlsTests
         Assert.Equal(AuthenticationOutcome.Authenticated, (await first.LoginAsync("alice", "secret")).Outcome);
         Assert.Equal(AuthenticationOutcome.Authenticated, (await second.LoginAsync("alice", "secret")).Outcome);
         Assert.Equal(AuthenticationOutcome.TemporarilyUnavailable, (await wrong.LoginAsync("alice", "secret")).Outcome);
+    }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public async Task A_connection_that_stalls_is_replaced(bool isImplicit, bool startsTls)
+    {
+        await using var server = await StartedAsync();
+        var serverPort = isImplicit ? server.TlsPort : server.Port;
+
+        // The first connection searches, and the second checks passwords.
+        await Task.WhenAll(Stalls.AreSurvivedAsync(serverPort, Create, connection: 1), Stalls.AreSurvivedAsync(serverPort, Create, connection: 2));
+
+        LdapUserDirectory Create(int port)
+        {
+            var options = Options(server, isImplicit, server.AuthoritiesFile);
+            (options.Servers, options.StartTls, options.Connections) = ([$"{(isImplicit ? "ldaps" : "ldap")}://127.0.0.1:{port}"], startsTls, 1);
+            return new(options, NullLogger<LdapUserDirectory>.Instance, TimeProvider.System);
+        }
+    }
+
+    [Fact]
+    public async Task The_next_server_is_used_when_the_first_is_frozen()
+    {
+        await using var frozen = await StartedAsync();
+        await using var server = await StartedAsync();
+        frozen.Freeze();
+        var options = Options(server, isImplicit: true, server.AuthoritiesFile);
+        options.Servers = [$"ldaps://127.0.0.1:{frozen.TlsPort}", .. options.Servers];
+
+        await using var directory = await Directories.StartAsync(options).WaitAsync(TimeSpan.FromMinutes(1));
+
+        await directory.LoginUntilAsync(AuthenticationOutcome.Authenticated, "alice", "secret");
+        Assert.Contains($"{options.Servers[0]}: no answer within 3 s", directory.Notice, StringComparison.Ordinal);
     }
 
     private static async Task RefusedAsync(LdapDirectoryOptions options, string text)

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Security.Cryptography.X509Certificates;
 using MailProxy.Directory.Providers.Sql;
 using MailProxy.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -19,14 +20,18 @@ public sealed class MariaDbServer : IAsyncLifetime
 
     public int Port { get; } = HeldPort.Take();
 
-    private string Options => $"{Small} --user={Environment.UserName} --datadir={_folder.File("data")}";
+    // A starting server deletes the temporary tables that it finds, so two servers must not share their tmpdir.
+    private string Options => $"{Small} --user={Environment.UserName} --datadir={_folder.File("data")} --tmpdir={_folder.File("")}";
 
     public async ValueTask InitializeAsync()
     {
         if (System.IO.File.Exists(Program))
         {
             using var install = Process.Start("sh", ["-c", $"mariadb-install-db {Options} --skip-test-db --auth-root-authentication-method=normal > {_folder.File("log")} 2>&1"]);
-            await install.WaitForExitAsync();
+            await install.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(10));
+            using var certificate = new TestAuthority().Server();
+            await System.IO.File.WriteAllTextAsync(
+                _folder.File("tls.pem"), $"{certificate.ExportCertificatePem()}\n{certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()}\n");
             await LaunchAsync();
             await ExecuteAsync("", "CREATE USER mailproxy IDENTIFIED BY 'reader secret'; GRANT SELECT ON *.* TO mailproxy");
         }
@@ -34,7 +39,8 @@ public sealed class MariaDbServer : IAsyncLifetime
 
     public async Task LaunchAsync()
     {
-        _process = Process.Start("sh", ["-c", $"exec {Program} {Options} --bind-address=127.0.0.1 --port={Port} --socket={_folder.File("socket")} >> {_folder.File("log")} 2>&1"]);
+        var listen = $"--bind-address=127.0.0.1 --port={Port} --socket={_folder.File("socket")} --ssl-cert={_folder.File("tls.pem")}";
+        _process = Process.Start("sh", ["-c", $"exec {Program} {Options} {listen} >> {_folder.File("log")} 2>&1"]);
         await Eventually.TrueAsync(
             async () => await Record.ExceptionAsync(() => ExecuteAsync("", "SELECT 1")) is null,
             between: () => Assert.False(_process.HasExited, System.IO.File.ReadAllText(_folder.File("log"))),

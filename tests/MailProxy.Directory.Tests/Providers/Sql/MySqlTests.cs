@@ -1,4 +1,5 @@
 using MailProxy.Directory.Providers.Sql;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Sql;
@@ -20,6 +21,17 @@ public sealed class MySqlTests(MariaDbServer server) : IClassFixture<MariaDbServ
         await SqlContract.HoldsAsync(directory);
         await SqlInjection.MeansNothingAsync(directory);
         Assert.Equal(AuthenticationOutcome.NoSuchUser, await directory.OutcomeAsync("älice@example.org", "secret"));
+    }
+
+    [Theory]
+    [InlineData("Required")]
+    [InlineData("Disabled")]
+    public async Task A_connection_that_stalls_is_replaced(string mode)
+    {
+        var direct = await server.CreateAsync(Users);
+        await Stalls.AreSurvivedAsync(server.Port, port => SqlUserDirectory.MySql(
+            new() { ConnectionString = $"{direct.ConnectionString};Port={port};SSL Mode={mode}", PasswordFile = direct.PasswordFile, Connections = 1 },
+            NullLogger<SqlUserDirectory>.Instance, TimeProvider.System));
     }
 
     [Fact]

@@ -11,17 +11,8 @@ public sealed class PostgresTlsTests
     public async Task A_server_needs_a_certificate_from_the_right_authority_and_with_its_name()
     {
         var authority = new TestAuthority();
-        using var certificate = authority.Server();
         await using var server = await PostgresDirectory.StartAsync();
-        await server.ExecuteAsync(SqlRig.Users("mailproxy.", "true"));
-        var key = certificate.GetECDsaPrivateKey() is { } ecdsa
-            ? ecdsa.ExportPkcs8PrivateKeyPem() : certificate.GetRSAPrivateKey()!.ExportPkcs8PrivateKeyPem();
-        await server.ExecuteAsync($"ALTER SYSTEM SET ssl_cert_file = '{server.WriteFile("server.crt", certificate.ExportCertificatePem())}'");
-        await server.ExecuteAsync($"ALTER SYSTEM SET ssl_key_file = '{server.WriteFile("server.key", key)}'");
-        await server.ExecuteAsync("ALTER SYSTEM SET ssl = on");
-        await server.ExecuteAsync("SELECT pg_reload_conf()");
-        await server.KillAsync();
-        await server.LaunchAsync();
+        await OfferTlsAsync(server, authority);
 
         using var folder = new TempDirectory();
         await System.IO.File.WriteAllTextAsync(folder.File("right.pem"), authority.Issuer.Root.ExportCertificatePem());
@@ -31,6 +22,31 @@ public sealed class PostgresTlsTests
         Assert.Null(await UnreadinessAsync(server, folder.File("right.pem"), "localhost"));
         Assert.Contains("certificate", await UnreadinessAsync(server, folder.File("wrong.pem"), "127.0.0.1"), StringComparison.OrdinalIgnoreCase);
         Assert.Contains("certificate", await UnreadinessAsync(server, folder.File("right.pem"), "127.0.0.2"), StringComparison.OrdinalIgnoreCase);
+    }
+
+    [Theory]
+    [InlineData("Require")]
+    [InlineData("Disable")]
+    public async Task A_connection_that_stalls_is_replaced(string mode)
+    {
+        await using var server = await PostgresDirectory.StartAsync();
+        await OfferTlsAsync(server, new TestAuthority());
+        await Stalls.AreSurvivedAsync(
+            server.Port, port => SqlRig.PostgreSql($"{server.Reader};Port={port};SSL Mode={mode}", options => options.Connections = 1));
+    }
+
+    private static async Task OfferTlsAsync(PostgresServer server, TestAuthority authority)
+    {
+        using var certificate = authority.Server();
+        await server.ExecuteAsync(SqlRig.Users("mailproxy.", "true"));
+        var key = certificate.GetECDsaPrivateKey() is { } ecdsa
+            ? ecdsa.ExportPkcs8PrivateKeyPem() : certificate.GetRSAPrivateKey()!.ExportPkcs8PrivateKeyPem();
+        await server.ExecuteAsync($"ALTER SYSTEM SET ssl_cert_file = '{server.WriteFile("server.crt", certificate.ExportCertificatePem())}'");
+        await server.ExecuteAsync($"ALTER SYSTEM SET ssl_key_file = '{server.WriteFile("server.key", key)}'");
+        await server.ExecuteAsync("ALTER SYSTEM SET ssl = on");
+        await server.ExecuteAsync("SELECT pg_reload_conf()");
+        await server.KillAsync();
+        await server.LaunchAsync();
     }
 
     private static async Task<string?> UnreadinessAsync(PostgresServer server, string authority, string host)

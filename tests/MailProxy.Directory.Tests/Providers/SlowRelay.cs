@@ -1,7 +1,8 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 
-namespace MailProxy.Directory.Tests.Providers.Ldap;
+namespace MailProxy.Directory.Tests.Providers;
 
 /// <summary>Forwards connections to a server. It can hold back the answers, to simulate a slow server.</summary>
 internal sealed class SlowRelay : IAsyncDisposable
@@ -21,7 +22,15 @@ internal sealed class SlowRelay : IAsyncDisposable
         _accepting = AcceptAsync();
     }
 
-    public string Url => $"ldap://127.0.0.1:{((IPEndPoint)_listener.LocalEndpoint).Port}";
+    public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
+
+    public string Url => $"ldap://127.0.0.1:{Port}";
+
+    /// <summary>This connection (the first is 1) passes so many octets of answers, and then stays open and silent for ever.</summary>
+    public (int Connection, int Octets) Stall { get; init; }
+
+    /// <summary>The size of each piece that the server has sent on the connection of <see cref="Stall"/>.</summary>
+    public ConcurrentQueue<int> Pieces { get; } = [];
 
     /// <summary>The number of accepted connections.</summary>
     public int Connections => Volatile.Read(ref _connections);
@@ -49,8 +58,7 @@ internal sealed class SlowRelay : IAsyncDisposable
             while (true)
             {
                 var client = await _listener.AcceptSocketAsync(_end.Token);
-                Interlocked.Increment(ref _connections);
-                all.Add(PassAsync(client));
+                all.Add(PassAsync(client, stalls: Interlocked.Increment(ref _connections) == Stall.Connection));
             }
         }
         catch (OperationCanceledException)
@@ -59,7 +67,7 @@ internal sealed class SlowRelay : IAsyncDisposable
         }
     }
 
-    private async Task PassAsync(Socket client)
+    private async Task PassAsync(Socket client, bool stalls)
     {
         using var server = new Socket(SocketType.Stream, ProtocolType.Tcp);
         using (client)
@@ -67,7 +75,7 @@ internal sealed class SlowRelay : IAsyncDisposable
             try
             {
                 await server.ConnectAsync(IPAddress.Loopback, _port, _end.Token);
-                await Task.WhenAny(PumpAsync(client, server, isAnswer: false), PumpAsync(server, client, isAnswer: true));
+                await Task.WhenAny(PumpAsync(client, server, isAnswer: false, stalls: false), PumpAsync(server, client, isAnswer: true, stalls));
             }
             catch (Exception exception) when (exception is SocketException or OperationCanceledException)
             {
@@ -76,7 +84,7 @@ internal sealed class SlowRelay : IAsyncDisposable
         }
     }
 
-    private async Task PumpAsync(Socket from, Socket to, bool isAnswer)
+    private async Task PumpAsync(Socket from, Socket to, bool isAnswer, bool stalls)
     {
         var buffer = new byte[16 * 1024];
         try
@@ -88,7 +96,18 @@ internal sealed class SlowRelay : IAsyncDisposable
                     await _open.Task.WaitAsync(_end.Token);
                 }
 
-                await to.SendAsync(buffer.AsMemory(0, count), _end.Token);
+                var allowed = count;
+                if (stalls)
+                {
+                    allowed = Math.Min(count, Stall.Octets - Pieces.Sum());
+                    Pieces.Enqueue(count);
+                }
+
+                await to.SendAsync(buffer.AsMemory(0, allowed), _end.Token);
+                if (allowed < count)
+                {
+                    await new TaskCompletionSource().Task.WaitAsync(_end.Token);
+                }
             }
         }
         catch (Exception exception) when (exception is SocketException or OperationCanceledException or ObjectDisposedException)
