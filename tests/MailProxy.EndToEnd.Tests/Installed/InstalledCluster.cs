@@ -139,12 +139,16 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
         _folder.Dispose();
     }
 
-    private async Task<string> EndAsync(MailProxyProcess started, int exit)
+    /// <summary>Runs a command that must succeed, and returns only its standard output.</summary>
+    public Task<string> PrintAsync(params string[] arguments) =>
+        EndAsync(MailProxyProcess.Start([.. arguments, "--config", File($"{Public}.json")]), 0, withErrors: false);
+
+    private async Task<string> EndAsync(MailProxyProcess started, int exit, bool withErrors = true)
     {
         await using var command = started;
         var code = await command.ExitAsync();
         Assert.True(code == exit, $"The command ended with {code}:\n{command.Output}\n{Logs}");
-        return command.Output;
+        return withErrors ? command.Output : command.StandardOutput;
     }
 
     private async Task InstallAsync()

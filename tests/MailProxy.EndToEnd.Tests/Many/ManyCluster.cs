@@ -51,12 +51,17 @@ internal sealed class ManyCluster : IMailCluster, IAsyncDisposable
     public MailProxyProcess Start(params string[] arguments) => MailProxyProcess.Start([.. arguments, "--config", Path.Combine(Data, "proxy.json")]);
 
     /// <summary>Runs a command, checks its exit code, and returns its output.</summary>
-    public async Task<string> RunAsync(int exit, params string[] arguments)
+    public Task<string> RunAsync(int exit, params string[] arguments) => RunAsync(exit, arguments, command => command.Output);
+
+    /// <summary>Runs a command that must succeed, and returns only its standard output.</summary>
+    public Task<string> PrintAsync(params string[] arguments) => RunAsync(0, arguments, command => command.StandardOutput);
+
+    private async Task<string> RunAsync(int exit, string[] arguments, Func<MailProxyProcess, string> read)
     {
         await using var command = Start(arguments);
         var code = await command.ExitAsync();
         Assert.True(code == exit, $"{string.Join(' ', arguments)} ended with {code}:\n{command.Output}\n{_process.Output}");
-        return command.Output;
+        return read(command);
     }
 
     /// <summary>Runs a command with <c>--json</c>, and returns the last JSON line of its output.</summary>

@@ -33,14 +33,14 @@ public sealed class PinsTests
         await using var second = await StartProxyAsync(cluster);
         await cluster.RunAsync(0, "user", "move", users[0], "store-2");
         await cluster.PutAsync($"users/{users[1]}", """{"store":"store-2","state":"held"}""");
-        Assert.Equal($"user,home\n{users[0]},store-2", await cluster.RunAsync(0, "pins", "export"));
+        Assert.Equal($"user,home\n{users[0]},store-2", await cluster.PrintAsync("pins", "export"));
         Assert.Contains("Pins: 2 (1 held, 1 plain)", await cluster.RunAsync(0, "pins"), StringComparison.Ordinal);
         var output = await cluster.RunAsync(0, ["pins", "prune", "--write", .. Writing]);
         Assert.Contains("Homes written: 1. Pins removed: 0.", output, StringComparison.Ordinal);
         Assert.Contains("second: without the pin, the directory leads to store-3", output, StringComparison.Ordinal);
 
         File.Copy(cluster.FileOf("users.json"), cluster.FileOf("copy.json"), overwrite: true);
-        await Eventually.TrueAsync(async () => (int)JsonNode.Parse(await cluster.RunAsync(0, "pins", "prune", "--dry-run", "--json"))!["removed"]! == 1);
+        await Eventually.TrueAsync(async () => (int)JsonNode.Parse(await cluster.PrintAsync("pins", "prune", "--dry-run", "--json"))!["removed"]! == 1);
         await second.KillAsync();
         Assert.Contains("only when every proxy has answered. second", await cluster.RunAsync(1, "pins", "prune"), StringComparison.Ordinal);
         await using var again = await StartProxyAsync(cluster);

@@ -80,6 +80,7 @@ public sealed class RouteCommandTests(DevClusterFixture cluster) : IDisposable
             ["Stores"] = new { Login = "password" },
         }));
         await using var process = MailProxyProcess.Start(["route", user, "--config", _folder.File("proxy.json"), .. more]);
-        return (await process.ExitAsync(), process.Output);
+        var exit = await process.ExitAsync();
+        return (exit, exit == 0 ? process.StandardOutput : process.Output);
     }
 }

@@ -56,7 +56,7 @@ public sealed class WholeStoreTests(MixedCluster stores) : IClassFixture<MixedCl
             users.Order(StringComparer.Ordinal),
             (await stores.RunAsync(0, "servers", "users", "full", "127.0.0.1")).Split('\n').Where(line => line.Contains('@', StringComparison.Ordinal)));
         await stores.RunAsync(0, "stores", "measure", "full");
-        var room = RoomOf(JsonNode.Parse(await Cluster.RunAsync(0, "stores", "--json"))!, "full");
+        var room = RoomOf(JsonNode.Parse(await Cluster.PrintAsync("stores", "--json"))!, "full");
         Assert.Equal((6, 1L << 30), ((int)room["users"]!, (long)room["octets"]! + (long)room["freeOctets"]!));
         var fit = (int)(3 * 1024 / ((long)room["octets"]! / 6));
 
@@ -99,7 +99,7 @@ public sealed class WholeStoreTests(MixedCluster stores) : IClassFixture<MixedCl
             Assert.Equal(["one"], await Cluster.IdsAsync(user));
         }
 
-        Assert.Matches("^(store-[12]|full)$", (await Cluster.RunAsync(0, "stores", "suggest")).Trim());
+        Assert.Matches("^(store-[12]|full)$", (await Cluster.PrintAsync("stores", "suggest")).Trim());
 
         // A reference store has the machine's whole disk.
         Assert.Matches(

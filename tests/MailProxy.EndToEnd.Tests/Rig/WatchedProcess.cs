@@ -43,8 +43,11 @@ internal class WatchedProcess : IAsyncDisposable
     /// <summary>All lines that the process has written so far. Standard output and standard error are mixed in any order.</summary>
     public string Output => string.Join('\n', _lines);
 
+    /// <summary>For exact comparisons. On a busy machine, standard error also has notes about long waits.</summary>
+    public string StandardOutput => string.Join('\n', _standardOutput).TrimEnd('\n');
+
     /// <summary>The process's standard output, parsed as JSON. Standard error is left out.</summary>
-    public JsonNode Json => JsonNode.Parse(string.Join('\n', _standardOutput))!;
+    public JsonNode Json => JsonNode.Parse(StandardOutput)!;
 
     /// <summary>The user and system CPU time that the process has used.</summary>
     public TimeSpan CpuTime
