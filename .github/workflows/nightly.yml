@@ -20,6 +20,6 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/prepare
-      - run: tests/install
+      - run: tests/install --yes
       - run: dotnet build -c Release -p:RestoreLockedMode=true
       - run: tests/${{ matrix.script }}
