@@ -38,13 +38,6 @@ public static class Eventually
         [CallerArgumentExpression(nameof(holds))] string condition = "") =>
         TrueAsync(() => Task.FromResult(holds()), explain, between, everyMilliseconds, within, condition);
 
-    /// <summary>Waits until a server listens on its port of the loopback address. Returns false if the server ends instead.</summary>
-    public static async Task<bool> ListensAsync(Process server, int port)
-    {
-        await TrueAsync(async () => server.HasExited || await AcceptsAsync(new IPEndPoint(IPAddress.Loopback, port)));
-        return !server.HasExited;
-    }
-
     /// <summary>A condition to wait for: a connection to this address succeeds.</summary>
     public static async Task<bool> AcceptsAsync(EndPoint address)
     {

@@ -7,7 +7,7 @@ public sealed class MinioServer : IAsyncDisposable
 {
     private readonly TempDirectory _folder = new();
     private readonly int _port = HeldPort.Take();
-    private Process? _process;
+    private WatchedProcess? _process;
 
     public MinioServer()
     {
@@ -15,7 +15,7 @@ public sealed class MinioServer : IAsyncDisposable
         File.WriteAllText(CredentialsFile, "archivist\nsecret-of-the-archive\n");
     }
 
-    public static bool IsInstalled => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(folder => File.Exists(Path.Combine(folder, "minio")));
+    public static bool IsInstalled => Programs.Has("minio");
 
     public string Url => $"http://127.0.0.1:{_port}";
 
@@ -25,29 +25,23 @@ public sealed class MinioServer : IAsyncDisposable
 
     public async Task StartAsync()
     {
-        _process = Process.Start(new ProcessStartInfo("minio", ["server", "--quiet", "--address", $"127.0.0.1:{_port}", _folder.File("data")])
+        _process = new WatchedProcess(new ProcessStartInfo("minio", ["server", "--quiet", "--address", $"127.0.0.1:{_port}", _folder.File("data")])
         {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
             Environment =
             {
                 ["HOME"] = _folder.Path, ["MINIO_ROOT_USER"] = "archivist", ["MINIO_ROOT_PASSWORD"] = "secret-of-the-archive", ["MINIO_BROWSER"] = "off",
                 ["MINIO_UPDATE"] = "off",
             },
-        })!;
-        var errors = _process.StandardError.ReadToEndAsync();
+        });
         using var http = new HttpClient();
-        await Eventually.TrueAsync(
-            async () => _process.HasExited ? throw new InvalidOperationException($"minio does not start: {await errors}") : await IsReadyAsync(http));
+        await _process.ReadyAsync(() => IsReadyAsync(http));
     }
 
     public async ValueTask DisposeAsync()
     {
         if (_process is not null)
         {
-            _process.Kill();
-            await _process.WaitForExitAsync();
-            _process.Dispose();
+            await _process.DisposeAsync();
         }
 
         _folder.Dispose();

@@ -9,14 +9,14 @@ namespace MailProxy.Testing;
 /// </summary>
 public sealed class PostgresServer : IAsyncDisposable
 {
-    private static readonly string? Programs = Directory.Exists("/usr/lib/postgresql")
+    private static readonly string? ProgramFolder = Directory.Exists("/usr/lib/postgresql")
         ? Directory.GetDirectories("/usr/lib/postgresql").Order().Select(folder => Path.Combine(folder, "bin"))
             .LastOrDefault(folder => File.Exists(Path.Combine(folder, "initdb")))
         : null;
 
     private readonly string _folder = Directory.CreateTempSubdirectory("mailproxy-postgres-").FullName;
     private readonly List<string> _settings = [];
-    private Process? _process;
+    private WatchedProcess? _process;
 
     private PostgresServer()
     {
@@ -24,7 +24,7 @@ public sealed class PostgresServer : IAsyncDisposable
 
     public int Port { get; } = HeldPort.Take();
 
-    public static bool IsInstalled => Programs is not null;
+    public static bool IsInstalled => Programs.Has(Path.Combine(ProgramFolder ?? "/usr/lib/postgresql", "initdb"));
 
     public string Owner => $"Host=127.0.0.1;Port={Port};Username=owner;Database=postgres;Pooling=false;SSL Mode=Disable";
 
@@ -71,7 +71,9 @@ public sealed class PostgresServer : IAsyncDisposable
         await standby.LaunchAsync();
         await ExecuteAsync("ALTER SYSTEM SET synchronous_standby_names = '*'");
         await ExecuteAsync("SELECT pg_reload_conf()");
-        await Eventually.TrueAsync(async () => await ExecuteAsync("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync'") is not null);
+        await Eventually.TrueAsync(
+            async () => await ExecuteAsync("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync'") is not null,
+            () => standby._process?.Output);
 
         return standby;
     }
@@ -80,46 +82,27 @@ public sealed class PostgresServer : IAsyncDisposable
     public async Task LaunchAsync()
     {
         string[] settings =
-            ["fsync=off", "listen_addresses=127.0.0.1,127.0.0.2", "unix_socket_directories=", $"port={Port}", "log_min_messages=panic", .. _settings];
-        var (program, arguments) = AsUser("postgres", ["-D", Data, .. settings.SelectMany(setting => new[] { "-c", setting })]);
-        _process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardError = true, RedirectStandardOutput = true })!;
-        var errors = _process.StandardError.ReadToEndAsync();
-        await Eventually.TrueAsync(
-            async () =>
-            {
-                try
-                {
-                    await ExecuteAsync("SELECT 1");
-                    return true;
-                }
-                catch (NpgsqlException exception)
-                {
-                    return _process.HasExited ? throw new InvalidOperationException($"postgres does not start: {await errors}", exception) : false;
-                }
-            },
-            everyMilliseconds: 50);
+            ["fsync=off", "listen_addresses=127.0.0.1,127.0.0.2", "unix_socket_directories=", $"port={Port}", .. _settings];
+        _process = Start("postgres", ["-D", Data, .. settings.SelectMany(setting => new[] { "-c", setting })]);
+        await _process.ReadyAsync(AnswersAsync);
     }
 
-    /// <summary>Kills all processes of the server, like a power failure.</summary>
+    /// <summary>
+    /// Kills all processes of the server, like a power failure. It waits for each, because PostgreSQL does not start
+    /// while one of them has the old shared memory.
+    /// </summary>
     public async Task KillAsync()
     {
-        int[] all = [.. Children(_process!.Id), _process.Id];
-        foreach (var id in all)
-        {
-            Signals.TrySend(id, Signals.Kill);
-        }
-
-        await _process.WaitForExitAsync();
-        _process.Dispose();
+        await _process!.DisposeAsync();
         _process = null;
         File.Delete(Path.Combine(Data, "postmaster.pid"));
     }
 
     /// <summary>Freezes the whole server. The kernel still accepts connections.</summary>
-    public void Freeze() => Signal(Signals.Stop);
+    public void Freeze() => ProcessTree.Freeze(_process!.Id);
 
     /// <summary>Ends the freeze.</summary>
-    public void Thaw() => Signal(Signals.Continue);
+    public void Thaw() => ProcessTree.Thaw(_process!.Id);
 
     /// <summary>Runs a script as the superuser, in one transaction.</summary>
     public async Task<object?> ExecuteAsync(string sql)
@@ -153,56 +136,50 @@ public sealed class PostgresServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        if (_process is { HasExited: false })
+        {
+            // After SIGKILL, the server's shared memory would stay until the machine restarts.
+            Thaw();
+            Signals.TrySend(_process.Id, Signals.Quit);
+            await _process.ExitAsync();
+        }
+
         if (_process is not null)
         {
-            Thaw();
-            await KillAsync();
+            await _process.DisposeAsync();
         }
 
         Directory.Delete(_folder, recursive: true);
     }
 
     /// <summary>Starts another program as the server's user.</summary>
-    public static Process Start(string program, params string[] arguments)
+    public static WatchedProcess Start(string program, params string[] arguments)
     {
         var (file, all) = AsUser(program, arguments);
-        return Process.Start(new ProcessStartInfo(file, all) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        return new WatchedProcess(new ProcessStartInfo(file, all) { WorkingDirectory = "/" });
     }
 
     private static (string Program, string[] Arguments) AsUser(string program, params string[] arguments)
     {
-        var file = Path.Combine(Programs!, program);
+        var file = Path.Combine(ProgramFolder!, program);
         return Environment.IsPrivilegedProcess
             ? ("setpriv", ["--reuid=postgres", "--regid=postgres", "--clear-groups", "--", file, .. arguments])
             : (file, arguments);
     }
 
-    private static async Task RunAsync(string program, params string[] arguments)
+    private static Task RunAsync(string program, params string[] arguments) =>
+        WatchedProcess.RunAsync(new ProcessStartInfo(program, arguments) { WorkingDirectory = "/" });
+
+    private async Task<bool> AnswersAsync()
     {
-        using var process =
-            Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = "/" })!;
-        var output = process.StandardOutput.ReadToEndAsync();
-        var errors = await process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        if (process.ExitCode != 0)
+        try
         {
-            throw new InvalidOperationException($"{program} ended with {process.ExitCode}: {await output} {errors}");
+            await ExecuteAsync("SELECT 1");
+            return true;
         }
-    }
-
-    private static List<int> Children(int parent)
-    {
-        var file = $"/proc/{parent}/task/{parent}/children";
-        return File.Exists(file)
-            ? File.ReadAllText(file).Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse).ToList()
-            : [];
-    }
-
-    private void Signal(int signal)
-    {
-        foreach (var id in Children(_process!.Id).Append(_process.Id))
+        catch (NpgsqlException)
         {
-            Signals.TrySend(id, signal);
+            return false;
         }
     }
 }

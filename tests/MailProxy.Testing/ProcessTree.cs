@@ -10,26 +10,43 @@ namespace MailProxy.Testing;
 public static class ProcessTree
 {
     private static readonly bool KernelListsChildren = File.Exists("/proc/thread-self/children");
+    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(5);
 
-    public static void KillTree(this Process process)
+    /// <summary>Returns when all have ended. Until then they hold their ports, locks and shared memory.</summary>
+    public static async Task KillTreeAsync(this Process process)
     {
+        List<int> killed = [];
         if (!KernelListsChildren)
         {
             process.Kill(entireProcessTree: true);
         }
         else if (!process.HasExited)
         {
-            Kill(process.Id);
+            killed = Freeze(process.Id);
+            killed.ForEach(id => Signals.TrySend(id, Signals.Kill));
         }
+
+        await Eventually.TrueAsync(
+            () => process.HasExited && killed.All(ProcessState.HasEnded),
+            () => $"These outlive SIGKILL: {string.Join(' ', killed.Where(id => !ProcessState.HasEnded(id)))}");
     }
 
-    private static void Kill(int process)
+    /// <summary>Stops a process and its descendants with SIGSTOP (Linux). Returns their ids, parents first.</summary>
+    public static List<int> Freeze(int process)
     {
-        // A stopped process cannot start further children.
-        Signals.TrySend(process, Signals.Stop);
-        var children = ChildrenOf(process);
-        Signals.TrySend(process, Signals.Kill);
-        children.ForEach(Kill);
+        // Only a process that has stopped starts no further children. One that waits in the kernel may not stop at all.
+        if (Signals.TrySend(process, Signals.Stop))
+        {
+            SpinWait.SpinUntil(() => ProcessState.HasStopped(process), StopPatience);
+        }
+
+        return [process, .. ChildrenOf(process).SelectMany(Freeze)];
+    }
+
+    public static void Thaw(int process)
+    {
+        ChildrenOf(process).ForEach(Thaw);
+        Signals.TrySend(process, Signals.Continue);
     }
 
     private static List<int> ChildrenOf(int process) =>
@@ -40,7 +57,7 @@ public static class ProcessTree
     ];
 
     // The files in /proc disappear when their process or thread ends.
-    private static string[] UnlessEnded(Func<string[]> read)
+    internal static string[] UnlessEnded(Func<string[]> read)
     {
         try
         {

@@ -7,7 +7,9 @@ public static class Signals
 {
     public const int HangUp = 1;
     public const int Interrupt = 2;
+    public const int Quit = 3;
     public const int Kill = 9;
+    public const int Terminate = 15;
     public const int Continue = 18;
     public const int Stop = 19;
 
@@ -31,24 +33,9 @@ public static class Signals
     public static void Freeze(int process)
     {
         Send(process, Stop);
-        if (!SpinWait.SpinUntil(() => Directory.GetDirectories($"/proc/{process}/task").All(HasStopped), Patience))
+        if (!SpinWait.SpinUntil(() => ProcessState.HasStopped(process), Patience))
         {
             throw new TimeoutException($"Process {process} does not stop.");
-        }
-    }
-
-    private static bool HasStopped(string thread)
-    {
-        try
-        {
-            // The state follows the thread's name, which is in parentheses.
-            var stat = File.ReadAllText(Path.Combine(thread, "stat"));
-            return stat[stat.LastIndexOf(')') + 2] is 'T' or 'Z' or 'X';
-        }
-        catch (IOException)
-        {
-            // The thread has ended.
-            return true;
         }
     }
 

@@ -1,3 +1,4 @@
+using MailProxy.Testing;
 using Microsoft.Playwright;
 
 namespace MailProxy.WebConsole.Tests;
@@ -13,9 +14,7 @@ internal static class Chromium
         ? [name] : ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
 
     /// <summary>Null if no browser is installed.</summary>
-    public static string? Program { get; } = Browsers
-        .SelectMany(name => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Select(folder => Path.Combine(folder, name)))
-        .FirstOrDefault(File.Exists);
+    public static string? Program => Browsers.Select(Programs.Find).FirstOrDefault(path => path is not null);
 
     public static Task<IBrowser> LaunchAsync(IPlaywright playwright) => playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions
     {

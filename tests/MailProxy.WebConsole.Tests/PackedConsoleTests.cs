@@ -9,13 +9,14 @@ using Xunit;
 namespace MailProxy.WebConsole.Tests;
 
 /// <summary>Tests the console of a real cluster with the packaged program. Trimming could remove code that runs only when a browser uses the console.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class PackedConsoleTests(ConsoleBrowser browser) : IClassFixture<ConsoleBrowser>
 {
     [Fact]
     public async Task Each_page_works_a_user_is_moved_and_a_killed_store_is_shown()
     {
         var packed = Environment.GetEnvironmentVariable("TESTED_PROGRAM");
-        Assert.SkipWhen(string.IsNullOrEmpty(packed), "needs the packed program: run tests/run without options, or set TESTED_PROGRAM");
+        Assert.SkipWhen(string.IsNullOrEmpty(packed), "needs the packed program: run tests/run --servers, or set TESTED_PROGRAM");
         using var folder = new TempDirectory();
         var ports = PortBase.Find();
         await using var cluster = new Cluster(new(Path.Combine(packed, "bin", "mailproxy"), ["dev", "--port-base", $"{ports}", "--data", folder.File("d")]));

@@ -1,11 +1,13 @@
 using System.Diagnostics;
 using System.Text;
 using MailProxy.Directory.Passwords;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Passwords;
 
 /// <summary>Runs real password tools such as doveadm, if they are installed. MailProxy must accept their hashes, and they must accept MailProxy's.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class ForeignToolTests
 {
     private const string Password = "pässwörd \"x\" %n";
@@ -95,8 +97,7 @@ public sealed class ForeignToolTests
     /// <summary>The first line of a program's output. Skips the test if the program is not installed.</summary>
     private static string Run(string program, params string[] arguments)
     {
-        string[] folders = [.. (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator), "/usr/sbin", "/usr/local/sbin"];
-        var file = folders.Where(folder => folder.Length > 0).Select(folder => Path.Combine(folder, program)).FirstOrDefault(System.IO.File.Exists);
+        var file = Programs.Find(program);
         Assert.SkipWhen(file is null, $"{program} is not installed");
 
         var start = new ProcessStartInfo(file, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };

@@ -11,7 +11,7 @@ internal sealed class RedisServer : IAsyncDisposable
     private readonly TempDirectory _folder = new();
     private readonly string _program;
     private readonly string[] _more;
-    private Process? _process;
+    private WatchedProcess? _process;
 
     private RedisServer(string program, string[] more)
     {
@@ -32,7 +32,7 @@ internal sealed class RedisServer : IAsyncDisposable
     /// <summary>Skips the test if redis-server is not installed.</summary>
     public static async Task<RedisServer> StartNewAsync(params string[] more)
     {
-        var program = Find("redis-server");
+        var program = Programs.Find("redis-server");
         Assert.SkipWhen(program is null, "redis-server is not installed");
         var server = new RedisServer(program, more);
         await server.StartAsync();
@@ -42,16 +42,11 @@ internal sealed class RedisServer : IAsyncDisposable
     /// <summary>Starts the server, and waits until it accepts connections.</summary>
     public async Task StartAsync()
     {
-        _process = Process.Start(new ProcessStartInfo(
+        _process = new WatchedProcess(new ProcessStartInfo(
             _program,
             ["--port", Port.ToString(CultureInfo.InvariantCulture), "--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", _folder.File(""),
-                "--logfile", _folder.File("log"), .. _more]))!;
-        if (await Eventually.ListensAsync(_process, Port))
-        {
-            return;
-        }
-
-        Assert.Fail($"redis-server ended: {await System.IO.File.ReadAllTextAsync(_folder.File("log"))}");
+                .. _more]));
+        await _process.ListensAsync(Port);
     }
 
     /// <summary>Kills the server to simulate a crash.</summary>
@@ -60,9 +55,7 @@ internal sealed class RedisServer : IAsyncDisposable
         if (_process is { } process)
         {
             _process = null;
-            process.Kill();
-            await process.WaitForExitAsync();
-            process.Dispose();
+            await process.DisposeAsync();
         }
     }
 
@@ -76,8 +69,4 @@ internal sealed class RedisServer : IAsyncDisposable
         await KillAsync();
         _folder.Dispose();
     }
-
-    private static string? Find(string program) =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Concat(["/usr/bin", "/usr/local/bin"]).Where(folder => folder.Length > 0)
-            .Select(folder => Path.Combine(folder, program)).FirstOrDefault(System.IO.File.Exists);
 }

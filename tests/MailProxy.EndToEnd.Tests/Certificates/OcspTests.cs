@@ -8,6 +8,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Certificates;
 
 /// <summary>OCSP stapling, with <c>openssl ocsp</c> as the CA's responder.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class OcspTests : IDisposable
 {
     private const string Respond = "openssl ocsp -index index -CA ca.crt -ndays 4";

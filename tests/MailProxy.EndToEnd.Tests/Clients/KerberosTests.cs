@@ -7,6 +7,7 @@ namespace MailProxy.EndToEnd.Tests.Clients;
 
 /// <summary>Logins by GSSAPI, with MIT's KDC, and with curl and GNU SASL as clients.</summary>
 [Collection(nameof(ClientsCollection))]
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class KerberosTests(DevClusterFixture cluster) : IDisposable
 {
     private readonly TempDirectory _folder = new();

@@ -3,6 +3,7 @@ using MailProxy.EndToEnd.Tests.Dovecot;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Moves;
+using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Copying;
 
@@ -81,7 +82,7 @@ public abstract class MovingDovecots : DovecotCluster
     {
         if (!System.IO.Directory.Exists(Bin))
         {
-            var doveadm = ForeignProgram.Find("doveadm");
+            var doveadm = Programs.Find("doveadm");
             Write(Bin, "move-dovecot", PageBlock.Read("moving-users.md", "Other stores")[0].Text);
             Write(Bin, "mailproxy", $"#!/bin/sh\nexec {string.Join(' ', MailProxyProcess.Command.Select(ShellWord.Of))} \"$@\"\n");
             Write(Bin, "mirror", "#!/bin/sh\nexec ssh $2.example.org doveadm backup -u $1 ssh $3.example.org doveadm dsync-server -u $1\n");
@@ -93,7 +94,7 @@ public abstract class MovingDovecots : DovecotCluster
                 """);
             foreach (var options in new[] { First.Options, Second.Options })
             {
-                Write(options.Path("bin"), "flock", $"#!/bin/sh\necho >>flock.runs\nexec {ForeignProgram.Find("flock")} \"$@\"\n");
+                Write(options.Path("bin"), "flock", $"#!/bin/sh\necho >>flock.runs\nexec {Programs.Find("flock")} \"$@\"\n");
                 Write(options.Path("bin"), "doveadm", $"""
                     #!/bin/sh
                     echo >>doveadm.runs

@@ -86,7 +86,7 @@ public abstract class DovecotCluster : IAsyncLifetime, IMailCluster
 
     public async ValueTask InitializeAsync()
     {
-        if (!ForeignProgram.IsInstalled("dovecot"))
+        if (!Programs.Has("dovecot"))
         {
             // Do not fail here. Each test skips itself, and reports why.
             return;

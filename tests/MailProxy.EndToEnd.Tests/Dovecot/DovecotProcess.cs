@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
@@ -14,7 +15,7 @@ internal sealed class DovecotProcess : WatchedProcess
     /// <summary>Starts Dovecot, and waits until its ports are open.</summary>
     public static async Task<DovecotProcess> StartAsync(DovecotOptions options)
     {
-        var process = new DovecotProcess(new ProcessStartInfo(ForeignProgram.Find("dovecot")!, ["-F", "-c", options.File]));
+        var process = new DovecotProcess(new ProcessStartInfo(Programs.Find("dovecot")!, ["-F", "-c", options.File]));
         await process.SeeAsync("starting up for");
         return process;
     }

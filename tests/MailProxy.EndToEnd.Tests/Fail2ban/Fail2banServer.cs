@@ -55,7 +55,7 @@ internal sealed class Fail2banServer : WatchedProcess
         }
 
         return new Fail2banServer(new ProcessStartInfo(
-            ForeignProgram.Find("fail2ban-server")!, ["-f", "-c", at, "-s", $"{at}/socket", "-p", $"{at}/pid", "start"]));
+            Programs.Find("fail2ban-server")!, ["-f", "-c", at, "-s", $"{at}/socket", "-p", $"{at}/pid", "start"]));
     }
 
     /// <summary>Returns the path of a file in deploy/fail2ban.</summary>

@@ -30,7 +30,7 @@ internal sealed class HaProxyProcess : WatchedProcess
             {sections}
 
             """);
-        var process = new HaProxyProcess(new ProcessStartInfo(ForeignProgram.Find("haproxy")!, ["-W", "-f", file]));
+        var process = new HaProxyProcess(new ProcessStartInfo(Programs.Find("haproxy")!, ["-W", "-f", file]));
         await process.SeeAsync("Loading success");
         return process;
     }

@@ -7,6 +7,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Http;
 
 /// <summary>Debian's python-caldav finds the user's calendars by the domain of the mail address (RFC 6764).</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class CaldavDiscoveryTests : IDisposable
 {
     // Debian's Python packages are installed only for this interpreter.

@@ -27,7 +27,7 @@ internal sealed class RadicaleProcess : WatchedProcess
             [logging]
             level = info
             """);
-        var process = new RadicaleProcess(new ProcessStartInfo(ForeignProgram.Find("radicale")!, ["--config", file]), port);
+        var process = new RadicaleProcess(new ProcessStartInfo(Programs.Find("radicale")!, ["--config", file]), port);
         await process.SeeAsync("server ready");
         return process;
     }

@@ -10,6 +10,7 @@ namespace MailProxy.EndToEnd.Tests.Http;
 
 /// <summary>Debian's Roundcube as a client of the proxy, configured as docs/http.md says.</summary>
 [Collection(nameof(ClientsCollection))]
+[Trait(Tier.Name, Tier.Servers)]
 public sealed partial class RoundcubeTests(DevClusterFixture cluster) : IDisposable
 {
     private const string Root = "/var/lib/roundcube/public_html";

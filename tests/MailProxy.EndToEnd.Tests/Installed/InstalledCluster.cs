@@ -233,7 +233,7 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
         System.IO.File.WriteAllText(File($"{name}.json"), config.ToJsonString());
 
         // Tests freeze stores. Linux sends SIGHUP and SIGCONT to a process group that becomes orphaned while a member is frozen, so each has its own session.
-        string[] apart = kind == "store" && ForeignProgram.Find("setsid") is { } setsid ? [setsid] : [];
+        string[] apart = kind == "store" && Programs.Find("setsid") is { } setsid ? [setsid] : [];
         Nodes[name] = MailProxyProcess.StartWithin(apart, kind, "--config", File($"{name}.json"));
     }
 

@@ -10,6 +10,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Logging;
 
 /// <summary>A node whose standard output is a blocked pipe, a closed pipe, or a file on a full disk.</summary>
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class UnreadLogTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -31,7 +32,7 @@ public sealed class UnreadLogTests : IDisposable
             Assert.StartsWith("a OK", await LogInAsync(port), StringComparison.Ordinal);
         }
 
-        using var terminate = Process.Start("kill", ["-TERM", $"{node.Id}"]);
+        Signals.Send(node.Id, Signals.Terminate);
         await node.WaitForExitAsync().WaitAsync(Patience);
         Assert.Equal(0, node.ExitCode);
     }
@@ -46,7 +47,7 @@ public sealed class UnreadLogTests : IDisposable
         var port = HeldPort.Take();
         using var node = await StartAsync(store.Port, port, command);
         Assert.StartsWith("a OK", await LogInAsync(port), StringComparison.Ordinal);
-        using var terminate = Process.Start("kill", ["-TERM", $"{node.Id}"]);
+        Signals.Send(node.Id, Signals.Terminate);
         await node.WaitForExitAsync().WaitAsync(Patience);
         Assert.Equal(0, node.ExitCode);
     }

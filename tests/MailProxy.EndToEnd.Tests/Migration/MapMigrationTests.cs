@@ -9,6 +9,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Migration;
 
 /// <summary>MailProxy replaces proxies that map users to servers, while clients keep logging in.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class MapMigrationTests
 {
     // Import options that map hosts to stores, as in docs/directory.md.
@@ -102,7 +103,7 @@ public sealed class MapMigrationTests
     }
 
     /// <summary>A real Perdition as a child process, with the map popmap.db.</summary>
-    private sealed class Perdition(TempDirectory folder, int port) : WatchedProcess(new ProcessStartInfo(ForeignProgram.Find("perdition.imap4")!, [
+    private sealed class Perdition(TempDirectory folder, int port) : WatchedProcess(new ProcessStartInfo(Programs.Find("perdition.imap4")!, [
         "--config_file", "", "--no_daemon", "--bind_address", "127.0.0.1", "--listen_port", port.ToString(CultureInfo.InvariantCulture),
         "--map_library_opt", folder.File("popmap.db"), "--ssl_mode", "none", "--pid_file", folder.File("perdition.pid"), "--log_facility", "-",
         "--username", Environment.UserName, "--group", "nogroup",

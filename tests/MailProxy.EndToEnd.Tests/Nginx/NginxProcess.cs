@@ -33,7 +33,7 @@ internal sealed class NginxProcess : WatchedProcess
         var ports = new NginxPorts(HeldPort.Take(), HeldPort.Take(), HeldPort.Take(), HeldPort.Take());
         var file = folder.File("nginx.conf");
         await File.WriteAllTextAsync(file, Format(folder, authUrl, ports));
-        var process = new NginxProcess(new ProcessStartInfo(ForeignProgram.Find("nginx")!, ["-c", file, "-p", folder.Path, "-e", "stderr"]), ports);
+        var process = new NginxProcess(new ProcessStartInfo(Programs.Find("nginx")!, ["-c", file, "-p", folder.Path, "-e", "stderr"]), ports);
 
         // nginx logs this at the level "notice" once it listens.
         await process.SeeAsync("start worker process ");

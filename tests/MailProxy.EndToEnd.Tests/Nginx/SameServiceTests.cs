@@ -13,6 +13,7 @@ namespace MailProxy.EndToEnd.Tests.Nginx;
 /// <summary>
 /// An auth_http service for nginx works unchanged with MailProxy. The same clients talk to both proxies, and the service must get the same requests.
 /// </summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class SameServiceTests
 {
     private static readonly (string User, string Password)[] Awkward =

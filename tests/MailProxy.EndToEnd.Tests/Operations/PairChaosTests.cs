@@ -11,6 +11,7 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 /// A pair with a real Consul goes through a random order of kills, starts, and things that are put back. MAILPROXY_PAIR_ORDERS has the first and the last
 /// order, such as "1-30" (tests/pair-chaos). An order's number is its seed.
 /// </summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class PairChaosTests : IAsyncDisposable
 {
     private const string Token = "5f3c2b1a-0000-4000-8000-000000000001";
@@ -42,7 +43,7 @@ public sealed class PairChaosTests : IAsyncDisposable
     {
         ForeignProgram.Require("consul", "cp");
         var random = new Random(order);
-        await (_consul = new(Token, join: null, ForeignProgram.Find("consul"))).StartAsync();
+        await (_consul = new(Token, join: null, Programs.Find("consul"))).StartAsync();
         _nodes = [Node("first"), Node("second")];
         Array.ForEach(_nodes, node => node.Start());
         await BringTogetherAsync();

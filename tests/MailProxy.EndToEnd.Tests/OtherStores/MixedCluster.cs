@@ -38,7 +38,7 @@ public sealed class MixedCluster : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (ConsulProcess.Binary is not null && ForeignProgram.IsInstalled("dovecot") && File.Exists(DovecotOptions.SieveProgram))
+        if (ConsulProcess.Binary is not null && Programs.Has("dovecot") && File.Exists(DovecotOptions.SieveProgram))
         {
             File.SetUnixFileMode(_folder.Path, (UnixFileMode)0b111_001_001);
             _installed = await InstalledCluster.StartAsync(users: 60, hasOtherStores: true);

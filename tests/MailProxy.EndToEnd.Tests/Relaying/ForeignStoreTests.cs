@@ -9,6 +9,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Relaying;
 
 /// <summary>Delivers to many recipients on one Dovecot. Dovecot answers for each recipient, but does not detect repeated messages.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class ForeignStoreTests : IAsyncLifetime
 {
     private const int Users = 50;
@@ -20,7 +21,7 @@ public sealed class ForeignStoreTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (!ForeignProgram.IsInstalled("dovecot"))
+        if (!Programs.Has("dovecot"))
         {
             return;
         }

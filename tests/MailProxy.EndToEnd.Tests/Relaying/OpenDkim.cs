@@ -35,8 +35,8 @@ internal sealed class OpenDkim : WatchedProcess
             InternalHosts 127.0.0.1
 
             """);
-        var milter = new OpenDkim(new ProcessStartInfo(ForeignProgram.Find("opendkim")!, ["-f", "-x", configuration]));
-        await Listener.AppearsAsync(new UnixDomainSocketEndPoint(socket), milter);
+        var milter = new OpenDkim(new ProcessStartInfo(Programs.Find("opendkim")!, ["-f", "-x", configuration]));
+        await milter.ListensAsync(new UnixDomainSocketEndPoint(socket));
         return milter;
     }
 }

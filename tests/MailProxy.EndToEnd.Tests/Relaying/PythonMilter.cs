@@ -92,7 +92,7 @@ internal sealed class PythonMilter : WatchedProcess
         var script = folder.File("judge.py");
         await File.WriteAllTextAsync(script, Script);
         var milter = new PythonMilter(new ProcessStartInfo(Python, [script, "unix:" + socket]));
-        await Listener.AppearsAsync(new UnixDomainSocketEndPoint(socket), milter);
+        await milter.ListensAsync(new UnixDomainSocketEndPoint(socket));
         return milter;
     }
 }

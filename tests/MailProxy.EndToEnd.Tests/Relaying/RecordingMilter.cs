@@ -71,7 +71,7 @@ internal sealed class RecordingMilter : WatchedProcess
         await File.WriteAllTextAsync(script, Script);
         var notes = folder.File("notes");
         var milter = new RecordingMilter(new ProcessStartInfo(Python, [script, "unix:" + socket, notes]), notes);
-        await Listener.AppearsAsync(new UnixDomainSocketEndPoint(socket), milter);
+        await milter.ListensAsync(new UnixDomainSocketEndPoint(socket));
         File.SetUnixFileMode(socket, (UnixFileMode)0b111_111_111);
         return milter;
     }

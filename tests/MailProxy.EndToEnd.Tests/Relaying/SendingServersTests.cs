@@ -9,6 +9,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Relaying;
 
 /// <summary>Real senders: Postfix by SMTP and by LMTP, and its load generator.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class SendingServersTests : IDisposable
 {
     private const int Count = 100;
@@ -83,7 +84,7 @@ public sealed class SendingServersTests : IDisposable
         string[] users = ["alice@example.org", "bob@example.org"];
         await File.WriteAllLinesAsync(_folder.File("users"), users);
         await using (var postal = new Postal(new ProcessStartInfo(
-            ForeignProgram.Find("postal")!,
+            Programs.Find("postal")!,
             ["-m", "20", "-t", "4", "-c", "3", "-r", "6000", "-p", node.Port("mx").ToString(CultureInfo.InvariantCulture), "-f", _folder.File("users"),
                 "127.0.0.1", _folder.File("users")])))
         {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Relaying;
 
@@ -13,8 +14,8 @@ internal sealed class SmtpSink(ProcessStartInfo start, int port) : WatchedProces
     {
         string[] owner = Environment.UserName == "root" ? ["-u", "nobody"] : [];
         var place = new IPEndPoint(IPAddress.Loopback, port);
-        var sink = new SmtpSink(new ProcessStartInfo(ForeignProgram.Find("smtp-sink")!, [.. owner, .. options, $"inet:{place}", "100"]), port);
-        await Listener.AppearsAsync(place, sink);
+        var sink = new SmtpSink(new ProcessStartInfo(Programs.Find("smtp-sink")!, [.. owner, .. options, $"inet:{place}", "100"]), port);
+        await sink.ListensAsync(place);
         return sink;
     }
 }

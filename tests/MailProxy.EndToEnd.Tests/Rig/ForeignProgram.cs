@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Rig;
@@ -9,14 +10,12 @@ internal static class ForeignProgram
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    public static bool IsInstalled(string name) => Find(name) is not null;
-
     /// <summary>Skips the test if one of the programs is missing.</summary>
     public static void Require(params string[] names)
     {
         foreach (var name in names)
         {
-            Assert.SkipUnless(IsInstalled(name), $"{name} is not installed");
+            Assert.SkipUnless(Programs.Has(name), $"{name} is not installed");
         }
     }
 
@@ -24,7 +23,7 @@ internal static class ForeignProgram
     public static async Task<ProgramResult> RunAsync(
         string name, IEnumerable<string> arguments, string input = "", IReadOnlyDictionary<string, string>? environment = null, TimeSpan? patience = null)
     {
-        var start = new ProcessStartInfo(Find(name) ?? name, arguments)
+        var start = new ProcessStartInfo(Programs.Find(name) ?? name, arguments)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -49,23 +48,15 @@ internal static class ForeignProgram
         }
         catch (TimeoutException)
         {
-            process.Kill(entireProcessTree: true);
-            throw new TimeoutException($"{name} {string.Join(' ', arguments)} did not end within {patience ?? Patience}");
+            await process.KillTreeAsync();
+
+            // A daemon that has left the tree may keep the pipes open.
+            var said = Task.WhenAll(output, errors);
+            await ((Task)said.WaitAsync(TimeSpan.FromSeconds(10))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var text = said.IsCompletedSuccessfully ? string.Concat(await said) : "";
+            throw new TimeoutException($"{name} {string.Join(' ', arguments)} did not end within {patience ?? Patience}:\n{text}");
         }
 
         return new ProgramResult(name, process.ExitCode, await output, await errors);
-    }
-
-    /// <summary>Returns the program's path, or null if it is not installed.</summary>
-    public static string? Find(string name)
-    {
-        if (Path.IsPathRooted(name))
-        {
-            return File.Exists(name) ? name : null;
-        }
-
-        // Daemons are in the sbin folders, which a user's PATH often lacks.
-        var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Concat(["/usr/sbin", "/sbin"]);
-        return folders.Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
     }
 }

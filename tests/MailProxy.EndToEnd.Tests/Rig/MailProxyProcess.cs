@@ -18,7 +18,7 @@ internal sealed class MailProxyProcess : WatchedProcess
 
     /// <summary>The command that starts the program. It is the packaged program if there is one, and otherwise the build that came with these tests.</summary>
     public static string[] Command { get; } =
-        Packed is null ? [ForeignProgram.Find("dotnet")!, Path.Combine(AppContext.BaseDirectory, "mailproxy.dll")] : [Path.Combine(Packed, "bin", "mailproxy")];
+        Packed is null ? [Programs.Find("dotnet")!, Path.Combine(AppContext.BaseDirectory, "mailproxy.dll")] : [Path.Combine(Packed, "bin", "mailproxy")];
 
     /// <summary>Starts <c>mailproxy ARGUMENTS</c>.</summary>
     public static MailProxyProcess Start(params string[] arguments) => StartWithin([], arguments);

@@ -52,7 +52,7 @@ internal sealed class PostfixServer : WatchedProcess
         var port = HeldPort.Take();
         await File.WriteAllLinesAsync(Path.Combine(home, "conf", "main.cf"), EachOnce([.. settings, .. MainFile(home, name).Split('\n')]));
         await File.WriteAllTextAsync(Path.Combine(home, "conf", "master.cf"), Services(port));
-        var server = new PostfixServer(new ProcessStartInfo(ForeignProgram.Find("postfix")!, ["-c", Path.Combine(home, "conf"), "start-fg"]), home, port);
+        var server = new PostfixServer(new ProcessStartInfo(Programs.Find("postfix")!, ["-c", Path.Combine(home, "conf"), "start-fg"]), home, port);
         try
         {
             await server.ListenAsync();

@@ -20,7 +20,7 @@ public sealed class OtherServer : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (ForeignProgram.IsInstalled("dovecot"))
+        if (Programs.Has("dovecot"))
         {
             File.SetUnixFileMode(_folder.Path, Passable);
             _server = new DovecotServer(new DovecotOptions(_folder.File("dovecot"), PortBase.Find() + 9100, DovecotTls.None));

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
@@ -16,7 +17,7 @@ internal sealed class PageDovecot : WatchedProcess
 
     /// <summary>True if this machine can run the test. It needs root, and a kernel that allows mounts in a private namespace.</summary>
     public static async Task<bool> IsPossibleAsync() =>
-        OperatingSystem.IsLinux() && ForeignProgram.IsInstalled("dovecot") && ForeignProgram.IsInstalled("unshare")
+        OperatingSystem.IsLinux() && Programs.Has("dovecot") && Programs.Has("unshare")
         && (await ForeignProgram.RunAsync("unshare", ["--mount", "--pid", "--fork", "mount", "-t", "tmpfs", "tmpfs", "/run"])).ExitCode == 0;
 
     /// <summary>Follows the page, and waits until Dovecot listens.</summary>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using MailProxy.EndToEnd.Tests.Package;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Shipped;
 

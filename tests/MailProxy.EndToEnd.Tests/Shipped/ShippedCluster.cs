@@ -44,7 +44,7 @@ public sealed partial class ShippedCluster : IAsyncLifetime, IMailCluster
 
     public async ValueTask InitializeAsync()
     {
-        if (!ForeignProgram.IsInstalled("haproxy") || !await PageDovecot.IsPossibleAsync())
+        if (!Programs.Has("haproxy") || !await PageDovecot.IsPossibleAsync())
         {
             return;
         }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
@@ -15,7 +16,7 @@ internal sealed class ShippedHaProxy : WatchedProcess
     public static async Task<ShippedHaProxy> StartAsync(string file, string configuration)
     {
         await File.WriteAllTextAsync(file, configuration);
-        var process = new ShippedHaProxy(new ProcessStartInfo(ForeignProgram.Find("haproxy")!, ["-W", "-f", file]));
+        var process = new ShippedHaProxy(new ProcessStartInfo(Programs.Find("haproxy")!, ["-W", "-f", file]));
         await process.SeeAsync("Loading success");
         return process;
     }

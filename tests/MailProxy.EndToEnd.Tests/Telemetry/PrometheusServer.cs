@@ -28,7 +28,7 @@ internal sealed class PrometheusServer : WatchedProcess
             """);
         var server = new PrometheusServer(
             new ProcessStartInfo(
-                ForeignProgram.Find("prometheus")!,
+                Programs.Find("prometheus")!,
                 [
                     "--config.file", folder.File("prometheus.yml"), "--storage.tsdb.path", folder.File("data"),
                     "--web.listen-address", string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{port.Port}"),

@@ -10,16 +10,13 @@ namespace MailProxy.Routing.Tests.Contract;
 internal sealed class ConsulProcess : IAsyncDisposable
 {
     /// <summary>The path of the Consul program: CONSUL_BINARY, or else the one in PATH. Null if there is none.</summary>
-    public static readonly string? Binary = Environment.GetEnvironmentVariable("CONSUL_BINARY") is { Length: > 0 } path
-        ? path
-        : Environment.GetEnvironmentVariable("PATH")?.Split(Path.PathSeparator).Select(folder => Path.Combine(folder, "consul")).FirstOrDefault(File.Exists);
-
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    public static string? Binary =>
+        Programs.Find(Environment.GetEnvironmentVariable("CONSUL_BINARY") is { Length: > 0 } path ? Path.GetFullPath(path) : "consul");
 
     private readonly TempDirectory _folder = new();
     private readonly string _config;
     private readonly string _binary;
-    private Process? _process;
+    private WatchedProcess? _process;
 
     /// <param name="token">A token with all rights.</param>
     /// <param name="join">The port of the server to join, or null if this agent is the server.</param>
@@ -43,30 +40,18 @@ internal sealed class ConsulProcess : IAsyncDisposable
     /// <summary>Starts the agent, and waits until it answers and there is a leader.</summary>
     public async Task StartAsync()
     {
-        var start = new ProcessStartInfo(_binary, ["agent", "-config-file", _config]) { RedirectStandardOutput = true, RedirectStandardError = true };
-        _process = Process.Start(start)!;
-        var said = new List<string>();
-        _process.OutputDataReceived += (_, line) => said.Add(line.Data ?? "");
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
+        _process = new WatchedProcess(new ProcessStartInfo(_binary, ["agent", "-config-file", _config]));
         using var consul = new ConsulClient(Options, TimeProvider.System);
-        await Eventually.TrueAsync(
-            () => IsReadyAsync(consul),
-            Said,
-            () => Xunit.Assert.False(_process.HasExited, Said()),
-            everyMilliseconds: 50,
-            within: Patience);
-
-        string Said() => $"{_binary} did not start:\n{string.Join('\n', said.TakeLast(20))}";
+        await _process.ReadyAsync(() => IsReadyAsync(consul));
     }
 
     /// <summary>Kills the process.</summary>
     public async Task KillAsync()
     {
-        if (_process is { HasExited: false })
+        if (_process is { } process)
         {
-            _process.Kill();
-            await _process.WaitForExitAsync();
+            _process = null;
+            await process.DisposeAsync();
         }
     }
 
@@ -80,13 +65,12 @@ internal sealed class ConsulProcess : IAsyncDisposable
         http.DefaultRequestHeaders.Add("X-Consul-Token", Options.Token);
         using var answer = await http.PutAsync("/v1/agent/leave", null);
         answer.EnsureSuccessStatusCode();
-        await _process!.WaitForExitAsync().WaitAsync(Patience);
+        await _process!.ExitAsync();
     }
 
     public async ValueTask DisposeAsync()
     {
         await KillAsync();
-        _process?.Dispose();
         _folder.Dispose();
     }
 

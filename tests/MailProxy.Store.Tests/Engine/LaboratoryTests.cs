@@ -8,6 +8,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
+[Trait(Tier.Name, Tier.Servers)]
 public sealed partial class LaboratoryTests
 {
     private const string Strace = "/usr/bin/strace";
@@ -15,7 +16,7 @@ public sealed partial class LaboratoryTests
     [Fact]
     public async Task Strace_sees_what_the_counters_say()
     {
-        Assert.SkipUnless(File.Exists(Strace), "strace is not installed");
+        Assert.SkipUnless(Programs.Has(Strace), "strace is not installed");
         using var folder = new TempDirectory();
         var data = folder.File("data");
         using var process = Process.Start(new ProcessStartInfo(

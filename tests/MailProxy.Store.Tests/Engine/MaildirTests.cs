@@ -17,6 +17,7 @@ public sealed class MaildirTests() : EngineTests(EngineKind.Maildir)
     private const string Message = "Subject: one\r\n\r\ntext\r\n";
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Dovecot_reads_the_Maildir_with_its_uids_flags_and_dates()
     {
         await using var store = await OpenAsync();
@@ -54,6 +55,7 @@ public sealed class MaildirTests() : EngineTests(EngineKind.Maildir)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task After_the_documented_step_no_mod_sequence_falls_at_Dovecot()
     {
         await using var store = await OpenAsync();
@@ -79,6 +81,7 @@ public sealed class MaildirTests() : EngineTests(EngineKind.Maildir)
     [Theory]
     [InlineData(EngineKind.Heap)]
     [InlineData(EngineKind.Maildir)]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task A_Maildir_of_Dovecot_is_imported_with_its_uids_and_only_once(EngineKind engine)
     {
         using var folder = new TempDirectory();
@@ -170,7 +173,7 @@ public sealed class MaildirTests() : EngineTests(EngineKind.Maildir)
     // No Dovecot runs that could look a user up. So the recipe's doveadm works without its option -u, as the user of the Maildir.
     private static async Task<string> AskDovecotAfterAsync(string recipe, string top, string maildir, params string[] commands)
     {
-        Assert.SkipUnless(File.Exists(Dovecot), "dovecot-imapd is not installed");
+        Assert.SkipUnless(Programs.Has(Dovecot), "dovecot-imapd is not installed");
         var script = $$"""
             printf 'mail_location = maildir:%s\nssl = no\n' "$1" >"$1/test.conf"
             as=

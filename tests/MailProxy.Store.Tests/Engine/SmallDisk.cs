@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Store.Tests.Engine;
@@ -26,6 +27,7 @@ internal sealed class SmallDisk : IAsyncDisposable
     public static async Task<SmallDisk> MountAsync(int megabytes)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "mount namespaces are those of Linux");
+        Assert.SkipUnless(Programs.Has("unshare"), "unshare is not installed");
         var mountPoint = Directory.CreateTempSubdirectory("mailproxy-disk-").FullName;
         var script = string.Create(CultureInfo.InvariantCulture, $"mount -t tmpfs -o size={megabytes}m tmpfs \"$0\" && echo mounted && exec cat");
         string[] namespaces = Environment.IsPrivilegedProcess ? ["--mount"] : ["--map-root-user", "--mount"];

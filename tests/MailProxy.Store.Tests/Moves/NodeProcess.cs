@@ -1,9 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using MailProxy.Store.Moves.Api;
-using MailProxy.Store.Tests.Engine;
 using MailProxy.Testing;
-using Xunit;
 
 namespace MailProxy.Store.Tests.Moves;
 
@@ -13,7 +11,7 @@ internal sealed class NodeProcess : IAsyncDisposable
     private readonly string _id;
     private readonly HttpClient _http;
     private readonly int _port = HeldPort.Take();
-    private Process? _process;
+    private WatchedProcess? _process;
 
     public NodeProcess(string id)
     {
@@ -36,33 +34,31 @@ internal sealed class NodeProcess : IAsyncDisposable
     {
         var start = new ProcessStartInfo(
             Path.Combine(AppContext.BaseDirectory, "MailProxy.Store.KillTarget"))
-        { RedirectStandardOutput = true, RedirectStandardInput = true }.AsShortLived();
+        { RedirectStandardInput = true }.AsShortLived();
         foreach (var argument in new[] { "node", Data, _id, _port.ToString(CultureInfo.InvariantCulture) })
         {
             start.ArgumentList.Add(argument);
         }
 
-        _process?.Dispose();
-        _process = Process.Start(start)!;
-        var line = await _process.StandardOutput.ReadLineAsync(TestStore.Stop);
-        Assert.StartsWith("port ", line, StringComparison.Ordinal);
+        if (_process is not null)
+        {
+            await _process.DisposeAsync();
+        }
+
+        _process = new WatchedProcess(start);
+        await _process.SeeAsync($"port {_port}");
     }
 
     /// <summary>Sends SIGKILL.</summary>
-    public async Task KillAsync()
-    {
-        _process!.Kill();
-        await _process.WaitForExitAsync(TestStore.Stop);
-    }
+    public Task KillAsync() => _process!.KillAsync();
 
     public async ValueTask DisposeAsync()
     {
-        if (_process is { HasExited: false })
+        if (_process is not null)
         {
-            await KillAsync();
+            await _process.DisposeAsync();
         }
 
-        _process?.Dispose();
         _http.Dispose();
         Directory.Delete(Data, recursive: true);
     }

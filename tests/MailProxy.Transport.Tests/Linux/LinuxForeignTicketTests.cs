@@ -10,6 +10,7 @@ using Xunit;
 namespace MailProxy.Transport.Tests.Linux;
 
 /// <summary>Session tickets with openssl s_client, which can present any ticket to any server name.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class LinuxForeignTicketTests() : TransportSuite(LinuxTransports.Create), IDisposable
 {
     private const string Program = "/usr/bin/openssl";
@@ -76,7 +77,7 @@ public sealed class LinuxForeignTicketTests() : TransportSuite(LinuxTransports.C
 
     private static async Task<(bool IsResumed, string Output)> RunAsync(IConnectionListener listener, TlsServerSettings settings, params string[] arguments)
     {
-        Assert.SkipUnless(File.Exists(Program), "openssl is not installed");
+        Assert.SkipUnless(Programs.Has(Program), "openssl is not installed");
         var accepting = listener.AcceptAsync().AsTask();
         string[] all = ["s_client", "-connect", ((IPEndPoint)listener.EndPoint).ToString(), "-ign_eof", .. arguments];
         using var process = Process.Start(new ProcessStartInfo(Program, all)

@@ -16,7 +16,7 @@ internal sealed class SlapdServer : IAsyncDisposable
     private readonly string _program;
     private readonly bool _isTls;
     private readonly string _policy;
-    private Process? _process;
+    private WatchedProcess? _process;
 
     private SlapdServer(string program, string content, TestAuthority? authority, string[] names, bool isLarge, string policy = "")
     {
@@ -46,8 +46,8 @@ internal sealed class SlapdServer : IAsyncDisposable
     /// <param name="names">The names in its certificate; default: 127.0.0.1 and localhost.</param>
     public static SlapdServer Create(string content, TestAuthority? authority = null, params string[] names)
     {
-        var program = Find("slapd");
-        Assert.SkipWhen(program is null || Find("slapadd") is null, "slapd is not installed");
+        var program = Programs.Find("slapd");
+        Assert.SkipWhen(program is null || Programs.Find("slapadd") is null, "slapd is not installed");
         return new SlapdServer(program, content, authority, names, isLarge: false);
     }
 
@@ -56,16 +56,16 @@ internal sealed class SlapdServer : IAsyncDisposable
     /// <param name="policy">The policy's DN.</param>
     public static SlapdServer CreateWithPolicy(string content, string policy)
     {
-        var program = Find("slapd");
-        Assert.SkipWhen(program is null || Find("slapadd") is null, "slapd is not installed");
+        var program = Programs.Find("slapd");
+        Assert.SkipWhen(program is null || Programs.Find("slapadd") is null, "slapd is not installed");
         return new SlapdServer(program, content, null, [], isLarge: false, policy);
     }
 
     /// <summary>Creates a server for large content. The content is loaded without checks, so it must be in the form that slapd writes.</summary>
     public static SlapdServer CreateLarge(string content)
     {
-        var program = Find("slapd");
-        Assert.SkipWhen(program is null || Find("slapadd") is null, "slapd is not installed");
+        var program = Programs.Find("slapd");
+        Assert.SkipWhen(program is null || Programs.Find("slapadd") is null, "slapd is not installed");
         return new SlapdServer(program, content, null, [], isLarge: true);
     }
 
@@ -73,20 +73,11 @@ internal sealed class SlapdServer : IAsyncDisposable
     public async Task StartAsync()
     {
         // In a session of its own: Linux sends SIGHUP to a process group that becomes orphaned while a member is frozen, and slapd ends at SIGHUP.
+        // With "-d none" it prints only what it always logs, such as why it does not start.
         var start = new ProcessStartInfo(
-            "setsid", [_program, "-d", "0", "-f", _folder.File("slapd.conf"), "-h", _isTls ? $"{Url}/ ldaps://127.0.0.1:{TlsPort}/" : $"{Url}/"])
-        {
-            RedirectStandardError = true,
-            RedirectStandardOutput = true,
-        };
-        _process = Process.Start(start)!;
-        var errors = _process.StandardError.ReadToEndAsync();
-        if (await Eventually.ListensAsync(_process, Port))
-        {
-            return;
-        }
-
-        Assert.Fail($"slapd ended: {await errors}");
+            "setsid", [_program, "-d", "none", "-f", _folder.File("slapd.conf"), "-h", _isTls ? $"{Url}/ ldaps://127.0.0.1:{TlsPort}/" : $"{Url}/"]);
+        _process = new WatchedProcess(start);
+        await _process.ListensAsync(Port);
     }
 
     /// <summary>Kills the server to simulate a crash.</summary>
@@ -95,9 +86,7 @@ internal sealed class SlapdServer : IAsyncDisposable
         if (_process is { } process)
         {
             _process = null;
-            process.Kill();
-            await process.WaitForExitAsync();
-            process.Dispose();
+            await process.DisposeAsync();
         }
     }
 
@@ -165,14 +154,10 @@ internal sealed class SlapdServer : IAsyncDisposable
 
     private static void Run(string program, params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(Find(program)!, arguments) { RedirectStandardError = true, RedirectStandardOutput = true })!;
+        using var process = Process.Start(new ProcessStartInfo(Programs.Find(program)!, arguments) { RedirectStandardError = true, RedirectStandardOutput = true })!;
         var output = process.StandardOutput.ReadToEndAsync();
         var errors = process.StandardError.ReadToEnd();
         process.WaitForExit();
         Assert.True(process.ExitCode == 0, $"{program} ended with {process.ExitCode}: {errors} {output.Result}");
     }
-
-    private static string? Find(string program) =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Concat(["/usr/sbin", "/sbin"]).Where(folder => folder.Length > 0)
-            .Select(folder => Path.Combine(folder, program)).FirstOrDefault(System.IO.File.Exists);
 }

@@ -15,7 +15,7 @@ public sealed class MariaDbServer : IAsyncLifetime
     private const string Small = "--no-defaults --innodb-log-file-size=4M --innodb-buffer-pool-size=16M --innodb-flush-log-at-trx-commit=2";
 
     private readonly TempDirectory _folder = new();
-    private Process? _process;
+    private WatchedProcess? _process;
     private int _databases;
 
     public int Port { get; } = HeldPort.Take();
@@ -25,10 +25,10 @@ public sealed class MariaDbServer : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (System.IO.File.Exists(Program))
+        if (Programs.Has(Program))
         {
-            using var install = Process.Start("sh", ["-c", $"mariadb-install-db {Options} --skip-test-db --auth-root-authentication-method=normal > {_folder.File("log")} 2>&1"]);
-            await install.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(10));
+            var install = $"mariadb-install-db {Options} --skip-test-db --auth-root-authentication-method=normal";
+            await WatchedProcess.RunAsync(new ProcessStartInfo("sh", ["-c", install]));
             using var certificate = new TestAuthority().Server();
             await System.IO.File.WriteAllTextAsync(
                 _folder.File("tls.pem"), $"{certificate.ExportCertificatePem()}\n{certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()}\n");
@@ -40,18 +40,13 @@ public sealed class MariaDbServer : IAsyncLifetime
     public async Task LaunchAsync()
     {
         var listen = $"--bind-address=127.0.0.1 --port={Port} --socket={_folder.File("socket")} --ssl-cert={_folder.File("tls.pem")}";
-        _process = Process.Start("sh", ["-c", $"exec {Program} {Options} {listen} >> {_folder.File("log")} 2>&1"]);
-        await Eventually.TrueAsync(
-            async () => await Record.ExceptionAsync(() => ExecuteAsync("", "SELECT 1")) is null,
-            between: () => Assert.False(_process.HasExited, System.IO.File.ReadAllText(_folder.File("log"))),
-            everyMilliseconds: 50);
+        _process = new WatchedProcess(new ProcessStartInfo(Program, $"{Options} {listen}"));
+        await _process.ReadyAsync(async () => await Record.ExceptionAsync(() => ExecuteAsync("", "SELECT 1")) is null);
     }
 
     public async Task KillAsync()
     {
-        _process!.Kill();
-        await _process.WaitForExitAsync();
-        _process.Dispose();
+        await _process!.DisposeAsync();
         _process = null;
     }
 
@@ -61,7 +56,7 @@ public sealed class MariaDbServer : IAsyncLifetime
     /// <summary>Makes a database, runs a script in it, and returns the settings for it. Skips the test if MariaDB is not installed.</summary>
     public async Task<SqlDirectoryOptions> CreateAsync(string script, string schema = SqlSchema.Own)
     {
-        Assert.SkipUnless(System.IO.File.Exists(Program), "mariadb-server is not installed");
+        Assert.SkipUnless(Programs.Has(Program), "mariadb-server is not installed");
         var name = $"mail{Interlocked.Increment(ref _databases)}";
         await ExecuteAsync("", $"CREATE DATABASE {name} CHARACTER SET utf8mb4");
         await ExecuteAsync(name, script);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using MailProxy.Testing;
 using Xunit;
 
@@ -12,9 +11,9 @@ internal sealed class PgBouncer : IAsyncDisposable
 {
     private const string Program = "/usr/sbin/pgbouncer";
 
-    private readonly Process _process;
+    private readonly WatchedProcess _process;
 
-    private PgBouncer(Process process, int port) => (_process, Port) = (process, port);
+    private PgBouncer(WatchedProcess process, int port) => (_process, Port) = (process, port);
 
     public int Port { get; }
 
@@ -22,7 +21,7 @@ internal sealed class PgBouncer : IAsyncDisposable
 
     public static async Task<PgBouncer> StartAsync(PostgresServer server)
     {
-        Assert.SkipWhen(!System.IO.File.Exists(Program), "pgbouncer is not installed");
+        Assert.SkipUnless(Programs.Has(Program), "pgbouncer is not installed");
         var port = HeldPort.Take();
         var file = server.WriteFile("pool.ini", $"""
             [databases]
@@ -35,19 +34,10 @@ internal sealed class PgBouncer : IAsyncDisposable
             pool_mode = transaction
             default_pool_size = 3
             """);
-        var bouncer = new PgBouncer(PostgresServer.Start(Program, "-q", file), port);
-        if (await Eventually.ListensAsync(bouncer._process, port))
-        {
-            return bouncer;
-        }
-
-        throw new InvalidOperationException($"pgbouncer does not start: {await bouncer._process.StandardError.ReadToEndAsync()}");
+        var bouncer = new PgBouncer(PostgresServer.Start(Program, file), port);
+        await bouncer._process.ListensAsync(port);
+        return bouncer;
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        _process.Kill();
-        await _process.WaitForExitAsync();
-        _process.Dispose();
-    }
+    public ValueTask DisposeAsync() => _process.DisposeAsync();
 }

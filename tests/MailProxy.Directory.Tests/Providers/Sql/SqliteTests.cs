@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using MailProxy.Directory.Providers.Sql;
 using MailProxy.Directory.Tests.Providers.File;
+using MailProxy.Testing;
 using Microsoft.Data.Sqlite;
 using Xunit;
 
@@ -53,10 +54,11 @@ public sealed class SqliteTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Sqlite3_accepts_the_shipped_schema()
     {
         var program = "/usr/bin/sqlite3";
-        Assert.SkipWhen(!System.IO.File.Exists(program), "sqlite3 is not installed");
+        Assert.SkipUnless(Programs.Has(program), "sqlite3 is not installed");
         var path = _folder.File("other.db");
         for (var time = 0; time < 2; time++)
         {

@@ -51,7 +51,7 @@ internal sealed class GuardedDovecot(string name, DovecotOptions options, ChaosJ
     /// <summary>Starts the server, and keeps restarting it.</summary>
     public async Task StartAsync()
     {
-        await File.WriteAllTextAsync(options.Path("start"), ServerFence.Start(ForeignProgram.Find("dovecot")!, options.File));
+        await File.WriteAllTextAsync(options.Path("start"), ServerFence.Start(Programs.Find("dovecot")!, options.File));
         _guarding = GuardAsync();
         await WaitAsync();
     }

@@ -1,13 +1,15 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Net;
 using System.Text.Json.Nodes;
-using MailProxy.Testing;
 
-namespace MailProxy.EndToEnd.Tests.Rig;
+namespace MailProxy.Testing;
 
-/// <summary>A server that runs as a separate process. Its output is read as it arrives.</summary>
-internal class WatchedProcess : IAsyncDisposable
+/// <summary>A server that runs as a separate process. Its output is read as it arrives, and is part of each failure.</summary>
+public class WatchedProcess : IAsyncDisposable
 {
+    private const int LinesInFailure = 200;
+
     // This timeout is reached only if something hangs, or if other builds overload the machine. Moving fifty users took 17 s at a load average of 19, and more
     // than a minute at a load average of 70.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(180);
@@ -19,7 +21,7 @@ internal class WatchedProcess : IAsyncDisposable
     private readonly Lock _lock = new();
 
     /// <summary>Starts the process.</summary>
-    protected WatchedProcess(ProcessStartInfo start)
+    public WatchedProcess(ProcessStartInfo start)
     {
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
@@ -78,8 +80,44 @@ internal class WatchedProcess : IAsyncDisposable
     /// <summary>Waits for the exit code with the given timeout.</summary>
     public async Task<int> ExitAsync(TimeSpan patience)
     {
-        await _process.WaitForExitAsync().WaitAsync(patience);
+        await WithinAsync(_process.WaitForExitAsync(), patience, "end");
         return _process.ExitCode;
+    }
+
+    /// <summary>Waits until the server is ready. Fails at once if it ends, and kills it if it is not ready in time.</summary>
+    public async Task ReadyAsync(Func<Task<bool>> isReady)
+    {
+        try
+        {
+            await Eventually.TrueAsync(
+                async () => HasExited || await isReady(), () => Failure("is not ready"), everyMilliseconds: 50);
+        }
+        catch (TimeoutException)
+        {
+            await KillAsync();
+            throw;
+        }
+
+        if (HasExited)
+        {
+            var exitCode = await ExitAsync();
+            throw new InvalidOperationException(Failure($"ended with {exitCode} before it was ready"));
+        }
+    }
+
+    public Task ListensAsync(EndPoint address) => ReadyAsync(() => Eventually.AcceptsAsync(address));
+
+    public Task ListensAsync(int port) => ListensAsync(new IPEndPoint(IPAddress.Loopback, port));
+
+    /// <summary>Runs a program that prepares a server, and fails if the program does.</summary>
+    public static async Task RunAsync(ProcessStartInfo start)
+    {
+        await using var process = new WatchedProcess(start);
+        var exitCode = await process.ExitAsync(TimeSpan.FromMinutes(10));
+        if (exitCode != 0)
+        {
+            throw new InvalidOperationException(process.Failure($"ended with {exitCode}"));
+        }
     }
 
     /// <summary>Closes the process's standard input, which must have been redirected.</summary>
@@ -97,11 +135,11 @@ internal class WatchedProcess : IAsyncDisposable
     /// <summary>Sends SIGCONT (Linux).</summary>
     public void Thaw() => Signals.Send(Id, Signals.Continue);
 
-    /// <summary>Kills the process and its children with SIGKILL, without any chance to clean up.</summary>
+    /// <summary>Kills the process and its children with SIGKILL, without any chance to clean up, and waits for all of them.</summary>
     public async Task KillAsync()
     {
-        _process.KillTree();
-        await _process.WaitForExitAsync().WaitAsync(Patience);
+        await _process.KillTreeAsync();
+        await ExitAsync();
     }
 
     public virtual async ValueTask DisposeAsync()
@@ -128,14 +166,29 @@ internal class WatchedProcess : IAsyncDisposable
             _waiting.Add((isWanted, seen));
         }
 
-        var exit = _process.WaitForExitAsync();
-        if (await Task.WhenAny(seen.Task, exit).WaitAsync(Patience) == exit && !seen.Task.IsCompleted)
+        await WithinAsync(Task.WhenAny(seen.Task, _process.WaitForExitAsync()), Patience, $"say '{what}'");
+        if (!seen.Task.IsCompleted)
         {
-            throw new InvalidOperationException($"It ended with {_process.ExitCode} before it said '{what}':\n{Output}");
+            throw new InvalidOperationException(Failure($"ended with {_process.ExitCode} before it said '{what}'"));
         }
 
         return await seen.Task;
     }
+
+    private async Task WithinAsync(Task awaited, TimeSpan patience, string what)
+    {
+        try
+        {
+            await awaited.WaitAsync(patience);
+        }
+        catch (TimeoutException)
+        {
+            throw new TimeoutException(Failure($"did not {what} within {patience}"));
+        }
+    }
+
+    private string Failure(string what) =>
+        $"{Path.GetFileName(_process.StartInfo.FileName)} {what}:\n{string.Join('\n', _lines.TakeLast(LinesInFailure))}";
 
     private void OnLine(string? line)
     {
