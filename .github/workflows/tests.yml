@@ -6,9 +6,25 @@ concurrency:
   group: tests-${{ github.ref }}
   cancel-in-progress: true
 jobs:
-  tests:
+  quick:
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - run: tests/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: quick-results
+          path: |
+            TestResults/*.log
+            TestResults/*.xml
+  servers:
+    runs-on: ubuntu-latest
+    timeout-minutes: 75
     container:
       image: buildpack-deps:bookworm
       # The tests make network namespaces, mount small disks and boot machines with systemd-nspawn.
@@ -16,11 +32,11 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/prepare
-      - run: tests/run
+      - run: tests/run --servers --yes
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
           name: test-results
           path: |
-            TestResults/*.log
-            TestResults/*.xml
+            TestResults/servers/*.log
+            TestResults/servers/*.xml

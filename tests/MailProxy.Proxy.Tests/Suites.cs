@@ -11,6 +11,8 @@ using MailProxy.Proxy.Tests.SessionLimits;
 using MailProxy.Proxy.Tests.Sessions;
 using MailProxy.Proxy.Tests.Sieve;
 using MailProxy.Proxy.Tests.Submission;
+using MailProxy.Testing;
+using Xunit;
 
 namespace MailProxy.Proxy.Tests;
 
@@ -68,9 +70,9 @@ public sealed class LinuxRelayTests() : RelaySuite(RigTransport.Linux);
 
 public sealed class MemoryRelayRepeatTests() : RelayRepeatSuite(RigTransport.Memory);
 
-public sealed class PortableRelayRepeatTests() : RelayRepeatSuite(RigTransport.Portable);
+public sealed class PortableRelayRepeatTests() : SocketRelayRepeatSuite(RigTransport.Portable);
 
-public sealed class LinuxRelayRepeatTests() : RelayRepeatSuite(RigTransport.Linux);
+public sealed class LinuxRelayRepeatTests() : SocketRelayRepeatSuite(RigTransport.Linux);
 
 public sealed class MemoryRelayOutsideTests() : RelayOutsideSuite(RigTransport.Memory);
 
@@ -84,6 +86,7 @@ public sealed class LinuxIdleConnectionTests() : IdleConnectionSuite(RigTranspor
 
 public sealed class MemoryRelayFaultMatrixTests() : RelayFaultMatrixSuite(RigTransport.Memory);
 
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class LinuxRelayFaultMatrixTests() : RelayFaultMatrixSuite(RigTransport.Linux);
 
 public sealed class MemoryPipelinedRecipientsTests() : PipelinedRecipientsSuite(RigTransport.Memory);
@@ -126,9 +129,9 @@ public sealed class MemoryHalfCloseTests() : HalfCloseSuite(RigTransport.Memory)
 
 public sealed class PortableHalfCloseTests() : HalfCloseSuite(RigTransport.Portable);
 
-public sealed class LinuxHalfCloseTests() : HalfCloseSuite(RigTransport.Linux);
+public sealed class LinuxHalfCloseTests() : LinuxHalfCloseSuite(RigTransport.Linux);
 
-public sealed class EpollHalfCloseTests() : HalfCloseSuite(RigTransport.Epoll);
+public sealed class EpollHalfCloseTests() : LinuxHalfCloseSuite(RigTransport.Epoll);
 
 public sealed class MemoryLimitTests() : LimitSuite(RigTransport.Memory);
 

@@ -1,9 +1,11 @@
 using MailProxy.Http.Admin;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.WebConsole.Tests;
 
 /// <summary>Measures the console for <c>bench/console</c>. Not part of the tests, because its figures depend on the machine.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class ConsoleSpeed(ConsoleBrowser browser, ITestOutputHelper output) : IClassFixture<ConsoleBrowser>
 {
     private const string Weight = """

@@ -2,11 +2,13 @@ using MailProxy.Http.Admin;
 using MailProxy.Operations.Jobs;
 using MailProxy.Operations.Moving;
 using MailProxy.Operations.Users;
+using MailProxy.Testing;
 using Microsoft.Playwright;
 using Xunit;
 
 namespace MailProxy.WebConsole.Tests;
 
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class ConsoleTests(ConsoleBrowser browser) : IClassFixture<ConsoleBrowser>
 {
     private static ILocatorAssertions Expect(ILocator locator) => Assertions.Expect(locator);

@@ -1,6 +1,7 @@
 using System.Net;
 using MailProxy.Http.Admin;
 using MailProxy.Http.Tests;
+using MailProxy.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Playwright;
 using Xunit;
@@ -8,6 +9,7 @@ using Xunit;
 namespace MailProxy.WebConsole.Tests;
 
 /// <summary>Tests the sign-in page on the admin API's port, with the real token check.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class SignInTests(ConsoleBrowser browser) : IClassFixture<ConsoleBrowser>
 {
     private const string Token = "operators-token-1234";

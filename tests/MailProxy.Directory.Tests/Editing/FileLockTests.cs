@@ -1,6 +1,7 @@
 using System.Text;
 using MailProxy.Directory.Editing;
 using MailProxy.Directory.Tests.Providers.File;
+using MailProxy.Testing;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -67,6 +68,7 @@ public sealed class FileLockTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Mode_owner_and_symbolic_link_are_preserved()
     {
         if (!OperatingSystem.IsLinux())
@@ -92,6 +94,7 @@ public sealed class FileLockTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task A_new_file_is_readable_by_its_owner_and_the_folders_group()
     {
         if (!OperatingSystem.IsLinux())

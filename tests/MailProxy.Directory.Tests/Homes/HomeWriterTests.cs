@@ -51,6 +51,7 @@ public sealed class HomeWriterTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task PostgreSQL_with_the_role_from_the_manual_and_a_replica_that_lags()
     {
         await using var server = await PostgresDirectory.StartAsync();
@@ -80,6 +81,7 @@ public sealed class HomeWriterTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task MariaDB()
     {
         await using var server = new MariaDbServer();
@@ -90,6 +92,7 @@ public sealed class HomeWriterTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task LDAP()
     {
         await using var server = SlapdServer.Create(

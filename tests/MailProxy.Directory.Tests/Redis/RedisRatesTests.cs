@@ -1,8 +1,10 @@
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Redis;
 
 /// <summary>Two nodes that share a real Redis server.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class RedisRatesTests
 {
     [Fact]

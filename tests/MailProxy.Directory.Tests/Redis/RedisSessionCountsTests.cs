@@ -6,6 +6,7 @@ using Xunit;
 namespace MailProxy.Directory.Tests.Redis;
 
 /// <summary>Two nodes that share a real Redis server.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class RedisSessionCountsTests
 {
     private const string Alice = "alice@example.org";

@@ -4,6 +4,7 @@ using Xunit;
 namespace MailProxy.Directory.Tests.Redis;
 
 /// <summary>Two nodes that share a real Redis server.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class RedisSignOutsTests
 {
     [Fact]

@@ -20,6 +20,7 @@ public sealed class RedisThrottleTests
     private const AuthenticationOutcome In = AuthenticationOutcome.Authenticated;
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Failures_on_one_node_delay_on_the_other()
     {
         await using var server = await RedisServer.StartNewAsync();
@@ -44,6 +45,7 @@ public sealed class RedisThrottleTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Wrong_passwords_from_an_address_count_on_all_nodes_and_each_logs_it_once()
     {
         await using var server = await RedisServer.StartNewAsync();
@@ -72,6 +74,7 @@ public sealed class RedisThrottleTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Known_users_and_addresses_have_higher_limits_on_every_node()
     {
         await using var server = await RedisServer.StartNewAsync();
@@ -92,6 +95,7 @@ public sealed class RedisThrottleTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Many_nodes_together_allow_no_more_attempts_than_one()
     {
         await using var server = await RedisServer.StartNewAsync();
@@ -112,6 +116,7 @@ public sealed class RedisThrottleTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task The_scripts_decide_like_a_single_node()
     {
         await using var server = await RedisServer.StartNewAsync();
@@ -149,6 +154,7 @@ public sealed class RedisThrottleTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Attempts_without_a_result_are_not_counted()
     {
         await using var server = await RedisServer.StartNewAsync();
@@ -161,6 +167,7 @@ public sealed class RedisThrottleTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task The_server_has_no_names_addresses_or_passwords_and_all_keys_expire()
     {
         await using var server = await RedisServer.StartNewAsync();
@@ -194,6 +201,7 @@ public sealed class RedisThrottleTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Logins_work_without_the_server_and_use_it_again_later()
     {
         await using var server = await RedisServer.StartNewAsync();
@@ -230,6 +238,7 @@ public sealed class RedisThrottleTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task A_frozen_server_delays_only_the_running_logins()
     {
         await using var server = await RedisServer.StartNewAsync();
@@ -256,6 +265,7 @@ public sealed class RedisThrottleTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Without_the_servers_password_nodes_count_by_themselves()
     {
         await using var server = await RedisServer.StartNewAsync("--requirepass", "of the server");
@@ -270,6 +280,7 @@ public sealed class RedisThrottleTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task The_documented_permissions_are_sufficient()
     {
         await using var server = await RedisServer.StartNewAsync(

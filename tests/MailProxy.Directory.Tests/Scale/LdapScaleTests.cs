@@ -2,11 +2,13 @@ using System.Diagnostics;
 using System.Text;
 using MailProxy.Directory.Providers.Ldap;
 using MailProxy.Directory.Tests.Providers.Ldap;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Scale;
 
 /// <summary>Measures the LDAP provider with slapd on the same machine.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class LdapScaleTests
 {
     [Fact]

@@ -1,5 +1,6 @@
 using MailProxy.EndToEnd.Tests.Moves;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using NSwag;
@@ -38,6 +39,7 @@ public sealed class ApiDocumentTests(DevClusterFixture cluster)
     private static readonly CancellationToken Stop = TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait(Tier.Name, Tier.Slow)]
     public async Task A_generated_client_holds_and_moves_a_user()
     {
         using var http = Connect();

@@ -1,10 +1,12 @@
 using System.Globalization;
 using MailProxy.EndToEnd.Tests.Many;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Api;
 
 /// <summary>A request to the API uses the directory that the node has loaded.</summary>
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class LargeDirectoryTests
 {
     [Fact]

@@ -14,6 +14,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Certificates;
 
 /// <summary>What operators and CAs can ask of a proxy that uses ACME. The CA is Pebble.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class AcmeControlTests : IDisposable
 {
     private const string InUse = "ACME: the certificate for ";

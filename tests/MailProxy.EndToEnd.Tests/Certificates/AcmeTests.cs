@@ -6,6 +6,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Certificates;
 
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class AcmeTests(DevClusterFixture cluster) : IClassFixture<DevClusterFixture>, IDisposable
 {
     private const string InUse = "ACME: the certificate for ";

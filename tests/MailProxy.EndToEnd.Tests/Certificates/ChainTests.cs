@@ -11,6 +11,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Certificates;
 
 /// <summary>Servers and clients send all certificates of their file, in the file's order, although their machine trusts a root in the middle of it.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class ChainTests : IAsyncLifetime
 {
     // The new root comes signed by the old one. The file also has the old root, and a certificate that does not belong to the chain.

@@ -1,10 +1,12 @@
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.Hosting.Systemd;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Certificates;
 
 /// <summary><c>mailproxy check</c>, run by root, reads files as the service's user.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class CheckRightsTests : IDisposable
 {
     private readonly OpenSslFolder _files = new();

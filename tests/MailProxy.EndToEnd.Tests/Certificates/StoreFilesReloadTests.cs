@@ -1,12 +1,14 @@
 using System.Text.Json.Nodes;
 using MailProxy.EndToEnd.Tests.Nginx;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Certificates;
 
 /// <summary>Changes the certificates and settings that a running proxy needs to reach its stores.</summary>
 [Collection(nameof(DevClusterCollection))]
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class StoreFilesReloadTests(DevClusterFixture cluster) : IDisposable
 {
     private readonly OpenSslFolder _files = new();

@@ -5,6 +5,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Certificates;
 
 /// <summary>Versions, ciphers and several certificates, as <c>openssl s_client</c> sees them.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class TlsSettingsTests : IDisposable
 {
     private const string Refused = "Cipher is (NONE)";

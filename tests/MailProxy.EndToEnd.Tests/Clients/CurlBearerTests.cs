@@ -10,6 +10,7 @@ namespace MailProxy.EndToEnd.Tests.Clients;
 /// curl logs in with OAuth tokens, through a proxy to MailProxy's own store. The proxy's directory consists of a token issuer and a users file.
 /// </summary>
 [Collection(nameof(ClientsCollection))]
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class CurlBearerTests(DevClusterFixture cluster, TokenProxyFixture tokens) : IClassFixture<TokenProxyFixture>, IDisposable
 {
     // CURLE_LOGIN_DENIED.

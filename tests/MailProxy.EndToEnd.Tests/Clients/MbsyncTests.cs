@@ -8,6 +8,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Clients;
 
 [Collection(nameof(ClientsCollection))]
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class MbsyncTests(DevClusterFixture cluster)
 {
     private const int Count = 500;

@@ -9,6 +9,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Clients;
 
 [Collection(nameof(ClientsCollection))]
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class MechanismTests(DevClusterFixture cluster)
 {
     private static readonly string[] All = ["SCRAM-SHA-256-PLUS", "SCRAM-SHA-256", "SCRAM-SHA-1-PLUS", "SCRAM-SHA-1", "EXTERNAL", "CRAM-MD5", "APOP", "PLAIN"];

@@ -5,6 +5,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Clients;
 
 [Collection(nameof(ClientsCollection))]
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class SieveConnectTests(DevClusterFixture cluster)
 {
     [Fact]

@@ -6,6 +6,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Clients;
 
 [Collection(nameof(ClientsCollection))]
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class SwaksTests(DevClusterFixture cluster)
 {
     [Fact]

@@ -48,6 +48,7 @@ public sealed class EverySettingTests : IDisposable
     [Theory]
     [InlineData(typeof(ProxyConfig))]
     [InlineData(typeof(StoreConfig))]
+    [Trait(Tier.Name, Tier.Slow)]
     public void A_null_value_is_the_same_as_a_missing_one(Type type)
     {
         var settings = Paths(type).ToList();
@@ -63,6 +64,7 @@ public sealed class EverySettingTests : IDisposable
     [Theory]
     [InlineData(typeof(ProxyConfig))]
     [InlineData(typeof(StoreConfig))]
+    [Trait(Tier.Name, Tier.Slow)]
     public async Task Odd_values_are_either_refused_with_a_message_or_work(Type type)
     {
         var accepted = 0;

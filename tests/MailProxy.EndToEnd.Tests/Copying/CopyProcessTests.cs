@@ -7,6 +7,7 @@ namespace MailProxy.EndToEnd.Tests.Copying;
 
 /// <summary>No process of a copy command outlives its move.</summary>
 [Collection(nameof(MovesCollection))]
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class CopyProcessTests(DevClusterFixture cluster) : IDisposable
 {
     private const int Terminate = 15;

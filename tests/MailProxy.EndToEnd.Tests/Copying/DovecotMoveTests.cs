@@ -9,6 +9,7 @@ using static MailProxy.EndToEnd.Tests.Copying.MovingDovecots;
 namespace MailProxy.EndToEnd.Tests.Copying;
 
 /// <summary>The script of docs/moving-users.md, and the ways in which a move reaches the check of the new store.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class DovecotMoveTests(MaildirDovecots cluster) : IClassFixture<MaildirDovecots>
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);

@@ -11,6 +11,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
 /// <summary>Tests the store login <c>bearer</c> with OAUTHBEARER and XOAUTH2, at a real Dovecot that verifies the tokens' signatures.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class DovecotBearerTests
 {
     private const string User = "alice@example.org";

@@ -1,10 +1,12 @@
 using System.Net;
 using MailKit;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class DovecotBehindProxyHeaderTests(DovecotBehindProxyHeader cluster) : DovecotClientTests(cluster), IClassFixture<DovecotBehindProxyHeader>
 {
     private static readonly IPAddress ClientAddress = IPAddress.Parse("127.0.0.77");

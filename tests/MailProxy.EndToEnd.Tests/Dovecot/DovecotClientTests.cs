@@ -8,6 +8,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
 /// <summary>Runs the same clients against Dovecot as against MailProxy's own store: once without and once with TLS between proxy and store.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public abstract class DovecotClientTests(DovecotCluster cluster)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

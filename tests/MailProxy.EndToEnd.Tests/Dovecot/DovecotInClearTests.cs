@@ -1,9 +1,11 @@
 using System.Net;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Dovecot;
 
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class DovecotInClearTests(DovecotInClear cluster) : DovecotClientTests(cluster), IClassFixture<DovecotInClear>
 {
     [Fact]

@@ -10,6 +10,7 @@ namespace MailProxy.EndToEnd.Tests.Fail2ban;
 /// <summary>
 /// A password guesser and the users of an office log in at a real proxy. Debian's fail2ban reads the proxy's log, and the test checks whom it bans.
 /// </summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class Fail2banTests : IDisposable
 {
     private const int OfficeUsers = 300;

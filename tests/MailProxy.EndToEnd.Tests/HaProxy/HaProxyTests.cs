@@ -11,6 +11,7 @@ namespace MailProxy.EndToEnd.Tests.HaProxy;
 
 /// <summary>A real HAProxy in front of listeners that require a PROXY header. The proxy must see the clients' real addresses.</summary>
 [Collection(nameof(ClientsCollection))]
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class HaProxyTests(DevClusterFixture cluster)
 {
     private static readonly IPAddress ClientAddress = IPAddress.Parse("127.0.0.77");

@@ -10,6 +10,7 @@ namespace MailProxy.EndToEnd.Tests.Http;
 /// <summary>
 /// Debian's Cyrus behind the proxy, configured as docs/http.md says. A JMAP program finds it by the domain of the mail address (RFC 8620 2.2).
 /// </summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class JmapTests : IDisposable
 {
     private const string Mail = "urn:ietf:params:jmap:mail";

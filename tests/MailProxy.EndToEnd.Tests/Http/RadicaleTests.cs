@@ -10,6 +10,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Http;
 
 /// <summary>Debian's Radicale behind the proxy, configured as docs/http.md says.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class RadicaleTests : IDisposable
 {
     private const string Host = "dav.example.org";

@@ -9,6 +9,7 @@ using static MailProxy.EndToEnd.Tests.Installed.InstalledCluster;
 namespace MailProxy.EndToEnd.Tests.Installed;
 
 /// <summary>A job that is begun in a browser.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class ConsoleJobTests
 {
     [Fact]

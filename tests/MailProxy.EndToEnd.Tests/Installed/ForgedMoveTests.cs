@@ -1,10 +1,12 @@
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 using static MailProxy.EndToEnd.Tests.Installed.InstalledCluster;
 
 namespace MailProxy.EndToEnd.Tests.Installed;
 
 /// <summary>A proxy's token may write the records of moves.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class ForgedMoveTests
 {
     [Fact]

@@ -1,12 +1,14 @@
 using System.Net;
 using MailProxy.EndToEnd.Tests.Many;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 using static MailProxy.EndToEnd.Tests.Installed.InstalledCluster;
 
 namespace MailProxy.EndToEnd.Tests.Installed;
 
 /// <summary>What an operator does after docs/install.md, with exactly the documented rights.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class InstallWalkTests
 {
     [Fact]

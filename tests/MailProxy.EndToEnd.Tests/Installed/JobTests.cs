@@ -1,11 +1,13 @@
 using MailProxy.EndToEnd.Tests.Many;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 using static MailProxy.EndToEnd.Tests.Installed.InstalledCluster;
 
 namespace MailProxy.EndToEnd.Tests.Installed;
 
 /// <summary>Jobs whose client or node goes away.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class JobTests
 {
     [Fact]

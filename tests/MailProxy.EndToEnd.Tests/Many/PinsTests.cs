@@ -7,6 +7,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Many;
 
 /// <summary>What docs/pins.md describes, with real proxies and stores.</summary>
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class PinsTests
 {
     private static readonly string[] Writing = ["--set", "Homes:Write=file", "--set", "Homes:Settle=0s"];

@@ -1,9 +1,11 @@
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Many;
 
 /// <summary><c>mailproxy slots rebalance</c> against a cluster that gets a third store.</summary>
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class SlotsRebalanceTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Many;
 
 /// <summary><c>mailproxy stores drain</c> against a cluster of three stores.</summary>
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class StoresDrainTests
 {
     [Fact]

@@ -1,11 +1,13 @@
 using MailProxy.EndToEnd.Tests.Dovecot;
 using MailProxy.EndToEnd.Tests.Nginx;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Migration;
 
 /// <summary>Follows docs/from-director.md: the proxy replaces a Dovecot Director in front of two servers that share their mailboxes.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class DirectorMigrationTests
 {
     [Fact]

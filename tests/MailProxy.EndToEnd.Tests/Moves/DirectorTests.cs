@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Moves;
@@ -10,6 +11,7 @@ namespace MailProxy.EndToEnd.Tests.Moves;
 /// move, a test uses a slow sender: the proxy does not confirm the move while a message to the user is in transit.
 /// </summary>
 [Collection(nameof(MovesCollection))]
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class DirectorTests(DevClusterFixture cluster)
 {
     private const string Bye = "* BYE [UNAVAILABLE] Your mailbox has moved, please connect again.\r\n";

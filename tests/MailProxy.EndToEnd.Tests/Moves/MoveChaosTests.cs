@@ -14,9 +14,11 @@ namespace MailProxy.EndToEnd.Tests.Moves;
 public sealed class MoveChaosTests
 {
     [Fact]
+    [Trait(Tier.Name, Tier.Walk)]
     public Task Nothing_is_lost_doubled_or_served_twice_while_processes_die() => RunAsync(ChaosSize.Small);
 
     [Fact]
+    [Trait(Tier.Name, Tier.Slow)]
     public Task The_same_with_200_users_and_500_moves()
     {
         Assert.SkipUnless(TestScale.IsFull, "takes minutes: set MAILPROXY_SCALE=1");

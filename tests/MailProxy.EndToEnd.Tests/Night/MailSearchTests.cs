@@ -4,6 +4,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Night;
 
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class MailSearchTests
 {
     private const string Message = "Subject: a secret plan\r\nMessage-Id:\r\n <One@Example.net>\r\n\r\nsecret words\r\n";

@@ -7,6 +7,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Night;
 
 /// <summary>Faults with a real Consul and its access control. Nobody logs in meanwhile, as in the night.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class StatusTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Night;
 
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class StolenAccountTests
 {
     private const string Alice = "alice@example.org";

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Night;
 
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class TerminalTests
 {
     [Fact]

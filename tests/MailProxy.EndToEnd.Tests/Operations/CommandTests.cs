@@ -10,6 +10,7 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 public sealed class CommandTests
 {
     [Fact]
+    [Trait(Tier.Name, Tier.Walk)]
     public async Task A_fresh_cluster_has_three_users_ends_by_ctrl_c_and_keeps_its_mail()
     {
         using var folder = new TempDirectory();
@@ -64,6 +65,7 @@ public sealed class CommandTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Slow)]
     public async Task Two_clusters_cannot_share_a_folder()
     {
         using var folder = new TempDirectory();

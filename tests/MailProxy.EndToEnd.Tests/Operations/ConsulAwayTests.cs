@@ -1,4 +1,5 @@
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
@@ -8,6 +9,7 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 /// <c>user why</c> for a user whose logins must wait until a move has ended.
 /// </summary>
 [Collection(nameof(DevClusterCollection))]
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class ConsulAwayTests(DevClusterFixture cluster)
 {
     private const string Away = "Consul does not answer, so this is what proxy-1 knew ";

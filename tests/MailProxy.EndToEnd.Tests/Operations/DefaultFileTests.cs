@@ -21,6 +21,7 @@ public sealed class DefaultFileTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Slow)]
     public async Task A_command_that_changes_something_prints_which_file_it_uses()
     {
         using var folder = new TempDirectory();

@@ -9,6 +9,7 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary>Drains a proxy, puts it back into service, and stops it.</summary>
 [Collection(nameof(DevClusterCollection))]
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class DrainTests(DevClusterFixture cluster)
 {
     private const string Farewell = "\\* BYE [UNAVAILABLE] This server is shutting down, please connect again.";

@@ -13,6 +13,7 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 public sealed class HangUpTests
 {
     [Fact]
+    [Trait(Tier.Name, Tier.Slow)]
     public async Task Sighup_reads_certificates_again_and_ends_no_session()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no SIGHUP.");
@@ -45,6 +46,7 @@ public sealed class HangUpTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Slow)]
     public async Task Sighup_applies_what_a_store_can_change_and_names_what_needs_a_restart()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no SIGHUP.");
@@ -88,8 +90,7 @@ public sealed class HangUpTests
         var node = new WaitingNode();
         var running = NodeRunner.RunAsync(() => node, async (_, _) =>
         {
-            var id = Environment.ProcessId.ToString(CultureInfo.InvariantCulture);
-            (await ForeignProgram.RunAsync("kill", ["-HUP", id])).Expect(0);
+            (await ForeignProgram.RunAsync("sh", ["-c", $"kill -HUP {Environment.ProcessId}"])).Expect(0);
             return node;
         });
         Assert.Equal(1, await running.WaitAsync(TimeSpan.FromSeconds(20)));

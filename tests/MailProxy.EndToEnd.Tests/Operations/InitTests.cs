@@ -1,10 +1,12 @@
 using MailProxy.EndToEnd.Tests.Certificates;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary>Tests <c>mailproxy init</c>. The package tests and FirstPagesTests start nodes with the configurations that it writes.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class InitTests : IDisposable
 {
     // Nothing listens at this address.

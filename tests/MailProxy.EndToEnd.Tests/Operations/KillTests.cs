@@ -13,6 +13,7 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 /// <summary>
 /// Kills the whole cluster with SIGKILL while mail arrives. Each message that got a 250 must be stored exactly once, and no message may be incomplete.
 /// </summary>
+[Trait(Tier.Name, Tier.Slow)]
 public sealed partial class KillTests
 {
     private const int Users = 10;

@@ -1,11 +1,13 @@
 using System.Text.Json.Nodes;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary><c>mailproxy logins</c>, <c>trace</c>, <c>user hold</c> and <c>user release</c> against a running cluster.</summary>
 [Collection(nameof(DevClusterCollection))]
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class LiveCommandTests(DevClusterFixture cluster)
 {
     [Fact]

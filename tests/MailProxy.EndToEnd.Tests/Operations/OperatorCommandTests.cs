@@ -7,6 +7,7 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary><c>mailproxy sessions</c>, <c>proxies</c> and <c>stores</c> against a running cluster.</summary>
 [Collection(nameof(DevClusterCollection))]
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class OperatorCommandTests(DevClusterFixture cluster)
 {
     [Fact]

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class PasswordFilesTests
 {
     private const string User = "alice@example.org";

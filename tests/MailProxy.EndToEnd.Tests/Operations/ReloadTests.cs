@@ -9,6 +9,7 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary>A proxy whose configuration changes while it has a session.</summary>
 [Collection(nameof(DevClusterCollection))]
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class ReloadTests(DevClusterFixture cluster)
 {
     [Fact]

@@ -8,6 +8,7 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary><c>mailproxy route</c> next to a running cluster. It uses the same directory and the same Consul as the cluster.</summary>
 [Collection(nameof(DevClusterCollection))]
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class RouteCommandTests(DevClusterFixture cluster) : IDisposable
 {
     private readonly TempDirectory _folder = new();

@@ -7,6 +7,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary>The subcommands of <c>mailproxy store</c>, as described in docs/store-engines.md and docs/store-care.md.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class StoreCareTests : IDisposable
 {
     private const string Alice = "alice@example.org";

@@ -7,6 +7,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary>A proxy process whose only store first refuses connections, and then recovers.</summary>
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class StoreDownTests
 {
     private const string Down = "a NO [UNAVAILABLE]";

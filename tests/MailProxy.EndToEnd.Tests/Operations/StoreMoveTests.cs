@@ -14,6 +14,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary>A user moves from one store process to another, with mutual TLS as in production. A real client must find the same mailbox afterwards.</summary>
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class StoreMoveTests : IDisposable
 {
     private const string User = "alice@example.org";

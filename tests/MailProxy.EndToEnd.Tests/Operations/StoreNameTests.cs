@@ -8,6 +8,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary>A store's configuration was copied to another machine, including Node:Name.</summary>
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class StoreNameTests
 {
     [Fact]

@@ -10,6 +10,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary>Two nodes of one store, and a proxy, as processes. The test's output shows how long users could not reach their mail.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class StorePairTests : IChaosProxies, IAsyncLifetime
 {
     private readonly TempDirectory _folder = new();

@@ -8,6 +8,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary><c>mailproxy dev</c> runs each store as a process, which people may kill.</summary>
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class StoreProcessTests
 {
     [Fact]

@@ -18,8 +18,8 @@ public sealed class StoreRepairTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("heap", "heap")]
-    [InlineData("hashed", "messages")]
+    [InlineData("heap", "heap", Traits = [Tier.Name, Tier.Walk])]
+    [InlineData("hashed", "messages", Traits = [Tier.Name, Tier.Slow])]
     public async Task Damage_is_named_while_the_store_runs_and_the_last_good_backup_mends_it(string engine, string contents)
     {
         var (store, backup) = (_store = new(_folder.Path, engine), _folder.File("backup.tar"));

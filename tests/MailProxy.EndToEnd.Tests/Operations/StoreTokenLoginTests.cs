@@ -17,6 +17,7 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 /// <summary>
 /// Tests the store login <c>token</c>. The proxy has a signing key but no certificate, and MailProxy's own store knows the public key. Both run as processes.
 /// </summary>
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class StoreTokenLoginTests : IDisposable
 {
     private const string User = "alice@example.org";

@@ -7,6 +7,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary><c>mailproxy user test</c> and <c>user flush</c>, as an operator runs them.</summary>
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class UserCommandTests : IDisposable
 {
     private readonly TempDirectory _folder = new();

@@ -11,6 +11,7 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary><c>mailproxy user move</c> between two of MailProxy's own stores. Tests what clients notice, and that no mail is lost.</summary>
 [Collection(nameof(MovesCollection))]
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class UserMoveOfMailTests(DevClusterFixture cluster)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

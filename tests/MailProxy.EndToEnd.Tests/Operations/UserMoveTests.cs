@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using MailKit;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
@@ -15,6 +16,7 @@ public sealed class UserMoveTests(DevClusterFixture cluster) : IDisposable
     public void Dispose() => _copier.Dispose();
 
     [Fact]
+    [Trait(Tier.Name, Tier.Slow)]
     public async Task During_a_move_sessions_end_and_logins_and_mail_wait_until_the_new_store_serves_the_user()
     {
         var user = cluster.TakeUser("store-1");
@@ -48,6 +50,7 @@ public sealed class UserMoveTests(DevClusterFixture cluster) : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Slow)]
     public async Task An_interrupted_move_says_how_to_continue_and_can_be_undone()
     {
         var user = cluster.TakeUser("store-1");
@@ -79,6 +82,7 @@ public sealed class UserMoveTests(DevClusterFixture cluster) : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Walk)]
     public async Task A_killed_move_is_finished_by_the_next_run()
     {
         var user = cluster.TakeUser("store-1");
@@ -103,6 +107,7 @@ public sealed class UserMoveTests(DevClusterFixture cluster) : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Slow)]
     public async Task A_failed_copy_undoes_the_move_and_the_next_attempts_succeed()
     {
         var user = cluster.TakeUser("store-1");
@@ -126,6 +131,7 @@ public sealed class UserMoveTests(DevClusterFixture cluster) : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Slow)]
     public async Task A_move_to_an_offline_store_is_refused()
     {
         var user = cluster.TakeUser("store-1");
@@ -153,6 +159,7 @@ public sealed class UserMoveTests(DevClusterFixture cluster) : IDisposable
     [InlineData(2, "--timeout takes", "someone@example.org", "store-2", "--timeout", "0")]
     [InlineData(1, "The directory knows no user someone@example.org", "someone@example.org", "store-2")]
     [InlineData(1, "The directory knows no user someone@example.org", "someone@example.org", "--resume")]
+    [Trait(Tier.Name, Tier.Slow)]
     public async Task What_cannot_be_done_is_told(int exit, string told, params string[] arguments)
     {
         await using var move = Move(arguments);

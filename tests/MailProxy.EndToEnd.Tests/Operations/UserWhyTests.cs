@@ -9,6 +9,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary><c>mailproxy user why</c> with one proxy and without Consul. For users whose logins wait for a move, see <see cref="ConsulAwayTests"/>.</summary>
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class UserWhyTests : IAsyncLifetime
 {
     private readonly TempDirectory _folder = new();

@@ -5,6 +5,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary>The commands that write the users file: <c>mailproxy user add</c>, <c>user password</c> and <c>import</c>.</summary>
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class UsersFileTests : IDisposable
 {
     private const string Unfinished =

@@ -12,6 +12,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary>The warm-up before a proxy listens.</summary>
+[Trait(Tier.Name, Tier.Slow)]
 public sealed partial class WarmupRunnerTests
 {
     // The number of sessions in one round. There are 6 scenarios without TLS, and each of 4 clients runs each scenario 12 times. It takes several rounds until

@@ -9,6 +9,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Operations;
 
 /// <summary>Simulates a kernel or sandbox without splice(2), by a seccomp filter that returns ENOSYS.</summary>
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class WithoutSpliceTests
 {
     private const string Reason = "splice(2) does not work on this kernel (errno 38); use Transport: portable.";

@@ -8,6 +8,7 @@ using static MailProxy.EndToEnd.Tests.OtherStores.MixedCluster;
 namespace MailProxy.EndToEnd.Tests.OtherStores;
 
 /// <summary>Moves between Dovecots under deliveries, while the command, the proxy or a Dovecot is killed. tests/dovecot-chaos runs the long form.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class DovecotChaosTests(MixedCluster stores) : IClassFixture<MixedCluster>, IDisposable
 {
     private static readonly string[] Steps = ["copying from", "is on hold", "copying the rest", "both stores have the same"];

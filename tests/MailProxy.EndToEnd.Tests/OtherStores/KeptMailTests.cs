@@ -1,10 +1,12 @@
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 using static MailProxy.EndToEnd.Tests.OtherStores.MixedCluster;
 
 namespace MailProxy.EndToEnd.Tests.OtherStores;
 
 /// <summary>Each way from one kind of store to another, as mail programs see it.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class KeptMailTests(MixedCluster stores) : IClassFixture<MixedCluster>
 {
     // POP3 ids that follow no formula.

@@ -7,6 +7,7 @@ using static MailProxy.EndToEnd.Tests.OtherStores.MixedCluster;
 namespace MailProxy.EndToEnd.Tests.OtherStores;
 
 /// <summary>A purge deletes nothing that only the old store has.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class PurgeTests(MixedCluster stores) : IClassFixture<MixedCluster>
 {
     private const string Uidls = "pop3_uidl_format = %Xv.%Xu\n";

@@ -7,6 +7,7 @@ using static MailProxy.EndToEnd.Tests.OtherStores.MixedCluster;
 namespace MailProxy.EndToEnd.Tests.OtherStores;
 
 /// <summary>What a move does when mail is where it should not be.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class SafetyTests(MixedCluster stores) : IClassFixture<MixedCluster>
 {
     private InstalledCluster Cluster => stores.Cluster;

@@ -10,6 +10,7 @@ using static MailProxy.EndToEnd.Tests.OtherStores.MixedCluster;
 namespace MailProxy.EndToEnd.Tests.OtherStores;
 
 /// <summary>Commands that move many users from and to other stores, and the room that they need.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class WholeStoreTests(MixedCluster stores) : IClassFixture<MixedCluster>
 {
     private InstalledCluster Cluster => stores.Cluster;

@@ -14,7 +14,7 @@ internal static class BuiltPackage
     {
         get
         {
-            Assert.SkipWhen(MailProxyProcess.Packed is null, "needs the packed program: run tests/run without options, or set TESTED_PROGRAM");
+            Assert.SkipWhen(MailProxyProcess.Packed is null, "needs the packed program: run tests/run --servers, or set TESTED_PROGRAM");
             return MailProxyProcess.Packed;
         }
     }

@@ -1,11 +1,13 @@
 using MailProxy.EndToEnd.Tests.Certificates;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.EndToEnd.Tests.Shipped;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Package;
 
 /// <summary>Validates the files for each container platform against that platform's schema. tests/bare-debian builds the image.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class ContainerTests : IDisposable
 {
     private readonly OpenSslFolder _files = new();

@@ -5,6 +5,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Package;
 
 /// <summary>Runs mail programs against a proxy and a store that were installed from the package.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class MailProgramTests
 {
     [Fact]

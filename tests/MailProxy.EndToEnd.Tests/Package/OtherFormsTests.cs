@@ -7,6 +7,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Package;
 
 /// <summary>Tests the tarball and the .NET tool. Also tests what the program says about itself in each form in which it is shipped.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class OtherFormsTests : IDisposable
 {
     private const string Init = "init --folder . --host-name localhost --store reference --store-address localhost --users file --certificate self-signed";

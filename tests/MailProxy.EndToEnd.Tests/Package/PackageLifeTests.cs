@@ -1,9 +1,11 @@
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Package;
 
 /// <summary>What dpkg does with the package, from the first installation to the purge.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class PackageLifeTests
 {
     [Fact]

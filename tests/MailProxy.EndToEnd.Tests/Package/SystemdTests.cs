@@ -1,10 +1,12 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Package;
 
 /// <summary>The units of deploy/systemd, run by a real systemd.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class SystemdTests
 {
     private const string Status = "systemctl show -P StatusText mailproxy-proxy";

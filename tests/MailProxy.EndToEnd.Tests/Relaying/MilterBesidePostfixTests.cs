@@ -11,6 +11,7 @@ namespace MailProxy.EndToEnd.Tests.Relaying;
 /// <summary>
 /// Sends one message through MailProxy and through Postfix, with the same milter. The delivered messages must be equal, and so must the milter's inputs.
 /// </summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class MilterBesidePostfixTests : IDisposable
 {
     private const string Message =

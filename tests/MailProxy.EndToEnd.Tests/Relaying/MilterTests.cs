@@ -11,6 +11,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Relaying;
 
 /// <summary>Real milters in front of MailProxy's own store. One signs messages, and the other uses every feature of libmilter.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class MilterTests : IDisposable
 {
     private readonly TempDirectory _folder = new();

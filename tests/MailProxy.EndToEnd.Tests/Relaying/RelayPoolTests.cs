@@ -6,6 +6,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Relaying;
 
 /// <summary>Submitted mail for other domains goes to a pool of relays, which are real Postfix servers.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class RelayPoolTests : IDisposable
 {
     private readonly TempDirectory _folder = new();

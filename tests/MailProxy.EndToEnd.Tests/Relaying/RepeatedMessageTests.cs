@@ -11,6 +11,7 @@ namespace MailProxy.EndToEnd.Tests.Relaying;
 /// <summary>
 /// One of two stores refuses the message after the final dot. The sender gets a 451 and retries, and each recipient must get the message exactly once.
 /// </summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class RepeatedMessageTests : IDisposable
 {
     private readonly TempDirectory _folder = new();

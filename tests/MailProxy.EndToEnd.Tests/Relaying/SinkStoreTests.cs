@@ -6,6 +6,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Relaying;
 
 /// <summary>A store that fails on purpose: Postfix's smtp-sink with its fault options, behind the relay.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class SinkStoreTests : IDisposable
 {
     private readonly TempDirectory _folder = new();

@@ -13,6 +13,7 @@ namespace MailProxy.EndToEnd.Tests.Servers;
 /// <see cref="MoveChaosTests"/>.
 /// </summary>
 [Collection(nameof(MoveChaosCollection))]
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class ServerChaosTests
 {
     [Fact]

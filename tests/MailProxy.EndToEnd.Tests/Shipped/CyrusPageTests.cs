@@ -10,6 +10,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
 /// <summary>Follows the instructions for Cyrus in docs/stores.md.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class CyrusPageTests : IDisposable
 {
     private readonly TempDirectory _folder = new();

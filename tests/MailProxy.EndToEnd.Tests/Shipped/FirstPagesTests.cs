@@ -5,6 +5,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
 /// <summary>Follows docs/first-proxy.md and docs/from-nginx.md, from installing the package to the first login.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class FirstPagesTests : IDisposable
 {
     private readonly TempDirectory _folder = new();

@@ -40,6 +40,7 @@ public sealed class SharedStoragePageTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Consul_finds_a_missing_mount_critical()
     {
         ForeignProgram.Require("consul", "curl", "ip");

@@ -12,6 +12,7 @@ using Xunit;
 namespace MailProxy.EndToEnd.Tests.Shipped;
 
 /// <summary>Checks that the shipped configuration files and the documentation work together.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class ShippedTogetherTests(ShippedCluster cluster) : IClassFixture<ShippedCluster>
 {
     private const string Alice = "alice@example.org";

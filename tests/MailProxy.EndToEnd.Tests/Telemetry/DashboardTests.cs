@@ -18,6 +18,7 @@ public sealed partial class DashboardTests(DevClusterFixture cluster)
     private const string Alerts = "alerts.yml";
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Promtool_accepts_the_alerts_and_each_one_fires()
     {
         ForeignProgram.Require("promtool");
@@ -38,6 +39,7 @@ public sealed partial class DashboardTests(DevClusterFixture cluster)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Each_panel_shows_data_of_a_cluster_with_users()
     {
         ForeignProgram.Require("prometheus");
@@ -65,6 +67,7 @@ public sealed partial class DashboardTests(DevClusterFixture cluster)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Each_panel_of_the_reference_store_shows_its_own_figures()
     {
         ForeignProgram.Require("prometheus");

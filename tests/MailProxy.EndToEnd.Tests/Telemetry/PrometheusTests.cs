@@ -2,12 +2,14 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using MailProxy.EndToEnd.Tests.Rig;
 using MailProxy.EndToEnd.Tests.Shipped;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Telemetry;
 
 /// <summary>promtool checks the metrics of a node that has served mail.</summary>
 [Collection(nameof(DevClusterCollection))]
+[Trait(Tier.Name, Tier.Servers)]
 public sealed partial class PrometheusTests(DevClusterFixture cluster)
 {
     [GeneratedRegex(@"\| `(mailproxy\.[a-z._]+)` \|")]

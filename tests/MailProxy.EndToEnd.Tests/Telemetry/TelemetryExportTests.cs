@@ -18,6 +18,7 @@ public sealed class TelemetryExportTests : IDisposable
     [Theory]
     [InlineData("grpc")]
     [InlineData("http")]
+    [Trait(Tier.Name, Tier.Slow)]
     public async Task A_collector_gets_metrics_and_the_trace_that_the_directory_knows(string protocol)
     {
         await using var collector = await Collector.StartAsync(protocol == "grpc");

@@ -93,36 +93,6 @@ public abstract class RelayRepeatSuite(RigTransport on)
     }
 
     [Fact]
-    public async Task A_client_that_closed_before_the_answer_will_repeat_but_not_a_client_that_still_reads()
-    {
-        // In-memory connections have no reset, so the proxy cannot tell a client that has closed from one that still reads.
-        Assert.SkipWhen(on == RigTransport.Memory, "needs sockets");
-        foreach (var isListening in (bool[])[true, false])
-        {
-            await using var rig = new ProxyRig(on);
-            var (client, one, two, attempt) = await OpenAsync(rig, MailProtocol.Mx);
-            await SendAsync(client, one, two);
-            await (isListening ? client.EndAsync() : client.DisposeAsync());
-            await one.SendLineAsync("250 2.1.5 stored");
-            await two.SendLineAsync("250 2.1.5 stored");
-            var told = one.ReadLineAsync();
-            var answer = isListening ? client.ExpectUntilAsync("221 *") : null;
-            await Eventually.TrueAsync(
-                () => (answer ?? (Task)told).IsCompleted, between: () => rig.Time.Advance(TimeSpan.FromMilliseconds(100)), everyMilliseconds: 20);
-
-            if (isListening)
-            {
-                Assert.StartsWith("250 2.0.0 ", (await answer!)[0], StringComparison.Ordinal);
-                Assert.False(told.IsCompleted);
-                continue;
-            }
-
-            Assert.Equal($"XREPEAT {attempt} alice@example.org", await told);
-            await one.SendLineAsync("250 2.0.0 noted");
-        }
-    }
-
-    [Fact]
     public async Task A_store_without_xrepeat_gets_a_repeated_message_only_for_recipients_who_lack_it()
     {
         await using var rig = new ProxyRig(on);
@@ -261,7 +231,7 @@ public abstract class RelayRepeatSuite(RigTransport on)
         return line;
     }
 
-    private static async Task SendAsync(DialogueClient client, params DialogueClient[] stores)
+    private protected static async Task SendAsync(DialogueClient client, params DialogueClient[] stores)
     {
         await client.SendLineAsync("DATA");
         var data = Task.WhenAll(stores.Select(store => store.TakeDataAsync()));
@@ -295,7 +265,7 @@ public abstract class RelayRepeatSuite(RigTransport on)
     }
 
     // Alice's store supports XREPEAT, our LMTP extension for announcing a repeated message. Bob's store does not.
-    private async Task<(DialogueClient Client, DialogueClient One, DialogueClient Two, string Attempt)> OpenAsync(
+    private protected async Task<(DialogueClient Client, DialogueClient One, DialogueClient Two, string Attempt)> OpenAsync(
         ProxyRig rig, MailProtocol protocol, ScriptedStore? first = null, params string[] recipients)
     {
         first ??= await rig.StoreAsync("store-1", 24);

@@ -105,29 +105,6 @@ public abstract class HalfCloseSuite(RigTransport on)
         await client.ExpectEndAsync();
     }
 
-    [Fact]
-    public async Task A_login_whose_client_may_have_given_up_ends_at_the_limit()
-    {
-        Assert.SkipUnless(on is RigTransport.Linux or RigTransport.Epoll, "only the Linux transport sees the end of a client that it does not read");
-        await using var rig = new ProxyRig(on);
-        rig.Limits.StoreLogin = rig.Limits.PreLogin = TimeSpan.FromHours(1);
-        await using var store = await rig.StoreAsync("store-1", 143);
-        var client = await rig.ConnectAsync(MailProtocol.Imap);
-        await client.SendLineAsync("a LOGIN alice@example.org secret");
-        var proxy = await store.AcceptOneAsync();
-        await proxy.SendLineAsync("* OK [CAPABILITY IMAP4rev1 SASL-IR AUTH=PLAIN] store");
-        await proxy.ExpectAsync("L AUTHENTICATE PLAIN *");
-
-        // Half-close only at this point. If the FIN arrived together with the command, the proxy would see it only at its next read.
-        await client.EndAsync();
-        var begin = rig.Time.GetUtcNow();
-        var gone = proxy.ExpectGoneAsync();
-        await Eventually.TrueAsync(() => gone.IsCompleted, between: () => rig.Time.Advance(TimeSpan.FromSeconds(1)), everyMilliseconds: 20);
-
-        await gone;
-        Assert.InRange(rig.Time.GetUtcNow() - begin, rig.Limits.HalfClose, rig.Limits.StoreLogin);
-    }
-
     private static async Task<DialogueClient> SayAllAsync(ProxyRig rig, MailProtocol protocol, string session, ListenerTlsMode tls = ListenerTlsMode.None)
     {
         var client = await rig.ConnectAsync(protocol, tls);

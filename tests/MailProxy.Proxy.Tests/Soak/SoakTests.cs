@@ -1,5 +1,6 @@
 using System.Globalization;
 using MailProxy.Proxy.Tests.Rig;
+using MailProxy.Testing;
 using MailProxy.Transport.Linux;
 using Xunit;
 
@@ -10,6 +11,7 @@ namespace MailProxy.Proxy.Tests.Soak;
 /// MAILPROXY_SOAK_SECONDS sets the duration (docs/performance.md).
 /// </summary>
 [Collection(nameof(SoakCollection))]
+[Trait(Tier.Name, Tier.Slow)]
 public sealed class SoakTests(ITestOutputHelper output)
 {
     private const int DefaultSeconds = 5;

@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using MailProxy.Routing.Consul;
 using MailProxy.Routing.Consul.Client;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Routing.Tests.Contract;
@@ -19,7 +20,7 @@ public sealed class ConsulTargets : IAsyncLifetime
             var all = Restartable;
             if (Environment.GetEnvironmentVariable("CONSUL_HTTP_ADDR") is { Length: > 0 })
             {
-                all.Add(ConsulTarget.Running);
+                all.Add(new TheoryDataRow<ConsulTarget>(ConsulTarget.Running).WithTrait(Tier.Name, Tier.Servers));
             }
 
             return all;
@@ -30,8 +31,11 @@ public sealed class ConsulTargets : IAsyncLifetime
     public static TheoryData<ConsulTarget> Restartable =>
         [
             ConsulTarget.Embedded,
-            new TheoryDataRow<ConsulTarget>(ConsulTarget.Started) { Skip = ConsulProcess.Binary is null ? "needs Consul: run tests/install" : null },
+            new TheoryDataRow<ConsulTarget>(ConsulTarget.Started) { Skip = HasConsul ? null : "needs Consul: run tests/install" }
+                .WithTrait(Tier.Name, Tier.Servers),
         ];
+
+    private static bool HasConsul => !Tier.IsQuickRun && ConsulProcess.Binary is not null;
 
     /// <summary>Returns a unique key prefix that ends in a slash. It must be unique, because a real Consul keeps the keys of earlier runs.</summary>
     public static string NewPrefix() => $"mailproxy-contract/{Guid.NewGuid():N}/";
@@ -43,7 +47,7 @@ public sealed class ConsulTargets : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _started[ConsulTarget.Embedded] = await EmbeddedContractAgent.StartAsync();
-        if (ConsulProcess.Binary is not null)
+        if (HasConsul)
         {
             _started[ConsulTarget.Started] = await StartedContractAgent.StartAsync(withClient: false);
         }

@@ -34,6 +34,7 @@ public sealed class PlaceModelTests(ITestOutputHelper output)
     public static TheoryData<ModelRule> Rules => [.. Enum.GetValues<ModelRule>().Where(rule => rule != ModelRule.None)];
 
     [Theory, MemberData(nameof(Worlds))]
+    [Trait(Tier.Name, Tier.Slow)]
     public void No_user_is_ever_on_two_servers_and_everybody_gets_on_in_the_end(int proxies, int lag, bool hasFence, bool isPinned, bool isNew)
     {
         var model = new PlaceModel(proxies, lag, hasFence, isPinned, isNew);

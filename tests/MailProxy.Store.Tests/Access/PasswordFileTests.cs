@@ -41,6 +41,7 @@ public sealed class PasswordFileTests : IDisposable
         Assert.Contains("is empty", MasterAccount.FindProblem(Saved([.. "\uFEFF\r\n"u8])), StringComparison.Ordinal);
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Blanks_after_the_password_for_postgresql_count_only_if_the_server_wants_them()
     {
         Assert.SkipUnless(PostgresServer.IsInstalled, "postgresql is not installed");

@@ -13,6 +13,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Care;
 
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class ArchiveBucketTests(ArchiveBucketTests.Service service) : IClassFixture<ArchiveBucketTests.Service>, IAsyncLifetime
 {
     private const string NotUploaded = "Some archived messages cannot be uploaded, and stay on the store; the store's log names them.";

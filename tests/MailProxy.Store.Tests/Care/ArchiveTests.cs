@@ -20,7 +20,7 @@ public sealed class ArchiveTests
     [Theory]
     [InlineData(EngineKind.Heap)]
     [InlineData(EngineKind.Hashed)]
-    [InlineData(EngineKind.Database)]
+    [InlineData(EngineKind.Database, Traits = [Tier.Name, Tier.Servers])]
     public async Task What_users_delete_stays_in_the_archive_until_it_is_too_old(EngineKind engine)
     {
         await using var store = await OpenAsync(
@@ -41,6 +41,7 @@ public sealed class ArchiveTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Messages_wait_for_the_bucket_and_reach_it_once()
     {
         Assert.SkipUnless(MinioServer.IsInstalled, "minio is not installed");

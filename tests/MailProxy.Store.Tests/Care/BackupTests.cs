@@ -17,7 +17,7 @@ public sealed class BackupTests
 {
     [Theory]
     [InlineData(EngineKind.Heap, EngineKind.Hashed)]
-    [InlineData(EngineKind.Hashed, EngineKind.Database)]
+    [InlineData(EngineKind.Hashed, EngineKind.Database, Traits = [Tier.Name, Tier.Servers])]
     public async Task A_running_store_is_restored_into_an_empty_one_with_its_uids(EngineKind from, EngineKind to)
     {
         await using var source = await OpenAsync(options => options.Engine = from);

@@ -6,6 +6,7 @@ using MailProxy.Store.Engine.Database;
 using MailProxy.Store.Engine.Transfer;
 using MailProxy.Store.Tests.Moves;
 using MailProxy.Store.Tests.Sieve;
+using MailProxy.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
@@ -19,7 +20,7 @@ public sealed class ConversionTests
 {
     [Theory]
     [InlineData(EngineKind.Heap)]
-    [InlineData(EngineKind.Database)]
+    [InlineData(EngineKind.Database, Traits = [Tier.Name, Tier.Servers])]
     [InlineData(EngineKind.Maildir)]
     public async Task A_stored_folder_opens_whole_in_each_engine_and_back(EngineKind engine)
     {
@@ -128,6 +129,7 @@ public sealed class ConversionTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task The_tables_of_another_store_are_not_overwritten()
     {
         await using var other = await OpenAsync(options => options.Engine = EngineKind.Database);
@@ -145,6 +147,7 @@ public sealed class ConversionTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task A_mistyped_schema_does_not_become_an_empty_store()
     {
         await using var store = await OpenAsync(options => options.Engine = EngineKind.Database);

@@ -1,6 +1,7 @@
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Blobs;
 using MailProxy.Store.Engine.Disk;
+using MailProxy.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
@@ -216,6 +217,7 @@ public abstract class DeliveryTests(EngineKind engine) : EngineTests(engine)
 
     public sealed class Heap() : DeliveryTests(EngineKind.Heap);
 
+    [Trait(Tier.Name, Tier.Servers)]
     public sealed class Database() : DeliveryTests(EngineKind.Database);
 
     public sealed class Maildir() : DeliveryTests(EngineKind.Maildir);

@@ -1,4 +1,5 @@
 using MailProxy.Store.Engine;
+using MailProxy.Testing;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
@@ -134,7 +135,9 @@ public abstract class FullDiskTests(EngineKind engine) : EngineTests(engine)
 
     private static string Row(MessageEntry message) => $"{message.Uid} {message.ModSeq} {message.Flags} {string.Join(' ', message.Keywords)}";
 
+    [Trait(Tier.Name, Tier.Servers)]
     public sealed class Hashed() : FullDiskTests(EngineKind.Hashed);
 
+    [Trait(Tier.Name, Tier.Servers)]
     public sealed class Heap() : FullDiskTests(EngineKind.Heap);
 }

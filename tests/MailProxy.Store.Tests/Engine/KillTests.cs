@@ -22,6 +22,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
 
     /// <summary>Kills a process during many parallel deliveries, several times on the same folder, and finally lets it finish.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.Slow)]
     public async Task After_kill_9_acknowledged_mail_is_there_once_and_complete()
     {
         await using var store = await TestStore.OpenAsync(options => options.Engine = EngineKind.Hashed);
@@ -33,6 +34,7 @@ public sealed class KillTests(ITestOutputHelper output) : IDisposable
     [Theory]
     [InlineData(EngineKind.Hashed)]
     [InlineData(EngineKind.Heap)]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task After_kill_9_on_a_disk_that_is_full_at_times_acknowledged_mail_is_there(EngineKind engine)
     {
         await using var disk = await SmallDisk.MountAsync(160);

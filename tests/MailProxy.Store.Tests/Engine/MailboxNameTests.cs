@@ -1,5 +1,6 @@
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.State;
+using MailProxy.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
@@ -257,6 +258,7 @@ public abstract class MailboxNameTests(EngineKind engine) : EngineTests(engine)
 
     public sealed class Heap() : MailboxNameTests(EngineKind.Heap);
 
+    [Trait(Tier.Name, Tier.Servers)]
     public sealed class Database() : MailboxNameTests(EngineKind.Database);
 
     public sealed class Maildir() : MailboxNameTests(EngineKind.Maildir);

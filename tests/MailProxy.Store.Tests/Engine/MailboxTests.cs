@@ -1,5 +1,6 @@
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Database;
+using MailProxy.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
@@ -261,6 +262,7 @@ public abstract class MailboxTests(EngineKind engine) : EngineTests(engine)
 
     public sealed class Heap() : MailboxTests(EngineKind.Heap);
 
+    [Trait(Tier.Name, Tier.Servers)]
     public sealed class Database() : MailboxTests(EngineKind.Database);
 
     public sealed class Maildir() : MailboxTests(EngineKind.Maildir);

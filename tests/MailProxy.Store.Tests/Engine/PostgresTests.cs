@@ -13,6 +13,7 @@ namespace MailProxy.Store.Tests.Engine;
 public sealed class PostgresTests() : EngineTests(EngineKind.Database)
 {
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task A_second_node_gets_the_store_only_when_the_first_has_lost_it()
     {
         await using var first = await OpenAsync();
@@ -43,6 +44,7 @@ public sealed class PostgresTests() : EngineTests(EngineKind.Database)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task A_schema_of_an_earlier_version_gets_the_tables_that_it_lacks()
     {
         await using var store = await OpenAsync();
@@ -62,6 +64,7 @@ public sealed class PostgresTests() : EngineTests(EngineKind.Database)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task A_row_with_a_growing_number_can_be_written_again()
     {
         var options = await SharedPostgres.NewAsync();
@@ -86,6 +89,7 @@ public sealed class PostgresTests() : EngineTests(EngineKind.Database)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task A_number_is_written_when_it_changes_also_back_to_an_earlier_value()
     {
         using var database = PostgresTables.Open(await SharedPostgres.NewAsync(), new());
@@ -104,6 +108,7 @@ public sealed class PostgresTests() : EngineTests(EngineKind.Database)
     [InlineData(65_536, 'b', true)]
     [InlineData(65_537, 'b', false)]
     [InlineData(10_000, 'z', false)]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task The_store_compresses_a_small_message_if_that_saves_space(int size, char lastLetter, bool isCompressed)
     {
         var random = new Random(size);

@@ -156,11 +156,15 @@ public abstract class RandomKillTests(EngineKind engine) : EngineTests(engine)
             Path.Combine(data, name) is var folder && Directory.Exists(folder) ? Directory.GetFiles(folder, "*", SearchOption.AllDirectories) : [];
     }
 
+    [Trait(Tier.Name, Tier.Slow)]
     public sealed class Hashed() : RandomKillTests(EngineKind.Hashed);
 
+    [Trait(Tier.Name, Tier.Walk)]
     public sealed class Heap() : RandomKillTests(EngineKind.Heap);
 
+    [Trait(Tier.Name, Tier.Servers)]
     public sealed class Database() : RandomKillTests(EngineKind.Database);
 
+    [Trait(Tier.Name, Tier.Slow)]
     public sealed class Maildir() : RandomKillTests(EngineKind.Maildir);
 }

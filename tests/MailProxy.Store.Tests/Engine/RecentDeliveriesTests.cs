@@ -3,6 +3,7 @@ using System.Text;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Database;
 using MailProxy.Store.Engine.Repeats;
+using MailProxy.Testing;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
@@ -49,6 +50,7 @@ public abstract class RecentDeliveriesTests(EngineKind engine) : EngineTests(eng
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Slow)]
     public async Task After_a_restart_each_of_many_announced_repeats_is_known_while_the_entries_are_read()
     {
         await using var store = await TestStore.OpenAsync(time: _time);
@@ -216,6 +218,7 @@ public abstract class RecentDeliveriesTests(EngineKind engine) : EngineTests(eng
 
     public sealed class Heap() : RecentDeliveriesTests(EngineKind.Heap);
 
+    [Trait(Tier.Name, Tier.Servers)]
     public sealed class Database() : RecentDeliveriesTests(EngineKind.Database);
 
     public sealed class Maildir() : RecentDeliveriesTests(EngineKind.Maildir);

@@ -1,5 +1,6 @@
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Database;
+using MailProxy.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
@@ -69,6 +70,7 @@ public abstract class RecentTests(EngineKind engine) : EngineTests(engine)
 
     public sealed class Heap() : RecentTests(EngineKind.Heap);
 
+    [Trait(Tier.Name, Tier.Servers)]
     public sealed class Database() : RecentTests(EngineKind.Database);
 
     public sealed class Maildir() : RecentTests(EngineKind.Maildir);

@@ -4,6 +4,7 @@ using CsCheck;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Blobs;
 using MailProxy.Store.Engine.Database;
+using MailProxy.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
@@ -15,7 +16,7 @@ public sealed partial class SingleInstanceTests
     [InlineData(EngineKind.Heap, SingleInstance.Delivery, 2_050, 2_100)]
     [InlineData(EngineKind.Heap, SingleInstance.Content, 1_370, 1_400)]
     [InlineData(EngineKind.Heap, SingleInstance.Parts, 500, 502)]
-    [InlineData(EngineKind.Database, SingleInstance.Parts, 500, 502)]
+    [InlineData(EngineKind.Database, SingleInstance.Parts, 500, 502, Traits = [Tier.Name, Tier.Servers])]
     public async Task Equal_bodies_and_attachments_are_stored_once_until_their_last_message_goes(EngineKind engine, SingleInstance setting, int least, int most)
     {
         await using var store = await OpenAsync(options => (options.Engine, options.SingleInstance) = (engine, setting));
@@ -49,6 +50,7 @@ public sealed partial class SingleInstanceTests
     [Theory]
     [InlineData(SingleInstance.Content)]
     [InlineData(SingleInstance.Parts)]
+    [Trait(Tier.Name, Tier.Slow)]
     public async Task Spoiled_base64_and_mime_come_back_as_they_were(SingleInstance setting)
     {
         int[] widths = [76, 72, 64, 60, 16, 252, 75, 998];

@@ -14,6 +14,7 @@ using static MailProxy.Store.Tests.Engine.TestStore;
 
 namespace MailProxy.Store.Tests.Engine;
 
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class SynchronousStandbyTests(ReplicatedPostgres servers) : IClassFixture<ReplicatedPostgres>
 {
     [Theory]

@@ -1,6 +1,7 @@
 using MailProxy.Store.Engine;
 using MailProxy.Store.Moves.Api;
 using MailProxy.Store.Tests.Engine;
+using MailProxy.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 
@@ -130,6 +131,7 @@ public abstract class RandomMoveTests(EngineKind engine) : EngineTests(engine)
 
     public sealed class Heap() : RandomMoveTests(EngineKind.Heap);
 
+    [Trait(Tier.Name, Tier.Servers)]
     public sealed class Database() : RandomMoveTests(EngineKind.Database);
 
     public sealed class Maildir() : RandomMoveTests(EngineKind.Maildir);

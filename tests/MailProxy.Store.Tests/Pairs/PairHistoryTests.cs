@@ -380,5 +380,6 @@ public abstract class PairHistoryTests : IAsyncDisposable
 
     public sealed class HeapAndHashed() : PairHistoryTests(EngineKind.Heap, EngineKind.Hashed);
 
+    [Trait(Tier.Name, Tier.Slow)]
     public sealed class HashedAndHeap() : PairHistoryTests(EngineKind.Hashed, EngineKind.Heap);
 }

@@ -7,6 +7,7 @@ using MailProxy.Store.Moves.Api;
 using MailProxy.Store.Tests.Engine;
 using MailProxy.Store.Tests.Imap;
 using MailProxy.Store.Tests.Moves;
+using MailProxy.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
@@ -239,5 +240,6 @@ public abstract class DamagedMessageTests(EngineKind engine) : EngineTests(engin
 
     public sealed class Maildir() : DamagedMessageTests(EngineKind.Maildir);
 
+    [Trait(Tier.Name, Tier.Servers)]
     public sealed class Database() : DamagedMessageTests(EngineKind.Database);
 }

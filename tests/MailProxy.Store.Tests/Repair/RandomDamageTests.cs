@@ -3,6 +3,7 @@ using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Contents;
 using MailProxy.Store.Engine.Transfer;
 using MailProxy.Store.Tests.Engine;
+using MailProxy.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 using static MailProxy.Store.Tests.Repair.Faults;
@@ -203,10 +204,13 @@ public abstract class RandomDamageTests(EngineKind engine) : EngineTests(engine)
         }
     }
 
+    [Trait(Tier.Name, Tier.Walk)]
     public sealed class Heap() : RandomDamageTests(EngineKind.Heap);
 
+    [Trait(Tier.Name, Tier.Slow)]
     public sealed class Hashed() : RandomDamageTests(EngineKind.Hashed);
 
+    [Trait(Tier.Name, Tier.Slow)]
     public sealed class Maildir() : RandomDamageTests(EngineKind.Maildir);
 
     /// <param name="Content">Null if the message is damaged.</param>

@@ -21,7 +21,7 @@ public sealed class SetbackTests
     [Theory]
     [InlineData(EngineKind.Heap, false)]
     [InlineData(EngineKind.Hashed, true)]
-    [InlineData(EngineKind.Database, false)]
+    [InlineData(EngineKind.Database, false, Traits = [Tier.Name, Tier.Servers])]
     public async Task The_same_backup_can_replace_one_lost_store_after_another(EngineKind engine, bool isOfOlderVersion)
     {
         await using var first = await OpenAsync(time: _time);

@@ -4,6 +4,7 @@ using MailProxy.Store.Engine.Archive;
 using MailProxy.Store.Engine.Database;
 using MailProxy.Store.Tests.Lmtp;
 using MailProxy.Store.Tests.Serving;
+using MailProxy.Testing;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
@@ -16,7 +17,7 @@ public sealed class SieveDeliveryTests : LmtpServerFixture
     [InlineData(EngineKind.Heap)]
     [InlineData(EngineKind.Hashed)]
     [InlineData(EngineKind.Maildir)]
-    [InlineData(EngineKind.Database)]
+    [InlineData(EngineKind.Database, Traits = [Tier.Name, Tier.Servers])]
     public async Task Lmtp_runs_the_script_of_each_recipient_after_a_restart(EngineKind engine)
     {
         await using var store = await OpenAsync(options => (options.Engine, options.RepeatWindow) = (engine, TimeSpan.Zero));

@@ -1,9 +1,11 @@
 using MailProxy.Directory.Providers.Ldap;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
 /// <summary>How servers report disabled, locked and expired accounts.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class AccountStatesTests
 {
     private const string Policy = "cn=policy,dc=example,dc=org";

@@ -1,4 +1,5 @@
 using MailProxy.Directory.Providers.Ldap;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
@@ -6,6 +7,7 @@ namespace MailProxy.Directory.Tests.Providers.Ldap;
 public sealed class LdapAddressesTests
 {
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Addresses_are_users_aliases_unknown_or_foreign()
     {
         await using var server = SlapdServer.Create(Ldif.Example);
@@ -50,6 +52,7 @@ public sealed class LdapAddressesTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Members_are_found_by_any_dn_that_the_server_writes()
     {
         await using var server = SlapdServer.Create(Ldif.With(
@@ -66,6 +69,7 @@ public sealed class LdapAddressesTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task With_a_list_of_domains_the_service_is_not_asked_about_others()
     {
         await using var server = SlapdServer.Create(Ldif.Example);
@@ -81,6 +85,7 @@ public sealed class LdapAddressesTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task An_entry_without_a_valid_name_is_a_temporary_fault()
     {
         await using var server = SlapdServer.Create(Ldif.Example);
@@ -111,6 +116,7 @@ public sealed class LdapAddressesTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Application_passwords_work_in_mode_hash()
     {
         await using var server = SlapdServer.Create(Ldif.Example);
@@ -128,6 +134,7 @@ public sealed class LdapAddressesTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Application_passwords_have_a_label_and_are_valid_for_their_protocols()
     {
         await using var server = SlapdServer.Create(Ldif.Example);
@@ -182,6 +189,7 @@ public sealed class LdapAddressesTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public async Task Simultaneous_logins_are_independent()
     {
         await using var server = SlapdServer.Create(Ldif.Example);

@@ -1,10 +1,12 @@
 using MailProxy.Directory.Providers.Ldap;
+using MailProxy.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
 /// <summary>Catch-all aliases, other delimiters and international domains. They work as in all other providers.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class LdapFormsTests : IAsyncDisposable
 {
     private const string Base = "dc=example,dc=org";

@@ -1,11 +1,13 @@
 using System.Globalization;
 using MailProxy.Directory.Providers.Ldap;
+using MailProxy.Testing;
 using Microsoft.Extensions.Logging;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
 /// <summary>Groups as Active Directory and other servers store them.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class LdapGroupsTests : IAsyncDisposable
 {
     private const string Base = "dc=example,dc=org";

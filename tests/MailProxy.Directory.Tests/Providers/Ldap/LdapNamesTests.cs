@@ -1,10 +1,12 @@
 using CsCheck;
 using MailProxy.Directory.Providers.Ldap;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
 /// <summary>User names cannot inject anything into LDAP filters.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class LdapNamesTests
 {
     // All printable characters except "@", which separates the domain, and upper-case letters, which match lower-case letters.

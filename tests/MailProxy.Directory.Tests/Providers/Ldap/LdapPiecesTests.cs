@@ -1,5 +1,6 @@
 using CsCheck;
 using MailProxy.Directory.Providers.Ldap;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
@@ -116,6 +117,7 @@ public sealed class LdapPiecesTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.Servers)]
     public void Every_error_in_the_options_is_reported()
     {
         var options = new LdapDirectoryOptions

@@ -6,6 +6,7 @@ using Xunit;
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
 /// <summary>Servers that are down, fail, come back or are slow. In all these cases, a login must end quickly, and must not report a wrong password.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class LdapServersTests
 {
     // Port 1 (tcpmux) has no listener, so connections are refused at once.

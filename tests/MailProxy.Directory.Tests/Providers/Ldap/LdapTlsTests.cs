@@ -6,6 +6,7 @@ using Xunit;
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
 /// <summary>Certificates and their names are verified. A failure is reported as temporary, with advice on how to fix it.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class LdapTlsTests
 {
     [Theory]

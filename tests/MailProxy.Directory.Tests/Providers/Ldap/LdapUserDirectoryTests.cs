@@ -1,11 +1,13 @@
 using MailProxy.Directory.Providers.Ldap;
 using MailProxy.Directory.Tests.Providers.OAuth;
 using MailProxy.Directory.Tests.Scram;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
 /// <summary>Logins with a working slapd.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class LdapUserDirectoryTests : IAsyncLifetime
 {
     private SlapdServer _server = null!;

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Ldap;
 
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class WrongPasswordsTests : IAsyncDisposable
 {
     private const string Alice = "uid=alice,dc=example,dc=org";

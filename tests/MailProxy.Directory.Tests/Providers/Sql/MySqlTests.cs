@@ -1,9 +1,11 @@
 using MailProxy.Directory.Providers.Sql;
+using MailProxy.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class MySqlTests(MariaDbServer server) : IClassFixture<MariaDbServer>
 {
     private static readonly string Users = SqlSchema.Migration(SqlDialect.MySql) + SqlSchema.Migration(SqlDialect.MySql) + SqlRig.Users("", "TRUE")

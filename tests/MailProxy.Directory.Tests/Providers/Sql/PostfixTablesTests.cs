@@ -1,10 +1,12 @@
 using System.Text.RegularExpressions;
 using MailProxy.Directory.Providers.Sql;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
 /// <summary>The documented queries for Postfix's usual tables, with the data that Postfixadmin writes.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed partial class PostfixTablesTests
 {
     private const string Tables = """

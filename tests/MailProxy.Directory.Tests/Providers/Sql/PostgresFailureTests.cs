@@ -7,6 +7,7 @@ using Xunit;
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
 /// <summary>Servers that crash, freeze, start late or refuse requests. Each test has its own server.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class PostgresFailureTests
 {
     [Fact]

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using MailProxy.Directory.Providers.Sql;
+using MailProxy.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
@@ -8,6 +9,7 @@ using Xunit;
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
 /// <summary>Tests which server is used if the connection string lists several.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class PostgresHostsTests(PostgresFixture fixture) : IClassFixture<PostgresFixture>
 {
     [Fact]

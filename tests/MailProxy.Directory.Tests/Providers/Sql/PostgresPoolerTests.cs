@@ -1,9 +1,11 @@
 using MailProxy.Directory.Providers.Sql;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
 /// <summary>Prepared statements with and without a pooler.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class PostgresPoolerTests(PostgresFixture fixture) : IClassFixture<PostgresFixture>
 {
     private const string Counting = "SELECT name, password, (SELECT count(*) FROM pg_prepared_statements) AS prepared FROM mailproxy.users WHERE name = @user";

@@ -8,6 +8,7 @@ using Xunit;
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
 /// <summary>Tests with a server that works.</summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class PostgresTests(PostgresFixture fixture) : IClassFixture<PostgresFixture>
 {
     private const string Verdict = "SELECT name, home, password = '{PLAIN}' || @password AS verdict, disabled FROM mailproxy.users WHERE name = @user";

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Sql;
 
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class PostgresTlsTests
 {
     [Fact]

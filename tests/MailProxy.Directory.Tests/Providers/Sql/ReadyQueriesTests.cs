@@ -1,4 +1,5 @@
 using MailProxy.Directory.Providers.Sql;
+using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.Sql;
@@ -8,6 +9,7 @@ namespace MailProxy.Directory.Tests.Providers.Sql;
 /// each database, "alice" is a normal user, "off" is disabled, "bob" may not send, and "team" is an alias for alice and bob. All other mail for example.net
 /// goes to alice.
 /// </summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<MariaDbServer>
 {
     private const string Text = "VARCHAR(255) NOT NULL DEFAULT ''";

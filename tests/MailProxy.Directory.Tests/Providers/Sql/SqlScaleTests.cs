@@ -12,6 +12,7 @@ namespace MailProxy.Directory.Tests.Providers.Sql;
 /// Measures the figures for docs/performance.md: 285,000 users, 57,000 application passwords, 600,000 aliases and 6,800 domains. It takes a minute, so it runs
 /// only with MAILPROXY_SCALE=1.
 /// </summary>
+[Trait(Tier.Name, Tier.Servers)]
 public sealed class SqlScaleTests
 {
     private const int Domains = 6_800;

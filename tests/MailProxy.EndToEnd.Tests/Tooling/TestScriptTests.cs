@@ -1,0 +1,110 @@
+using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.EndToEnd.Tests.Shipped;
+using MailProxy.Testing;
+using Xunit;
+
+namespace MailProxy.EndToEnd.Tests.Tooling;
+
+/// <summary>Runs copies of the scripts in tests/. The programs that would change the machine only note their call.</summary>
+public sealed class TestScriptTests : IDisposable
+{
+    private readonly TempDirectory _checkout = new();
+
+    public TestScriptTests()
+    {
+        System.IO.Directory.CreateDirectory(_checkout.File("tests"));
+        System.IO.Directory.CreateDirectory(_checkout.File("bin"));
+        foreach (var script in new[] { "run", "install", "count" })
+        {
+            File.Copy(ShippedFile.Path("tests", script), _checkout.File("tests", script));
+        }
+
+        File.WriteAllText(_checkout.File("calls"), "");
+        WriteProgram("dpkg-query", "exit 1");
+        foreach (var program in new[] { "apt-get", "sudo", "micromamba", "dotnet" })
+        {
+            WriteProgram(program, $"echo {program} >>'{_checkout.File("calls")}'; exit 1");
+        }
+    }
+
+    private string[] Calls => File.ReadAllLines(_checkout.File("calls"));
+
+    public void Dispose() => _checkout.Dispose();
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("\n")]
+    [InlineData("no\n")]
+    public async Task Without_a_yes_the_packages_are_named_and_nothing_is_installed(string answer)
+    {
+        var result = await RunAsync(answer, "--servers");
+
+        result.Expect(2);
+        Assert.Contains("dovecot-imapd", result.Output, StringComparison.Ordinal);
+        Assert.Empty(Calls);
+    }
+
+    [Fact]
+    public async Task The_quick_run_builds_without_installing_and_counts_a_failed_build()
+    {
+        var result = await RunAsync("");
+
+        result.Expect(1);
+        Assert.EndsWith("\n0 passed, 1 failed, 0 skipped\n", result.Output, StringComparison.Ordinal);
+        Assert.Equal(["dotnet"], Calls);
+    }
+
+    [Theory]
+    [InlineData("--server")]
+    [InlineData("NoSuchProject")]
+    public async Task A_wrong_argument_is_refused_before_anything_is_done(string argument)
+    {
+        (await RunAsync("", argument)).Expect(2);
+
+        Assert.Empty(Calls);
+    }
+
+    [Fact]
+    public async Task Slow_tests_are_named_unless_they_are_walks()
+    {
+        var result = await CountAsync(
+            """
+            <test name="Fast" result="Pass" time="0.1"/>
+            <test name="Forgotten" result="Pass" time="61"/>
+            <test name="Wanted" result="Pass" time="62"><traits><trait name="Tier" value="walk"/></traits></test>
+            """,
+            "--name-slow");
+
+        result.Expect(0);
+        Assert.EndsWith(":\n  61 s: Forgotten\n3 passed, 0 failed, 0 skipped\n", result.Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Store", 0)]
+    [InlineData("Proxy", 1)]
+    public async Task A_project_that_ran_no_test_fails_unless_it_has_none_for_this_run(string mayBeEmpty, int exitCode) =>
+        (await CountAsync("", "--may-be-empty", mayBeEmpty)).Expect(exitCode);
+
+    private Task<ProgramResult> RunAsync(string answer, params string[] arguments)
+    {
+        var environment = new Dictionary<string, string>
+        {
+            ["PATH"] = $"{_checkout.File("bin")}:{Environment.GetEnvironmentVariable("PATH")}",
+            ["TESTS_INSTALL"] = "yes",
+        };
+        return ForeignProgram.RunAsync("bash", [_checkout.File("tests", "run"), .. arguments], answer, environment);
+    }
+
+    private async Task<ProgramResult> CountAsync(string tests, params string[] options)
+    {
+        await File.WriteAllTextAsync(_checkout.File("Store.xml"), $"<assemblies>{tests}</assemblies>");
+        await File.WriteAllTextAsync(_checkout.File("Store.exit"), "0\n");
+        return await ForeignProgram.RunAsync("python3", [_checkout.File("tests", "count"), .. options, _checkout.Path, "Store"]);
+    }
+
+    private void WriteProgram(string name, string script)
+    {
+        File.WriteAllText(_checkout.File("bin", name), $"#!/bin/sh\n{script}\n");
+        File.SetUnixFileMode(_checkout.File("bin", name), UnixFileMode.UserRead | UnixFileMode.UserExecute);
+    }
+}
