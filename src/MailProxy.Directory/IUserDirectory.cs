@@ -46,4 +46,6 @@ public interface IUserDirectory
 
 /// <param name="Client">The client's IPv4 address or IPv6 network, such as <c>2001:db8:1:2::/64</c>, or an empty text on the in-memory transport.</param>
 /// <param name="Wait">The delay of the last login, or zero if that login was refused.</param>
-public sealed record HeldBack(string User, string Client, DateTimeOffset Since, DateTimeOffset Last, TimeSpan Wait, string Reason);
+/// <param name="IsOfAddress">True if the address itself is blocked, for all users.</param>
+public sealed record HeldBack(
+    string User, string Client, DateTimeOffset Since, DateTimeOffset Last, TimeSpan Wait, string Reason, bool IsOfAddress);

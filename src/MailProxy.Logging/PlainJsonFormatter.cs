@@ -12,7 +12,7 @@ namespace MailProxy.Logging;
 internal sealed class PlainJsonFormatter : ITextFormatter
 {
     // In the message about guessed passwords, values keep their quotes, because the filter for fail2ban expects them.
-    private const string GuessedPasswordsLine = "Passwords are guessed from ";
+    private const string GuessedPasswordsEvent = "Guessing";
 
     private static readonly JsonValueFormatter Values = new(typeTagName: "$type");
 
@@ -58,6 +58,11 @@ internal sealed class PlainJsonFormatter : ITextFormatter
         output.WriteLine('}');
     }
 
+    private static bool IsAboutGuessing(LogEvent logEvent) =>
+        logEvent.Level == LogEventLevel.Warning
+        && logEvent.Properties.GetValueOrDefault("EventId") is StructureValue id
+        && id.Properties.Any(part => part is { Name: "Name", Value: ScalarValue { Value: GuessedPasswordsEvent } });
+
     private static void Write(string name, string value, TextWriter output)
     {
         output.Write(",\"");
@@ -69,7 +74,7 @@ internal sealed class PlainJsonFormatter : ITextFormatter
     private static string TextOf(LogEvent logEvent)
     {
         using var text = new StringWriter(CultureInfo.InvariantCulture);
-        var isQuoted = logEvent.MessageTemplate.Text.StartsWith(GuessedPasswordsLine, StringComparison.Ordinal);
+        var isQuoted = IsAboutGuessing(logEvent);
         foreach (var token in logEvent.MessageTemplate.Tokens)
         {
             if (!isQuoted && token is PropertyToken property

@@ -40,7 +40,7 @@ public sealed class RoutingService : IRoutingSource
         _logger = loggers.CreateLogger("MailProxy.Routing");
         _router = new Router(
             options.Prefix, () => _feeds?.Max(feed => feed.Status.Age) ?? TimeSpan.Zero,
-            () => _feeds is null ? [] : FeedProblems.Of(_feeds, consul.Address), _logger)
+            () => _feeds is null ? [] : FeedProblems.Of(_feeds, consul.Address).Select(problem => problem.Text), _logger)
         { Homes = new(time) };
         Pins = new(_router);
         _loss = new RouteLoss(consul.Kv, new ConsulKeys(options.Prefix), () => _feeds!, time, _logger);
@@ -60,16 +60,20 @@ public sealed class RoutingService : IRoutingSource
     /// <summary>When this proxy found that Consul has lost routes, which stay in use. Null if it has not.</summary>
     public DateTimeOffset? LostSince => _loss.Since;
 
-    /// <summary>The problems that <see cref="LostSince"/> does not explain.</summary>
-    public IEnumerable<string> OtherProblems => Problems.Where(problem => !problem.EndsWith(DisappearanceGuard.KeptAfterLoss, StringComparison.Ordinal));
-
     internal RoutingView View => _router.View;
 
     internal StoreReach? Reach => _membership?.Reach;
 
-    public IReadOnlyList<string> Problems =>
-        [.. FeedProblems.Of(_feeds, _consul.Address), .. new[] { _membership?.Problem, _confirmer?.Problem }.OfType<string>(), .. _lastGood?.Problems ?? [],
-            .. _places.Problems];
+    public IReadOnlyList<string> Problems => [.. CodedProblems.Select(problem => problem.Text)];
+
+    public IReadOnlyList<RoutingProblem> CodedProblems
+    {
+        get
+        {
+            string?[] others = [_membership?.Problem, _confirmer?.Problem, .. _lastGood?.Problems ?? [], .. _places.Problems];
+            return [.. FeedProblems.Of(_feeds, _consul.Address), .. others.OfType<string>().Select(RoutingProblem.Other)];
+        }
+    }
 
     public string Detail
     {

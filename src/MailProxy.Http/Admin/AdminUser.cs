@@ -45,13 +45,21 @@ public sealed record AdminAccount(string State, string Detail, IReadOnlyList<str
 /// <param name="Since">The time at which a login was first delayed or refused.</param>
 /// <param name="Last">The time at which a login was last delayed or refused.</param>
 /// <param name="WaitSeconds">The delay of the last login in seconds; 0 if it was refused.</param>
-public sealed record AdminHeldBack(string User, string Client, DateTimeOffset Since, DateTimeOffset Last, double WaitSeconds, string Reason);
+public sealed record AdminHeldBack(string User, string Client, DateTimeOffset Since, DateTimeOffset Last, double WaitSeconds, string Reason)
+{
+    /// <summary>One of <see cref="AdminCodes"/>, for <see cref="Reason"/>.</summary>
+    public string? Code { get; init; }
+}
 
 /// <param name="Address">Host and port.</param>
 /// <param name="Problem">The reason why the node's test connection failed; null if it succeeded.</param>
 /// <param name="DownSince">The time at which the node began to avoid the address because connections failed; null if the node uses the address.</param>
 /// <param name="IsOut">True if Consul's checks or an operator have taken the address offline.</param>
-public sealed record AdminStoreAddress(string Address, string? Problem, DateTimeOffset? DownSince, bool IsOut);
+public sealed record AdminStoreAddress(string Address, string? Problem, DateTimeOffset? DownSince, bool IsOut)
+{
+    /// <summary>One of <see cref="AdminCodes"/>, for <see cref="Problem"/>.</summary>
+    public string? Code { get; init; }
+}
 
 /// <summary>A refused login, or several similar ones that are counted together.</summary>
 /// <param name="Protocol">The listener's name, such as <c>imaps</c>.</param>
@@ -68,4 +76,7 @@ public sealed record AdminRefused(
 {
     /// <summary>The time of a later successful login with the same program or from the same IP address; null if there was no such login.</summary>
     public DateTimeOffset? LoggedIn { get; init; }
+
+    /// <summary>One of <see cref="AdminCodes"/>, for <see cref="Detail"/>.</summary>
+    public string? Code { get; init; }
 }

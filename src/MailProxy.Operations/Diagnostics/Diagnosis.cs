@@ -7,9 +7,12 @@ namespace MailProxy.Operations.Diagnostics;
 /// stops logins from some IP addresses. Finally looks for a login that was refused.
 /// </summary>
 /// <param name="Cause">The cause, for scripts.</param>
-/// <param name="Sentence">The cause, and what the operator can do, as text.</param>
-internal sealed record Diagnosis(WhyCause Cause, string Sentence)
+/// <param name="Explanation">The cause as text.</param>
+/// <param name="Advice">What the operator can type; null if there is nothing.</param>
+internal sealed record Diagnosis(WhyCause Cause, string Explanation, string? Advice = null)
 {
+    public string Sentence => Advice is null ? Explanation : $"{Explanation} {Advice}";
+
     /// <param name="typed">The name as the operator typed it.</param>
     /// <param name="nodes">The proxies' answers, of which there must be at least one.</param>
     /// <param name="move">The move that makes the user's logins wait; null if there is none, or if Consul did not answer.</param>
@@ -17,22 +20,19 @@ internal sealed record Diagnosis(WhyCause Cause, string Sentence)
     public static Diagnosis Of(string typed, IReadOnlyList<AdminUser> nodes, MoveListing? move, DateTimeOffset now, string config) =>
         OfName(typed, nodes[0].Name)
             ?? First(nodes, node => node.Locked is null ? null
-            : new(WhyCause.Locked, $"{node.Name} was locked {node.Locked}. To end the lock: mailproxy user unlock {ShellWord.Of(node.Name)}{config}"))
+            : new(WhyCause.Locked, $"{node.Name} was locked {node.Locked}.", $"To end the lock: mailproxy user unlock {ShellWord.Of(node.Name)}{config}"))
         ?? First(nodes, OfAccount) ?? First(nodes, node => OfRoute(node, move, config)) ?? First(nodes, OfStore)
             ?? RefusalDiagnosis.Of(nodes, now, config)
             ?? new Diagnosis(
                 WhyCause.None,
-                $"Nothing keeps {nodes[0].Name} from logging in, and no proxy remembers a refused login. "
-                + "If the mail program fails before it sends a name, add --client ADDRESS.");
+                $"Nothing keeps {nodes[0].Name} from logging in, and no proxy remembers a refused login.",
+                "If the mail program fails before it sends a name, add --client ADDRESS.");
 
     /// <summary>Returns true if logins of the user wait at this node during a move.</summary>
     public static bool IsHeld(AdminUser node) => RouteOf(node) is { Outcome: RouteOutcome.Held };
 
     /// <summary>The route that a node reported; null if the node knows no such user.</summary>
     public static RouteReport? RouteOf(AdminUser node) => node.Route?.Deserialize<RouteReport>(OperationJson.Routes);
-
-    /// <summary>Returns true if a connection to a store failed because of its certificate.</summary>
-    public static bool IsOfCertificate(string problem) => problem.Contains("certificate", StringComparison.OrdinalIgnoreCase);
 
     public static string Time(DateTimeOffset at) => at.ToUniversalTime().ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
@@ -75,15 +75,19 @@ internal sealed record Diagnosis(WhyCause Cause, string Sentence)
     private static Diagnosis OfMove(string user, RouteReport route, MoveListing? move, string config)
     {
         var held = $"A move holds {user}, so logins wait";
-        return new(WhyCause.Held, move switch
+        var command = $"mailproxy user move {ShellWord.Of(user)}";
+        var (explanation, advice) = move switch
         {
-            null when route.Move is null =>
-                $"{user} is on hold, so logins wait. To end the hold: mailproxy user release {ShellWord.Of(user)}{config}",
-            null => $"{held} ({route.Detail}). Whether its command still runs, and how to go on if it doesn't: mailproxy user move {ShellWord.Of(user)} --status{config}",
-            { IsDriven: true } => $"{held}; its command runs. How far it is: mailproxy user move {ShellWord.Of(user)} --status{config}",
-            _ => $"{held}, but its command has ended before it was done, so they wait until you go on with the move or take it back. "
-                + MoveReport.HowToContinue(move.Move).Replace($"user move {ShellWord.Of(user)}", $"user move {ShellWord.Of(user)}{config}", StringComparison.Ordinal),
-        });
+            null when route.Move is null => (
+                $"{user} is on hold, so logins wait.", $"To end the hold: mailproxy user release {ShellWord.Of(user)}{config}"),
+            null => (
+                $"{held} ({route.Detail}).", $"Whether its command still runs, and how to go on if it doesn't: {command} --status{config}"),
+            { IsDriven: true } => ($"{held}; its command runs.", $"How far it is: {command} --status{config}"),
+            _ => (
+                $"{held}, but its command has ended before it was done, so they wait until you go on with the move or take it back.",
+                MoveReport.HowToContinue(move.Move).Replace(command, command + config, StringComparison.Ordinal)),
+        };
+        return new(WhyCause.Held, explanation, advice);
     }
 
     // The error from the proxy's own attempt to connect comes first, because it says more than Consul's "check critical: TTL expired".
@@ -108,7 +112,7 @@ internal sealed record Diagnosis(WhyCause Cause, string Sentence)
         {
             null => new(
                 WhyCause.StoreDown, $"The {store} accepts connections from {node.Node}, but has not answered logins since {Time(bad.DownSince!.Value)}."),
-            var problem when IsOfCertificate(problem) =>
+            var problem when OlderPhrases.CodeOf(bad) == AdminCodes.StoreCertificate =>
                 new(WhyCause.StoreCertificate, $"The certificate of the {store} is refused by {node.Node}: {problem}."),
             var problem => new(WhyCause.StoreDown, $"The {store} does not answer {node.Node}: {problem}."),
         };

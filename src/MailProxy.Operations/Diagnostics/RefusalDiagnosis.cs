@@ -37,12 +37,20 @@ internal static class RefusalDiagnosis
             .OrderByDescending(login => places.Contains(AddressOf(login.Client))).ThenByDescending(login => login.Last).FirstOrDefault();
 
         // If somebody guesses passwords of several users from one address, the address itself is blocked. To end this block, the command must name the address.
-        var address = last.Reason.EndsWith("passwords from this address", StringComparison.Ordinal) ? $" --client {last.Client.Split('/')[0]}" : "";
+        var address = OlderPhrases.CodeOf(last) == AdminCodes.AddressBlocked ? $" --client {last.Client.Split('/')[0]}" : "";
         var unblock = $"mailproxy user unblock {user}{address}{config}";
-        return new(WhyCause.Throttled, wrong is null
-            ? $"Too many wrong passwords ({last.Reason}): {effect}, since {Diagnosis.Time(last.Since)}. To let the user in: {unblock}"
-            : $"Too many wrong passwords: {ProgramOf(wrong)} sends a wrong one, the last time {Diagnosis.Ago(wrong.Last, now)}, so {effect}. "
-                + $"First correct the password in that program, then let the user in: {unblock}");
+        if (wrong is null)
+        {
+            return new(
+                WhyCause.Throttled,
+                $"Too many wrong passwords ({last.Reason}): {effect}, since {Diagnosis.Time(last.Since)}.",
+                $"To let the user in: {unblock}");
+        }
+
+        return new(
+            WhyCause.Throttled,
+            $"Too many wrong passwords: {ProgramOf(wrong)} sends a wrong one, the last time {Diagnosis.Ago(wrong.Last, now)}, so {effect}.",
+            $"First correct the password in that program, then let the user in: {unblock}");
     }
 
     private static Diagnosis? OfLast(IReadOnlyList<AdminUser> nodes, List<AdminRefused> refused, DateTimeOffset now)

@@ -100,6 +100,10 @@ internal static class ProblemKinds
     public static ProblemKind LinesDropped { get; } = OfProxy(
         "lines_dropped", Warning, "{0} cannot write all its records", "Some mail and logins cannot be traced.", "Check its disk, and what collects its log.");
 
+    /// <summary>The kinds that no user feels yet.</summary>
+    public static IReadOnlyList<ProblemKind> Unfelt { get; } =
+        [StoreFilling, StoreWarns, DirectoryWarns, ConsulDown, RoutesLost, ManyPins, ProxyWarns];
+
     public static IReadOnlyDictionary<string, ProblemKind> ByName { get; } = typeof(ProblemKinds).GetProperties()
         .Where(property => property.PropertyType == typeof(ProblemKind)).Select(property => (ProblemKind)property.GetValue(null)!)
         .ToDictionary(kind => kind.Name);

@@ -22,7 +22,10 @@ internal static class UserOperations
 
         var move = told.Any(Diagnosis.IsHeld) ? await nodes.FindMoveAsync(first.Name, call.Stop) : null;
         var diagnosis = Diagnosis.Of(user, told, move, DateTimeOffset.UtcNow, call.Cluster.File.IsNamed ? $" --config {call.Cluster.File.Path}" : "");
-        return new(first.Name, JsonNamingPolicy.SnakeCaseLower.ConvertName(diagnosis.Cause.ToString()), diagnosis.Sentence, told, answers.Unanswered());
+        return new(first.Name, JsonNamingPolicy.SnakeCaseLower.ConvertName(diagnosis.Cause.ToString()), diagnosis.Sentence, told, answers.Unanswered())
+        {
+            Explanation = diagnosis.Explanation,
+        };
     }
 
     /// <summary>Only a users' file can list its users. With another directory, this finds those who have a session or a lock.</summary>

@@ -20,6 +20,9 @@ public sealed record WhyRequest : Request<WhyAnswer>
 /// <param name="Sentence">The reason as text for the operator.</param>
 public sealed record WhyAnswer(string User, string? Cause, string? Sentence, IReadOnlyList<AdminUser> Nodes, IReadOnlyList<UnansweredProxy> Unanswered) : Answer
 {
+    /// <summary>The sentence without its command lines, for the console, which has buttons instead.</summary>
+    internal string? Explanation { get; init; } = Sentence;
+
     internal override bool IsGood => Cause == "none";
 
     internal override IReadOnlyList<UnansweredProxy> Silent => Unanswered;

@@ -60,7 +60,7 @@ internal sealed class NodeProbes(WatchedNode node, CancellationToken stop)
         var chosen = all.Take(MostAddresses).ToList();
         var (directory, consul) = (TryAsync(AskDirectoryAsync), TryAsync(AskConsulAsync));
         var problems = await Task.WhenAll(chosen.Select(one => TryAsync(
-            limit => node.Proxy.Health.LookAsync(one.store, one.service, one.endpoint, node.Proxy.Health.ProbeTimeout, limit),
+            async limit => (await node.Proxy.Health.LookAsync(one.store, one.service, one.endpoint, node.Proxy.Health.ProbeTimeout, limit))?.Text,
             node.Proxy.Health.ProbeTimeout * 2)));
         ProbeFault? FaultOf(string? problem, ProbeFault? earlier) => problem is null ? null : new(problem, earlier?.Since ?? began);
         var faults = chosen.Zip(problems).Where(one => one.Second is not null)

@@ -71,16 +71,18 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
 
         yield return consul.LostSince is { } since ? RoutesLost.At("", "'mailproxy routes lost' lists them", since) : null;
         yield return consul.Pins.Count is >= ProxyPins.Many and var pins ? ManyPins.At("", $"{pins} pins") : null;
-        var problems = consul.OtherProblems.ToList();
-        if ((problems.Find(problem => problem.StartsWith("no answer from", StringComparison.Ordinal)) ?? probed.Consul?.Reason) is { } silence)
+        var problems = consul.CodedProblems;
+        var silent = problems.FirstOrDefault(problem => problem.Code == RoutingProblemCode.ConsulSilent);
+        if ((silent?.Text ?? probed.Consul?.Reason) is { } silence)
         {
             yield return ConsulDown.At("", silence, probed.Consul?.Since);
             yield break;
         }
 
-        foreach (var problem in problems)
+        // A loss of routes is reported above.
+        foreach (var problem in problems.Where(problem => problem.Code != RoutingProblemCode.KeptAfterLoss))
         {
-            yield return RoutingWarns.At("", problem);
+            yield return RoutingWarns.At("", problem.Text);
         }
     }
 
@@ -88,12 +90,13 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
     [
         .. node.Checks.Select(check => (check.Name, check.Unreadiness, check.Detail) switch
         {
-            ("drain", { } reason, _) => ProxyDrained.At(node.Name, reason),
-            ("stores", { } reason, _) => ProxyIsolated.At(node.Name, reason),
-            (not "directory", { } reason, _) => ProxyNotReady.At(node.Name, $"{check.Name}: {reason}"),
-            ("certificates", _, { } notice) => ProxyCertificate.At(node.Name, notice),
-            ("configuration" or "shared counts" or "relays", _, { } notice) => ProxyWarns.At(node.Name, $"{check.Name}: {notice}"),
-            ("log", _, { } notice) => LinesDropped.At(node.Name, notice),
+            (CheckNames.Drain, { } reason, _) => ProxyDrained.At(node.Name, reason),
+            (CheckNames.Stores, { } reason, _) => ProxyIsolated.At(node.Name, reason),
+            (not CheckNames.Directory, { } reason, _) => ProxyNotReady.At(node.Name, $"{check.Name}: {reason}"),
+            (CheckNames.Certificates, _, { } notice) => ProxyCertificate.At(node.Name, notice),
+            (CheckNames.Configuration or CheckNames.SharedCounts or CheckNames.Relays, _, { } notice) =>
+                ProxyWarns.At(node.Name, $"{check.Name}: {notice}"),
+            (CheckNames.Log, _, { } notice) => LinesDropped.At(node.Name, notice),
             _ => null,
         }),
         .. node.Dropped().Where(lines => lines.Count > 0).Select(lines => LinesDropped.At(node.Name, $"{lines.Count} lines of the {lines.What} were dropped")),

@@ -6,18 +6,16 @@ namespace MailProxy.Operations.Watching;
 /// <summary>Finds a store's problems in Consul's checks, and in this proxy's own connections and probes.</summary>
 internal static class StoreFindings
 {
-    private const string Warning = " warning";
-
     public static IEnumerable<Finding> Of(StoreNode store, ProbeResults probes)
     {
-        if (store is { State: StoreState.Offline, StateDetail: "set offline by the operator" })
+        if (store.IsSetOffline)
         {
             return [StoreOffline.At(store.Id, "")];
         }
 
         var servers = store.Servers;
         var down = servers
-            .Select(server => server.IsOut ? StoreDown.At(store.Id, Explain(server.Detail)) : FaultOf(server, NodeProbes.MainServiceOf(server), StoreDown))
+            .Select(server => server.IsOut ? StoreDown.At(store.Id, Explain(server)) : FaultOf(server, NodeProbes.MainServiceOf(server), StoreDown))
             .OfType<Finding>().ToList();
         if (down.Count == servers.Count || store.State == StoreState.Offline)
         {
@@ -40,25 +38,21 @@ internal static class StoreFindings
 
         IEnumerable<Finding> WarningsOf(StoreCandidate server) =>
         [
-            .. TextsOf(server.Detail).Select(text => KindOf(text).At(store.Id, text)),
+            .. server.Checks.Warnings.SelectMany(KindsOf, (warning, kind) => kind.At(store.Id, warning.Text)),
             .. server.For(NodeProbes.MainServiceOf(server))?.CertificateEnd is { } end ? [StoreCertificate.At(store.Id, $"that of {server.Address} {end}")] : Array.Empty<Finding>(),
         ];
     }
 
-    private static string Explain(string check) =>
-        check.Contains("TTL expired", StringComparison.Ordinal) ? "it no longer reports to Consul, so it has died or hangs" : $"Consul says: {check}";
+    private static string Explain(StoreCandidate server) =>
+        server.Checks.HasStoppedReporting ? "it no longer reports to Consul, so it has died or hangs" : $"Consul says: {server.Detail}";
 
-    // A reference store puts " | " between its troubles.
-    private static string[] TextsOf(string check) => check.Length == 0 ? []
-        : (check.IndexOf($"{Warning}: ", StringComparison.Ordinal) is >= 0 and var at ? check[(at + Warning.Length + 2)..] : check).Split(" | ");
-
-    // These are the words of reference stores, also of older versions.
-    private static ProblemKind KindOf(string text)
+    private static ProblemKind[] KindsOf(StoreWarning warning) => OlderPhrases.CodeOf(warning) switch
     {
-        bool Says(string words) => text.Contains(words, StringComparison.Ordinal);
-        return Says("disk is full") || Says("disk is nearly full") ? StoreFull
-            : Says("nothing can be changed") ? StoreDefersMail
-            : Says("No standby") || Says("The other node") ? StandbyBehind
-            : Says(" ends in ") || Says(" expired at ") ? StoreCertificate : StoreWarns;
-    }
+        StoreWarningCode.DiskFull or StoreWarningCode.DiskNearlyFull => [StoreFull],
+        StoreWarningCode.DatabaseFailed or StoreWarningCode.DatabaseWaits => [StoreDefersMail],
+        StoreWarningCode.NoFileDescriptors => [StoreFailsLogins, StoreDefersMail],
+        StoreWarningCode.NoStandby => [StandbyBehind],
+        StoreWarningCode.CertificateEnds => [StoreCertificate],
+        _ => [StoreWarns],
+    };
 }

@@ -8,6 +8,8 @@ namespace MailProxy.Proxy.Failures;
 /// <param name="Referral">The store to which the user was referred, or null if there was no referral.</param>
 internal sealed record FailureReport(ProxyFailure Failure, string Reason, string? UserText, RefusalWords? Refusal = null, UserReferral? Referral = null)
 {
+    public FailureCause Cause { get; init; }
+
     public string? Store { get; init; }
 
     public string? Address { get; init; }

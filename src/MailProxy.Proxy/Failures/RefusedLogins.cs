@@ -48,7 +48,7 @@ public sealed class RefusedLogins
         var (failure, detail) = (report?.Failure ?? default, report?.Detail ?? "");
         Add(new RefusedLogin(
             default, _time.GetUtcNow(), 1, session.Listener.Name, session.Id, session.Client, attempt.AuthenticationId, session.User, failure,
-            detail.Length > LongestDetail ? detail[..LongestDetail] + "..." : detail, program));
+            detail.Length > LongestDetail ? detail[..LongestDetail] + "..." : detail, program, report?.Cause ?? default));
     }
 
     /// <summary>Adds a client that was refused before it sent a user name, because TLS was missing or failed.</summary>
@@ -153,7 +153,7 @@ public sealed class RefusedLogins
 /// <param name="Program">The mail program's name, from ID in IMAP or from EHLO, or null if the program did not send it.</param>
 public sealed record RefusedLogin(
     DateTimeOffset First, DateTimeOffset Last, int Count, string Protocol, string Session, IPEndPoint? Client, string Name, string? User, ProxyFailure Failure,
-    string Detail, string? Program)
+    string Detail, string? Program, FailureCause Cause = FailureCause.Other)
 {
     /// <summary>
     /// The time of the same client's latest successful login. Null if the client has not logged in since this refusal. A client is recognised by its program's

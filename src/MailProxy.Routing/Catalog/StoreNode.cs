@@ -14,6 +14,9 @@ public sealed record StoreNode(
     /// <summary>The kind of PROXY header at the start of connections to the store. HTTP connections never have this header.</summary>
     public StoreProxyHeader ProxyHeader { get; init; }
 
+    /// <summary>True if the store is offline because an operator has said so.</summary>
+    public bool IsSetOffline { get; init; }
+
     /// <summary>The health of the store, according to this proxy's own connections. The object stays the same as long as the store is listed.</summary>
     public StoreHealth Health { get; private init; } = new();
 

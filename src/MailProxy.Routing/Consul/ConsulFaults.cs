@@ -15,6 +15,12 @@ internal static class ConsulFaults
     /// <summary>True if the text of an error says that the ACL forbids the request. The HTTP status does not always show a denial.</summary>
     public static bool IsDenied(string text) => text.Contains("Permission denied", StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>True if the text of an error says that the agent has no such service.</summary>
+    public static bool IsUnknownService(string text) => text.Contains("Unknown service", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>True if Consul has written this output, because nobody has reported to the check in time.</summary>
+    public static bool IsExpiredTtl(string output) => output.Contains("TTL expired", StringComparison.Ordinal);
+
     public static ConsulFault Classify(int status, string text) => status switch
     {
         403 or 401 => ConsulFault.Denied,

@@ -7,5 +7,8 @@ public interface IStoreProbe
     /// Connects, reads the greeting, starts TLS if the store uses it, and quits. Returns what is wrong, or null if the address works. Throws only when
     /// cancelled.
     /// </summary>
-    Task<string?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken);
+    Task<ProbeProblem?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken);
 }
+
+/// <param name="IsOfCertificate">True if this proxy has refused the store's certificate.</param>
+public sealed record ProbeProblem(string Text, bool IsOfCertificate = false);

@@ -90,5 +90,5 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
     private FailureRun? RunOf(EndpointHealth endpoint) => endpoint.Work.Run is { } run && time.GetElapsedTime(run.LastAt) < options.SilentWindow ? run : null;
 
     private async Task<string?> LookAsync(StoreNode store, StoreCandidate server, StoreService service, CancellationToken cancellationToken) =>
-        server.For(service) is { } endpoint ? await health.LookAsync(store, service, endpoint, Limit, cancellationToken) : null;
+        server.For(service) is { } endpoint ? (await health.LookAsync(store, service, endpoint, Limit, cancellationToken))?.Text : null;
 }

@@ -54,19 +54,18 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
     public void ProbeWith(IStoreProbe probe) => _probe = probe;
 
     /// <summary>Tests an address for an operator, but does not change its state. Returns what is wrong, or null if the address works.</summary>
-    public async Task<string?> LookAsync(StoreNode store, StoreService service, EndpointHealth endpoint, TimeSpan limit, CancellationToken cancellationToken)
+    public async Task<ProbeProblem?> LookAsync(StoreNode store, StoreService service, EndpointHealth endpoint, TimeSpan limit, CancellationToken stop)
     {
         var began = time.GetTimestamp();
         using var patience = new CancellationTokenSource(limit, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, stop);
         try
         {
             return _probe is null ? null : await _probe.ProbeAsync(store, service, endpoint, either.Token);
         }
-        catch (Exception exception)
-            when (exception is OperationCanceledException or ObjectDisposedException && !cancellationToken.IsCancellationRequested)
+        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException && !stop.IsCancellationRequested)
         {
-            return Queues.Of(endpoint).WasBusySince(began) ? null : $"no greeting within {limit.TotalSeconds:0.#} s";
+            return Queues.Of(endpoint).WasBusySince(began) ? null : new($"no greeting within {limit.TotalSeconds:0.#} s");
         }
     }
 
@@ -178,7 +177,7 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
             {
                 await Task.Delay(delay, time, _stop.Token);
                 delay = TestAfter;
-                problem = await LookAsync(store, service, endpoint, options.ProbeTimeout, _stop.Token);
+                problem = (await LookAsync(store, service, endpoint, options.ProbeTimeout, _stop.Token))?.Text;
                 if (problem is not null)
                 {
                     Failed(store, service, endpoint, problem);
@@ -304,7 +303,8 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
         bool isSilent;
         try
         {
-            problem = _probe is null ? "there is no probe" : await LookAsync(down.Store, down.Service, down.Endpoint, options.ProbeTimeout, _stop.Token);
+            problem = _probe is null ? "there is no probe"
+                : (await LookAsync(down.Store, down.Service, down.Endpoint, options.ProbeTimeout, _stop.Token))?.Text;
         }
         catch (Exception) when (_stop.IsCancellationRequested)
         {

@@ -52,7 +52,7 @@ internal sealed record RoutingView
         ? node with { State = StoreState.Offline, StateDetail = $"the state that the operator has set cannot be read: {problem}" }
         : OperatorStates.GetValueOrDefault(node.Id, StoreState.Online) switch
         {
-            StoreState.Offline => node with { State = StoreState.Offline, StateDetail = "set offline by the operator" },
+            StoreState.Offline => node with { State = StoreState.Offline, StateDetail = "set offline by the operator", IsSetOffline = true },
             StoreState.Draining when node.State == StoreState.Online => node with { State = StoreState.Draining, StateDetail = "drained by the operator" },
             _ => node,
         };

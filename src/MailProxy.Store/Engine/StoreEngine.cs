@@ -83,21 +83,22 @@ public sealed class StoreEngine : IStoreEngine
 
     /// <summary>
     /// Checks the disk's free space. If the disk was full and has room again, this method lets the store accept changes. Call this method every few seconds.
-    /// Returns a text that tells operators why changes or new mail are refused, or null if both are accepted. The text changes only when the reason changes.
+    /// Returns the worst thing that is wrong with the engine, or null. The text changes only when the reason changes.
     /// </summary>
-    public string? Examine()
+    public StoreWarning? Examine()
     {
         // Normally the store notices free disk space when it tries to write a change. This call lets it notice the space even if no changes arrive.
         _parts.Committer.CheckRoom();
         try
         {
             _parts.Room.KeepReserve();
-            return _parts.Committer.Trouble
-                ?? (_parts.Room.IsNearlyFull ? "The disk is nearly full: new mail is refused." : _parts.SetAside.Trouble ?? Archivist?.Trouble);
+            return _parts.Committer.Trouble ?? FindLesserTrouble();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return $"The disk's free space is unknown: {error.Message}";
+            // A disk that has broken the database may fail here too, and that must not hide the worse news.
+            return _parts.Committer.Trouble
+                ?? new(StoreWarningCode.RoomUnknown, $"The disk's free space is unknown: {error.Message}");
         }
     }
 
@@ -117,6 +118,21 @@ public sealed class StoreEngine : IStoreEngine
         IMessageDraft draft, FilterEnvelope envelope, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken) =>
         users.Any(_mayHaveScript)
             ? new(RunScriptsAndDeliverAsync(draft, envelope, users, id, cancellationToken)) : DeliverAsync(draft, users, id, cancellationToken);
+
+    private StoreWarning? FindLesserTrouble()
+    {
+        if (_parts.Room.IsNearlyFull)
+        {
+            return EngineWarnings.DiskNearlyFull;
+        }
+
+        if (_parts.SetAside.Trouble is { } setAside)
+        {
+            return new(StoreWarningCode.MailSetAside, setAside);
+        }
+
+        return Archivist?.Trouble is { } archive ? new(StoreWarningCode.ArchiveFails, archive) : null;
+    }
 
     private async Task ReportLossAsync() =>
         _parts.Logger.LogCritical("The store cannot use its database any more, and must start again: {Problem}", await _parts.Database.Lost);

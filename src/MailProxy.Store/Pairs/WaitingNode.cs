@@ -119,8 +119,9 @@ public sealed class WaitingNode(StoreOptions options, PairRole role, PairNetwork
                 : rules.ReasonToWait(met.Hello, hasWaited: TimeProvider.System.GetElapsedTime(began) > HandOver);
             if (reason is not null)
             {
-                Tell(met.Problem is { } problem && reason.EndsWith("serves the store", StringComparison.Ordinal)
-                    ? $"{reason}: {problem}" : reason, reason.Contains("promote", StringComparison.Ordinal) ? LogLevel.Warning : LogLevel.Information);
+                var isUnreached = reason.Code == WaitCode.OtherServes && met.Problem is not null;
+                var level = reason.Code == WaitCode.MayNeedPromotion ? LogLevel.Warning : LogLevel.Information;
+                Tell(isUnreached ? $"{reason.Text}: {met.Problem}" : reason.Text, level);
                 await Task.Delay(Pause, stop);
                 continue;
             }

@@ -54,11 +54,6 @@ internal static class Words
 
     public static string Wait(TrafficCounts counts) => TrafficAnswer.Milliseconds(counts) is { } time ? string.Create(CultureInfo.InvariantCulture, $"{time:N0} ms") : "-";
 
-    /// <summary>Removes the sentences that suggest a command line, because the page offers a button instead.</summary>
-    public static string WithoutCommands(string text) =>
-        string.Join(' ', text.Split(". ").Where(sentence => !sentence.Contains("mailproxy ", StringComparison.Ordinal) && !sentence.Contains("--", StringComparison.Ordinal))
-            .Select(sentence => sentence.TrimEnd('.') + "."));
-
     /// <summary>The store's state in one word, which agrees with the list of problems.</summary>
     public static string StateOf(StoreAnswer store, StatusAnswer status)
     {

@@ -244,17 +244,17 @@ internal sealed class ProxyHost : INode
     // In the order of the lines of /readyz?verbose.
     private IReadinessCheck[] Checks(CertificateWatch certificates, RedisCounts? shared, Func<string?> records) =>
     [
-        new ReadinessCheck("listeners", () => _isBound ? null : "not bound yet"),
-        new ReadinessCheck("drain", () => IsDraining ? "this node is draining" : null),
-        new ReadinessCheck("open files", () => OpenFiles.Unreadiness),
-        new ReadinessCheck("configuration", () => null, () => _reload.Notice, needsCare: true),
-        new ReadinessCheck("certificates", () => null, () => CertificateNotice(certificates), needsCare: true),
-        new ReadinessCheck("directory", () => _directory.Unreadiness, () => _directory.Notice, needsCare: true),
-        new ReadinessCheck("routing", () => _routing.Router.Unreadiness, () => _routing.Detail),
-        new ReadinessCheck("stores", () => Isolation, () => _proxy.Health.Notice),
-        new ReadinessCheck("relays", () => null, () => _proxy.RelayNotice),
-        .. shared is null ? Array.Empty<ReadinessCheck>() : [new ReadinessCheck("shared counts", () => null, () => shared.Notice)],
-        new ReadinessCheck("log", () => null, () => (_loggers as LeveledLoggerFactory)?.Notice ?? records()),
+        new ReadinessCheck(CheckNames.Listeners, () => _isBound ? null : "not bound yet"),
+        new ReadinessCheck(CheckNames.Drain, () => IsDraining ? "this node is draining" : null),
+        new ReadinessCheck(CheckNames.OpenFiles, () => OpenFiles.Unreadiness),
+        new ReadinessCheck(CheckNames.Configuration, () => null, () => _reload.Notice, needsCare: true),
+        new ReadinessCheck(CheckNames.Certificates, () => null, () => CertificateNotice(certificates), needsCare: true),
+        new ReadinessCheck(CheckNames.Directory, () => _directory.Unreadiness, () => _directory.Notice, needsCare: true),
+        new ReadinessCheck(CheckNames.Routing, () => _routing.Router.Unreadiness, () => _routing.Detail),
+        new ReadinessCheck(CheckNames.Stores, () => Isolation, () => _proxy.Health.Notice),
+        new ReadinessCheck(CheckNames.Relays, () => null, () => _proxy.RelayNotice),
+        .. shared is null ? Array.Empty<ReadinessCheck>() : [new ReadinessCheck(CheckNames.SharedCounts, () => null, () => shared.Notice)],
+        new ReadinessCheck(CheckNames.Log, () => null, () => (_loggers as LeveledLoggerFactory)?.Notice ?? records()),
     ];
 
     private HttpTier CreateHttp(StoreTokenSigner? tokens, RedisCounts? shared) => new(

@@ -229,13 +229,35 @@ internal sealed class StoreHost : INode
         StoreId = _config.Node.Name,
         Address = _config.Node.ReachableAddress,
         Ports = ports,
-        Trouble = () => string.Join(" | ", new[] { _engine!.Examine(), OpenFiles.Trouble, _pair?.Trouble, _certificates?.Notice }.OfType<string>()) is { Length: > 0 } all
-            ? all : null,
+        Warnings = () => [.. FindWarnings()],
         Term = _pair?.Term ?? 0,
         Listening = [.. _servers.Select(server => (IPEndPoint)server.BoundEndPoint)],
         Tls = TlsMode(),
         Login = _config.Access.TrustedClients.Count > 0 ? "external" : _tokens is not null ? "token" : "master",
     };
+
+    private IEnumerable<StoreWarning> FindWarnings()
+    {
+        if (_engine!.Examine() is { } engine)
+        {
+            yield return engine;
+        }
+
+        if (OpenFiles.Trouble is { } files)
+        {
+            yield return new(StoreWarningCode.NoFileDescriptors, files);
+        }
+
+        if (_pair?.Trouble is { } pair)
+        {
+            yield return new(StoreWarningCode.NoStandby, pair);
+        }
+
+        if (_certificates?.Notice is { } certificates)
+        {
+            yield return new(StoreWarningCode.CertificateEnds, certificates);
+        }
+    }
 
     private Dictionary<StoreService, int> ConfiguredPorts()
     {

@@ -41,7 +41,9 @@ public sealed class PlainJsonFormatterTests
     [Fact]
     public void The_line_for_fail2ban_keeps_its_quotes()
     {
-        using var json = Written(Line(LogEventLevel.Warning, "Passwords are guessed from {Client}: too many wrong ones", ("Client", "198.51.100.7")));
+        var line = Line(LogEventLevel.Warning, "Passwords are guessed from {Client}: too many wrong ones", ("Client", "198.51.100.7"));
+        line.AddOrUpdateProperty(new("EventId", new StructureValue([new("Id", new ScalarValue(1)), new("Name", new ScalarValue("Guessing"))])));
+        using var json = Written(line);
         Assert.Equal("Passwords are guessed from \"198.51.100.7\": too many wrong ones", json.RootElement.GetProperty("@m").GetString());
     }
 

@@ -172,7 +172,7 @@ public abstract class RelayFaultMatrixSuite(RigTransport on)
     // The proxy probes a store that stalls. A real probe would race with the test's clock, and the store would count as down if it lost.
     private sealed class InstantProbe : IStoreProbe
     {
-        public Task<string?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken) =>
-            Task.FromResult<string?>(null);
+        public Task<ProbeProblem?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken) =>
+            Task.FromResult<ProbeProblem?>(null);
     }
 }

@@ -250,10 +250,10 @@ public abstract class RelayFaultSuite(RigTransport on)
 
     private sealed class FailingProbe(bool isCutOff) : IStoreProbe
     {
-        public Task<string?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken)
+        public Task<ProbeProblem?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken)
         {
             endpoint.IsCutOff = isCutOff;
-            return Task.FromResult<string?>("no greeting");
+            return Task.FromResult<ProbeProblem?>(new("no greeting"));
         }
     }
 }

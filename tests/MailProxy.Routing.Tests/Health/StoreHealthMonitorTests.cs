@@ -364,11 +364,11 @@ public sealed class StoreHealthMonitorTests : IDisposable
     {
         public Channel<TaskCompletionSource<string?>> Asked { get; } = Channel.CreateUnbounded<TaskCompletionSource<string?>>();
 
-        public Task<string?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken)
+        public async Task<ProbeProblem?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken)
         {
             var probe = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
             Asked.Writer.TryWrite(probe);
-            return probe.Task.WaitAsync(cancellationToken);
+            return await probe.Task.WaitAsync(cancellationToken) is { } problem ? new(problem) : null;
         }
     }
 }

@@ -181,8 +181,8 @@ public sealed class StoreReachTests : IAsyncLifetime
             _health.Failed(store, StoreService.Imap, store.Candidates[0].For(StoreService.Imap)!, "no connection");
         }
 
-        public Task<string?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken) =>
-            Task.FromResult(Reaches.Contains(store.Id) ? null : "no connection");
+        public Task<ProbeProblem?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken) =>
+            Task.FromResult(Reaches.Contains(store.Id) ? null : new ProbeProblem("no connection"));
 
         public ValueTask DisposeAsync()
         {

@@ -5,6 +5,7 @@ using MailProxy.Routing.Consul.Client;
 using MailProxy.Routing.Consul.Client.Model;
 using MailProxy.Routing.Consul.Registration;
 using MailProxy.Routing.Tests.Watch;
+using MailProxy.Runtime;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -68,20 +69,20 @@ public sealed class RegistrationTests : IDisposable
     {
         await using var agent = await StartAsync();
         using var reader = Client(agent);
-        string? trouble = null;
+        StoreWarning[] warnings = [];
         await using var registration = new StoreRegistration(
-            Client(agent), "mail-store", Store with { Trouble = () => trouble }, new ScriptedProbe(), _log, _ownTime, new Random(1));
+            Client(agent), "mail-store", Store with { Warnings = () => warnings }, new ScriptedProbe(), _log, _ownTime, new Random(1));
         registration.Start();
         await registration.RegisteredAsync(None);
         await _ownTime.SeePauseAsync();
         foreach (var (next, status) in new[] { ("The disk is full.", "warning"), (null, "passing") })
         {
-            trouble = next;
+            warnings = next is null ? [] : [new(StoreWarningCode.DiskFull, next)];
             _ownTime.Advance(TimeSpan.FromSeconds(3));
             await _ownTime.SeePauseAsync();
             var health = (await HealthAsync(reader))!;
             Assert.Equal(status, Status(health));
-            Assert.Equal(next ?? "", health.Checks.Single(check => check.ServiceId == "store-1").Output);
+            Assert.Equal(next is null ? "" : $"{next} [codes: disk_full]", health.Checks.Single(check => check.ServiceId == "store-1").Output);
         }
     }
 

@@ -46,14 +46,14 @@ public sealed class ArchiveBucketTests(ArchiveBucketTests.Service service) : ICl
         await RunAsync(store, rounds: 3);
         var refusals = _front.Refused.Count;
         await RunAsync(store, rounds: 2);
-        Assert.Equal((35, refusals, NotUploaded), ((await VersionsAsync()).Count, _front.Refused.Count, store.Engine.Examine()));
+        Assert.Equal((35, refusals, NotUploaded), ((await VersionsAsync()).Count, _front.Refused.Count, store.Engine.Examine()?.Text));
         Assert.Equal(count, Named(Alice, "uploaded").Count);
         Assert.Equal((await ItemsAsync(store, Alice)).Select(item => item.Id).Order(), Named(Alice, "uploaded").Order());
         Assert.Equal(count, (await ReadAsync(store, Alice)).Count(content => content.StartsWith("bad", StringComparison.Ordinal)));
 
         _front.Judge = _ => null;
         await RunAsync(store, minutes: 1);
-        Assert.Equal((35 + count, null), ((await VersionsAsync()).Count, store.Engine.Examine()));
+        Assert.Equal((35 + count, null), ((await VersionsAsync()).Count, store.Engine.Examine()?.Text));
         Assert.Equal(2 * (35 + count), store.Rows(StoreTable.Archive));
     }
 
@@ -86,7 +86,7 @@ public sealed class ArchiveBucketTests(ArchiveBucketTests.Service service) : ICl
         await RunAsync(store, rounds: 2);
         _front.Judge = _ => null;
         await RunAsync(store);
-        Assert.Equal((70, null), ((await VersionsAsync()).Count, store.Engine.Examine()));
+        Assert.Equal((70, null), ((await VersionsAsync()).Count, store.Engine.Examine()?.Text));
         Assert.Empty(Named(Alice, "uploaded"));
     }
 
@@ -141,7 +141,7 @@ public sealed class ArchiveBucketTests(ArchiveBucketTests.Service service) : ICl
 
         await RunAsync(store, minutes: 10);
         Assert.Equal(names[0] + ".note", Assert.Single(await VersionsAsync()).Key);
-        Assert.Equal((0, null), (store.Rows(StoreTable.Archive), store.Engine.Examine()));
+        Assert.Equal((0, null), (store.Rows(StoreTable.Archive), store.Engine.Examine()?.Text));
     }
 
     [Theory]
@@ -156,7 +156,7 @@ public sealed class ArchiveBucketTests(ArchiveBucketTests.Service service) : ICl
         await store.DeliverAsync("one", Alice);
         await RunAsync(store);
         await RunAsync(store, minutes: 10);
-        Assert.Equal(hasVersions ? (1, NotDeleted) : (0, null), ((await VersionsAsync()).Count, store.Engine.Examine()));
+        Assert.Equal(hasVersions ? (1, NotDeleted) : (0, null), ((await VersionsAsync()).Count, store.Engine.Examine()?.Text));
         Assert.Equal(hasVersions ? ["one"] : [], await ReadAsync(store, Alice));
     }
 
@@ -181,7 +181,7 @@ public sealed class ArchiveBucketTests(ArchiveBucketTests.Service service) : ICl
         await RunAsync(store);
         Assert.Null(store.Engine.Examine());
         await RunAsync(store, minutes: 10);
-        Assert.Equal((1, NotDeleted), ((await VersionsAsync()).Count, store.Engine.Examine()));
+        Assert.Equal((1, NotDeleted), ((await VersionsAsync()).Count, store.Engine.Examine()?.Text));
         Assert.Single(Named(Alice, "deleted"));
         Assert.Equal(["one"], await ReadAsync(store, Alice));
 
@@ -189,7 +189,7 @@ public sealed class ArchiveBucketTests(ArchiveBucketTests.Service service) : ICl
         store.Options.Archive.Keep = TimeSpan.FromDays(2);
         await store.ReopenAsync();
         await RunAsync(store);
-        Assert.Equal((2, null), (store.Rows(StoreTable.Archive), store.Engine.Examine()));
+        Assert.Equal((2, null), (store.Rows(StoreTable.Archive), store.Engine.Examine()?.Text));
     }
 
     [Fact]
@@ -202,11 +202,11 @@ public sealed class ArchiveBucketTests(ArchiveBucketTests.Service service) : ICl
         await DeliverAsync(store, "free", 3, Bob);
         await RunAsync(store);
         await RunAsync(store, minutes: 10);
-        Assert.Equal((35, 35, NotDeleted), ((await VersionsAsync()).Count, Named(Alice, "deleted").Count, store.Engine.Examine()));
+        Assert.Equal((35, 35, NotDeleted), ((await VersionsAsync()).Count, Named(Alice, "deleted").Count, store.Engine.Examine()?.Text));
 
         await SetHoldsAsync(ObjectLockLegalHoldStatus.Off);
         await RunAsync(store, minutes: 1);
-        Assert.Equal((0, 0, null), ((await VersionsAsync()).Count, store.Rows(StoreTable.Archive), store.Engine.Examine()));
+        Assert.Equal((0, 0, null), ((await VersionsAsync()).Count, store.Rows(StoreTable.Archive), store.Engine.Examine()?.Text));
 
         async Task SetHoldsAsync(ObjectLockLegalHoldStatus status) => await Task.WhenAll((await VersionsAsync()).Select(
             version => S3.PutObjectLegalHoldAsync(new() { BucketName = _bucket, Key = version.Key, LegalHold = new() { Status = status } }, Stop)));

@@ -58,7 +58,7 @@ public sealed class ArchiveTests
             _time);
         await FillAsync(store);
         await store.Engine.Archivist!.RunAsync();
-        Assert.Equal("The archive is behind; the store's log says why.", store.Engine.Examine());
+        Assert.Equal("The archive is behind; the store's log says why.", store.Engine.Examine()?.Text);
         Assert.Equal(["one", "x", "two"], await SearchAsync(store, Alice));
 
         // The copy simulates a crash after the uploads but before the store has recorded them.
@@ -70,7 +70,7 @@ public sealed class ArchiveTests
         await ExpireAsync(crashed, hours: 0);
         await crashed.CloseAsync();
 
-        Assert.Equal((4, 1, null), (minio.Objects, store.StoredLinks(), store.Engine.Examine()));
+        Assert.Equal((4, 1, null), (minio.Objects, store.StoredLinks(), store.Engine.Examine()?.Text));
         Assert.Equal(["one", "x", "two"], await SearchAsync(store, Alice));
         await ExpireAsync(store, hours: 1);
         Assert.Equal(1, minio.Objects);

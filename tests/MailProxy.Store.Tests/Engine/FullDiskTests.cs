@@ -34,7 +34,7 @@ public abstract class FullDiskTests(EngineKind engine) : EngineTests(engine)
         {
             var fault = await Assert.ThrowsAsync<StoreFaultException>(() => ChangeUntilRefusedAsync(inbox));
             Assert.Equal(StoreFaultKind.DiskFull, fault.Kind);
-            Assert.Equal("The disk is full: nothing can be changed until there is room.", store.Engine.Examine());
+            Assert.Equal("The disk is full: nothing can be changed until there is room.", store.Engine.Examine()?.Text);
             Assert.Equal(contents.Order(), await ContentsAsync(inbox));
             await Assert.ThrowsAsync<StoreFaultException>(() => store.DeliverAsync("refused", Alice));
             await Assert.ThrowsAsync<StoreFaultException>(() => inbox.ExpungeAsync([1], Stop).AsTask());
@@ -72,7 +72,7 @@ public abstract class FullDiskTests(EngineKind engine) : EngineTests(engine)
         _time.Advance(TimeSpan.FromSeconds(2));
         await using (var inbox = await store.MailboxAsync(Alice))
         {
-            Assert.Equal("The disk is nearly full: new mail is refused.", store.Engine.Examine());
+            Assert.Equal("The disk is nearly full: new mail is refused.", store.Engine.Examine()?.Text);
             Assert.Equal(StoreFaultKind.DiskFull, (await Assert.ThrowsAsync<StoreFaultException>(() => store.DeliverAsync("three", Alice))).Kind);
             await inbox.ExpungeAsync([1], Stop);
             Assert.False(File.Exists(Reserve(store)));

@@ -64,7 +64,7 @@ public sealed class SynchronousStandbyTests(ReplicatedPostgres servers) : IClass
         await MustBeRefusedAsync(DeliverAsync(store, "second"));
         await MustBeRefusedAsync(DeliverAsync(store, "third"));
         Assert.Equal("first", (await InboxAsync(store))[0]);
-        Assert.StartsWith("PostgreSQL's synchronous standby has not confirmed", store.Engine.Examine(), StringComparison.Ordinal);
+        Assert.StartsWith("PostgreSQL's synchronous standby has not confirmed", store.Engine.Examine()?.Text, StringComparison.Ordinal);
 
         await BringBackAsync(store);
         Assert.Equal([Alice, Bob], await DeliverAsync(store, "second"));

@@ -85,7 +85,7 @@ public abstract class PairHistoryTests : IAsyncDisposable
         _b.Start();
         await InSyncAsync();
         Assert.True(_b.HasSaid("They are set aside in") && _a.HasSaid("They are set aside in"));
-        Assert.Contains("set aside", store.Engine.Examine(), StringComparison.Ordinal);
+        Assert.Contains("set aside", store.Engine.Examine()?.Text, StringComparison.Ordinal);
         for (var run = 0; run < 2; run++)
         {
             Assert.Empty((await PutBackAsync(store)).Problems);
@@ -93,7 +93,7 @@ public abstract class PairHistoryTests : IAsyncDisposable
 
         await using var inbox = await store.MailboxAsync(Alice);
         Assert.Equal(($"before {string.Join(' ', Enumerable.Repeat("more", 9))} newer", "appended"), (await TokensAsync(store), await TokensAsync(store, Bob, "Sent")));
-        Assert.Equal(("", "kept", null), (await TokensAsync(store, name: "Empty"), inbox.Snapshot.Messages[0].Keywords.Single(), store.Engine.Examine()));
+        Assert.Equal(("", "kept", null), (await TokensAsync(store, name: "Empty"), inbox.Snapshot.Messages[0].Keywords.Single(), store.Engine.Examine()?.Text));
         Assert.DoesNotContain(2u, Uids(inbox));
         Assert.Equal(11, store.Engine.Parts.Archive.Search(Alice, default, DateTimeOffset.MaxValue).Count());
         await store.FilterAsync();

@@ -46,7 +46,7 @@ internal sealed class ThrottledLogins(ThrottleOptions options, TimeProvider time
             .. _notes.Where(entry => IsHeld(entry.Value, now) && isMeant(entry.Key.User)).OrderByDescending(entry => entry.Value.Last)
                 .Select(entry => new HeldBack(
                 entry.Key.User, entry.Key.Address == default ? "" : entry.Key.Address.ToString(), entry.Value.Since, entry.Value.Last, entry.Value.Wait,
-                ReasonOf(entry.Value.Refusal))),
+                ReasonOf(entry.Value.Refusal), IsOfAddress: entry.Value.Refusal == ThrottleRefusal.Address)),
         ];
     }
 

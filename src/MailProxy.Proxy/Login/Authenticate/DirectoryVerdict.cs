@@ -9,7 +9,9 @@ internal static class DirectoryVerdict
         AuthenticationOutcome.Expired => new FailureReport(ProxyFailure.CredentialsExpired, result.Detail, null),
         AuthenticationOutcome.Throttled => Refused(ProxyFailure.Throttled, result.Detail, result),
         AuthenticationOutcome.TemporarilyUnavailable => Refused(ProxyFailure.DirectoryUnavailable, result.Detail, result),
-        _ => Refused(ProxyFailure.BadCredentials, ReasonOf(result), result),
+        AuthenticationOutcome.NoSuchUser or AuthenticationOutcome.WrongPassword or AuthenticationOutcome.Disabled =>
+            Refused(ProxyFailure.BadCredentials, ReasonOf(result), result),
+        _ => Refused(ProxyFailure.BadCredentials, ReasonOf(result), result) with { Cause = FailureCause.NotAllowed },
     };
 
     private static FailureReport Refused(ProxyFailure failure, string detail, AuthenticationResult result) =>

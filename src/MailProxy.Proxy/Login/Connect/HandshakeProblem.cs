@@ -2,9 +2,17 @@ namespace MailProxy.Proxy.Login.Connect;
 
 internal static class HandshakeProblem
 {
-    /// <summary>Returns the failure of a handshake after STARTTLS or STLS, or null if the handshake succeeded.</summary>
-    public static FailureReport? ReportOf(ConnectionContext store, TlsOutcome outcome) =>
-        outcome == TlsOutcome.Done ? null : new FailureReport(ProxyFailure.StoreTlsFailed, Of(store, outcome), null);
+    /// <summary>Returns the failure of a handshake, or null if the handshake succeeded.</summary>
+    public static FailureReport? ReportOf(ConnectionContext store, TlsOutcome outcome)
+    {
+        if (outcome == TlsOutcome.Done)
+        {
+            return null;
+        }
+
+        var cause = outcome == TlsOutcome.CertificateRejected ? FailureCause.StoreCertificate : FailureCause.Other;
+        return new FailureReport(ProxyFailure.StoreTlsFailed, Of(store, outcome), null) { Cause = cause };
+    }
 
     /// <param name="store">The connection to the store, which must not be disposed yet.</param>
     public static string Of(ConnectionContext store, TlsOutcome outcome) => outcome switch

@@ -202,7 +202,7 @@ internal sealed class StoreConnector(
     {
         var cancellationToken = attempts.Deadline.Token;
         var outcome = TlsOutcome.Aborted;
-        var problem = "";
+        FailureReport? problem = null;
         try
         {
             outcome = await connection.Tls()!.BecomeClientAsync(tls.SettingsFor(endpoint.Address), cancellationToken);
@@ -211,19 +211,19 @@ internal sealed class StoreConnector(
         {
             if (outcome != TlsOutcome.Done)
             {
-                problem = HandshakeProblem.Of(connection, outcome);
+                problem = HandshakeProblem.ReportOf(connection, outcome);
                 connection.Abort();
                 await connection.DisposeAsync();
             }
         }
 
-        if (outcome == TlsOutcome.Done)
+        if (problem is null)
         {
             return new StoreConnection(connection, null, endpoint);
         }
 
         cancellationToken.ThrowIfCancellationRequested();
-        return Failed<StoreConnection>(attempts, ProxyFailure.StoreTlsFailed, endPoint, problem);
+        return Outcome<StoreConnection>.Failed(problem with { Store = attempts.Node.Id, Address = endPoint.ToString() });
     }
 }
 

@@ -7,9 +7,9 @@ namespace MailProxy.Proxy.Login.Connect;
 /// <param name="stores">Has the source addresses. Null for relays.</param>
 internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls, string hostName, StoreLegOptions? stores = null) : IStoreProbe
 {
-    public async Task<string?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken)
+    public async Task<ProbeProblem?> ProbeAsync(StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken)
     {
-        var problem = "no address";
+        var problem = new ProbeProblem("no address");
         try
         {
             foreach (var endPoint in await StoreResolver.ResolveAsync(endpoint, cancellationToken))
@@ -23,7 +23,7 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
         }
         catch (Exception exception) when (exception is SocketException or IOException or ConnectionAbortedException)
         {
-            problem = exception.Message;
+            problem = new(exception.Message);
         }
 
         return problem;
@@ -48,7 +48,7 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
         }
     }
 
-    private async Task<string?> TryAsync(
+    private async Task<ProbeProblem?> TryAsync(
         ConnectionContext connection, StoreNode store, StoreService service, EndpointHealth endpoint, CancellationToken cancellationToken)
     {
         var isDone = false;
@@ -65,7 +65,7 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
                 || (service == StoreService.Http && store.Tls != StoreTlsMode.None);
             if (isImplicit && await connection.Tls()!.BecomeClientAsync(settings, cancellationToken) is var outcome and not TlsOutcome.Done)
             {
-                return HandshakeProblem.Of(connection, outcome);
+                return ProblemOf(HandshakeProblem.ReportOf(connection, outcome)!);
             }
 
             using var nothing = new Secret([]);
@@ -84,7 +84,7 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
             };
             if (failed is not null)
             {
-                return failed.Reason;
+                return ProblemOf(failed);
             }
 
             var now = TimeProvider.System.GetUtcNow();
@@ -103,6 +103,9 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
             await connection.DisposeAsync();
         }
     }
+
+    private static ProbeProblem ProblemOf(FailureReport report) =>
+        new(report.Reason, IsOfCertificate: report.Cause == FailureCause.StoreCertificate);
 
     private static async ValueTask<FailureReport?> OpenAsync(ProtocolConnection wire, StoreLeg leg, string hello, CancellationToken cancellationToken) =>
         (await SmtpStoreOpening.OpenAsync(wire, leg, hello, tellClientAddress: false, cancellationToken)).Report;

@@ -34,4 +34,4 @@ internal static class StoreInspection
 /// <param name="IsOut">
 /// True if sessions must not use the address, because its health checks in Consul are critical or an operator has taken it out of service.
 /// </param>
-public sealed record StoreAddressLook(string Address, string? Problem, DateTimeOffset? DownSince, bool IsOut);
+public sealed record StoreAddressLook(string Address, ProbeProblem? Problem, DateTimeOffset? DownSince, bool IsOut);

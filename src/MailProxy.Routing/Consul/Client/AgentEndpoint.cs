@@ -22,7 +22,7 @@ internal sealed class AgentEndpoint(ConsulHttp http) : IConsulAgent
         }
 
         var error = reply.Error();
-        if (!error.Message.Contains("Unknown service", StringComparison.OrdinalIgnoreCase))
+        if (!ConsulFaults.IsUnknownService(error.Message))
         {
             throw error;
         }

@@ -36,9 +36,16 @@ internal sealed class CatalogFeed : IWatchSource<IReadOnlyList<ServiceHealth>>, 
 
     public WatchStatus Status => _watch.Status;
 
-    public IEnumerable<string> Problems => FeedProblems.Of(Name, _watch.Status, _doubt).Concat(_isFiltered ? [Denial] : Array.Empty<string>()).Concat(
-        _vanished.Ids.Select(
-            id => $"catalog: Consul no longer lists {PrintableText.Of(id)}; it stays in use for {VanishedStores.KeptFor.TotalMinutes:0} min while it works"));
+    public IEnumerable<RoutingProblem> Problems
+    {
+        get
+        {
+            var vanished = _vanished.Ids.Select(
+                id => $"catalog: Consul no longer lists {PrintableText.Of(id)}; it stays in use for {VanishedStores.KeptFor.TotalMinutes:0} min while it works");
+            string?[] own = [_doubt, _isFiltered ? Denial : null, .. vanished];
+            return FeedProblems.Of(Name, _watch.Status, doubt: null).Concat(own.OfType<string>().Select(RoutingProblem.Other));
+        }
+    }
 
     public void Seed(RoutingSnapshot saved)
     {

@@ -16,21 +16,21 @@ internal sealed class DisappearanceGuard(string name, IConsulKv kv, RouteLoss? l
     /// <summary>The time for which a folder must be empty before its entries count as deleted.</summary>
     public static readonly TimeSpan ConfirmAfter = TimeSpan.FromSeconds(30);
 
-    /// <summary>The end of <see cref="Doubt"/> while Consul has lost its data.</summary>
-    public const string KeptAfterLoss = "Consul has lost entries; the known ones stay in use, and no change is applied";
-
     // While entries are missing, the watch asks Consul every second. If two answers are further apart than this, Consul was unreachable. Perhaps an operator
     // stopped Consul to import a backup. The wait for ConfirmAfter then starts again from zero.
     private static readonly TimeSpan LongestGap = TimeSpan.FromSeconds(10);
 
     private long _doubtedSince;
     private long _lastDoubt;
-    private volatile string? _doubt;
+    private volatile RoutingProblem? _doubt;
 
     /// <summary>
     /// For /readyz: says why the proxy still uses entries that are missing from Consul. Null if it uses no such entries.
     /// </summary>
-    public string? Doubt => _doubt;
+    public RoutingProblem? Doubt => _doubt;
+
+    private RoutingProblem KeptAfterLoss => new(
+        RoutingProblemCode.KeptAfterLoss, $"{name}: Consul has lost entries; the known ones stay in use, and no change is applied");
 
     /// <summary>Records that no entry is missing. Call this when an answer has all entries again.</summary>
     public void Reset() => _doubt = null;
@@ -39,7 +39,7 @@ internal sealed class DisappearanceGuard(string name, IConsulKv kv, RouteLoss? l
     public async ValueTask<bool> BelievesChangeAsync(CancellationToken cancellationToken)
     {
         var isBelieved = loss is null || await loss.BelievesAsync(cancellationToken) != false;
-        _doubt = isBelieved ? null : $"{name}: {KeptAfterLoss}";
+        _doubt = isBelieved ? null : KeptAfterLoss;
         return isBelieved;
     }
 
@@ -59,7 +59,7 @@ internal sealed class DisappearanceGuard(string name, IConsulKv kv, RouteLoss? l
 
         if (lost > 0 && loss is not null && await loss.BelievesAsync(cancellationToken) is { } isGivenUp)
         {
-            _doubt = isGivenUp ? null : $"{name}: {KeptAfterLoss}";
+            _doubt = isGivenUp ? null : KeptAfterLoss;
             _lastDoubt = _doubtedSince = time.GetTimestamp();
             return isGivenUp;
         }
@@ -73,7 +73,8 @@ internal sealed class DisappearanceGuard(string name, IConsulKv kv, RouteLoss? l
         if (_doubt is null)
         {
             _lastDoubt = _doubtedSince = time.GetTimestamp();
-            _doubt = $"{name}: Consul returned nothing instead of {lost} entries; they stay in use until that has lasted {ConfirmAfter.TotalSeconds:0} s";
+            _doubt = RoutingProblem.Other(
+                $"{name}: Consul returned nothing instead of {lost} entries; they stay in use until that has lasted {ConfirmAfter.TotalSeconds:0} s");
             logger.LogWarning(
                 "Watch of {Watch}: Consul returned nothing instead of {Lost} entries; they stay in use until that has lasted {Seconds} s",
                 name, lost, ConfirmAfter.TotalSeconds);

@@ -4,13 +4,15 @@ namespace MailProxy.Routing.Consul.Feeds;
 internal static class FeedProblems
 {
     /// <summary>Lists the problems of all feeds. If Consul does not answer, the list says so only once.</summary>
-    public static IEnumerable<string> Of(IReadOnlyList<IFeed> feeds, string address)
+    public static IEnumerable<RoutingProblem> Of(IReadOnlyList<IFeed> feeds, string address)
     {
         var silent = feeds.Select(feed => (feed.Name, feed.Status.Silence)).Where(feed => feed.Silence is not null).ToList();
         if (silent.Count > 0)
         {
             var (since, reason) = silent.MaxBy(feed => feed.Silence!.Value.Since).Silence!.Value;
-            yield return $"no answer from {address} for {since.TotalSeconds:0} s: {reason} ({string.Join(", ", silent.Select(feed => feed.Name))})";
+            yield return new(
+                RoutingProblemCode.ConsulSilent,
+                $"no answer from {address} for {since.TotalSeconds:0} s: {reason} ({string.Join(", ", silent.Select(feed => feed.Name))})");
         }
 
         foreach (var problem in feeds.SelectMany(feed => feed.Problems))
@@ -19,11 +21,11 @@ internal static class FeedProblems
         }
     }
 
-    public static IEnumerable<string> Of(string name, WatchStatus status, string? doubt)
+    public static IEnumerable<RoutingProblem> Of(string name, WatchStatus status, RoutingProblem? doubt)
     {
         if (status.Silence is null && status.Problem is { } problem)
         {
-            yield return $"{name}: {problem}";
+            yield return RoutingProblem.Other($"{name}: {problem}");
         }
 
         if (doubt is not null)

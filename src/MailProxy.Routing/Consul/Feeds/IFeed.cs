@@ -30,5 +30,5 @@ internal interface IFeed
     /// Lists the feed's problems for /readyz. This list does not mention an outage of Consul, which <see cref="FeedProblems.Of(IReadOnlyList{IFeed}, string)"/>
     /// reports once for all feeds.
     /// </summary>
-    IEnumerable<string> Problems { get; }
+    IEnumerable<RoutingProblem> Problems { get; }
 }

@@ -43,7 +43,8 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
 
     public WatchStatus Status => _watch.Status;
 
-    public IEnumerable<string> Problems => FeedProblems.Of(_map.Name, _watch.Status, _guard.Doubt).Concat(_reader.Problems);
+    public IEnumerable<RoutingProblem> Problems =>
+        FeedProblems.Of(_map.Name, _watch.Status, _guard.Doubt).Concat(_reader.Problems.Select(RoutingProblem.Other));
 
     /// <summary>
     /// The Consul index of the last answer whose content had changed. Other answers must not update this value, or there would be an endless loop: (1) The

@@ -40,9 +40,9 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
     /// <summary>The number of slots in the current table, or null if there is no table.</summary>
     public int? Count => Volatile.Read(ref _known)?.Count;
 
-    public IEnumerable<string> Problems =>
+    public IEnumerable<RoutingProblem> Problems =>
         FeedProblems.Of(Name, _watch.Status, _guard.Doubt)
-            .Concat(_refusal is { } refused ? [$"{_key} is refused: {refused}; {Consequence}"] : Array.Empty<string>());
+            .Concat(_refusal is { } refused ? [RoutingProblem.Other($"{_key} is refused: {refused}; {Consequence}")] : []);
 
     private string Consequence => Volatile.Read(ref _known) is null
         ? "users who are routed by slot get a temporary failure until it is corrected"

@@ -17,6 +17,8 @@ internal sealed record StoreInstance(
     /// </summary>
     public ulong Term { get; init; }
 
+    public CheckResults Checks { get; init; } = CheckResults.None;
+
     public StoreUpkeep Upkeep { get; init; } = StoreUpkeep.None;
 
     /// <summary>The kind of PROXY header at the start of connections to the store (meta key <c>proxy</c>).</summary>

@@ -3,6 +3,8 @@ namespace MailProxy.Routing.Consul.Feeds;
 /// <summary>Reads one instance of a store's Consul service: its id, its address, the metadata, the weight and the checks.</summary>
 internal static class StoreInstanceReader
 {
+    private const string SilentAgent = "its Consul agent is silent; it stays in use while it works";
+
     private static readonly string[] Logins = ["external", "token", "master", "password", "bearer"];
 
     /// <summary>Returns the instance. If the instance cannot be used, returns null and adds the reason to <paramref name="problems"/>.</summary>
@@ -18,6 +20,7 @@ internal static class StoreInstanceReader
 
         var (isOut, weight, detail) = Judge(instance);
         var isSilent = IsSilent(instance);
+        var checks = ResultsOf(instance);
         var address = AddressOf(instance);
         var meta = instance.Service.Meta ?? new Dictionary<string, string>();
         var ports = Ports(meta, out var portProblem);
@@ -32,13 +35,14 @@ internal static class StoreInstanceReader
         if (problem is not null)
         {
             problems.Add($"store {id}: {problem}; {(lastGood is null ? "the store is ignored" : "its last good settings stay in use")}");
-            return lastGood is null ? null : lastGood with { Weight = weight, IsOut = isOut, Detail = detail, IsSilent = isSilent };
+            return lastGood is null ? null : lastGood with { Weight = weight, IsOut = isOut, Detail = detail, IsSilent = isSilent, Checks = checks };
         }
 
         return new StoreInstance(id, instance.Node.Node, address, ports, Tls(meta)!.Value, login, weight, isOut, detail, isSilent)
         {
             Term = ulong.TryParse(meta.GetValueOrDefault(StoreMeta.Term), NumberStyles.None, CultureInfo.InvariantCulture, out var term) ? term : 0,
             Upkeep = StoreUpkeep.Read(meta, wrong => problems.Add($"store {id}: {wrong}")),
+            Checks = checks,
             IsSpreadFree = spread == "free",
             ProxyHeader = proxy == "v2" ? StoreProxyHeader.V2 : StoreProxyHeader.None,
         };
@@ -96,12 +100,12 @@ internal static class StoreInstanceReader
     // store. During maintenance, Consul itself adds a critical check.
     internal static (bool IsOut, int Weight, string Detail) Judge(ServiceHealth instance)
     {
-        var critical = instance.Checks.FirstOrDefault(c => c.Status is not (HealthStatus.Passing or HealthStatus.Warning) && !IsOfAgent(c));
+        var critical = CriticalOf(instance);
         if (critical is null)
         {
             var weights = instance.Service.Weights;
             var warning = instance.Checks.FirstOrDefault(c => c.Status == HealthStatus.Warning);
-            var detail = IsSilent(instance) ? "its Consul agent is silent; it stays in use while it works" : warning is null ? "" : TextOf(warning);
+            var detail = IsSilent(instance) ? SilentAgent : warning is null ? "" : TextOf(warning);
             return (false, Math.Max(0, warning is null ? weights.Passing : weights.Warning), detail);
         }
 
@@ -111,9 +115,33 @@ internal static class StoreInstanceReader
             : TextOf(critical));
     }
 
+    private static HealthCheck? CriticalOf(ServiceHealth instance) =>
+        instance.Checks.FirstOrDefault(c => c.Status is not (HealthStatus.Passing or HealthStatus.Warning) && !IsOfAgent(c));
+
+    private static CheckResults ResultsOf(ServiceHealth instance)
+    {
+        if (CriticalOf(instance) is { } critical)
+        {
+            return new([], ConsulFaults.IsExpiredTtl(critical.Output));
+        }
+
+        if (IsSilent(instance))
+        {
+            // The results of the other checks are old.
+            return new([new(StoreWarningCode.Other, SilentAgent)], HasStoppedReporting: false);
+        }
+
+        // All checks count, so that a warning about the machine does not hide the store's own.
+        var warnings = instance.Checks.Where(check => check.Status == HealthStatus.Warning).SelectMany(WarningsOf);
+        return new([.. warnings], HasStoppedReporting: false);
+    }
+
+    private static IEnumerable<StoreWarning> WarningsOf(HealthCheck check) =>
+        string.IsNullOrWhiteSpace(check.Output) ? [new(StoreWarningCode.Other, TextOf(check))] : CheckOutput.Read(check.Output);
+
     private static string TextOf(HealthCheck check)
     {
-        var output = PrintableText.Of(check.Output).Trim();
+        var output = PrintableText.Of(CheckOutput.WithoutCodes(check.Output)).Trim();
         return $"check {PrintableText.Of(check.CheckId)} {PrintableText.Of(check.Status)}{(output.Length == 0 ? "" : ": " + output)}";
     }
 }

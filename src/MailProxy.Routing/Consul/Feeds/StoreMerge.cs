@@ -35,6 +35,7 @@ internal static class StoreMerge
                 candidates.Add(new StoreCandidate(instance.Address, instance.Ports, health, instance.Weight, instance.IsOut, instance.Detail, instance.Node)
                 {
                     Upkeep = instance.Upkeep,
+                    Checks = instance.Checks,
                 });
             }
             else

@@ -32,11 +32,10 @@ public sealed record StoreRegistrationOptions
     public string? Login { get; init; }
 
     /// <summary>
-    /// Called at each heartbeat. Returns null if the store has no problem. Returns a text if the store has a problem, but can still serve its users. Consul's
-    /// check then gets the state <c>warning</c>, and proxies go on using the store. While the problem lasts, the text must stay the same, because Consul sends
-    /// every change of the text to all proxies.
+    /// Called at each heartbeat. If it returns a warning, Consul's check gets the state <c>warning</c>, and proxies go on
+    /// using the store. While a problem lasts, its text must stay the same, because Consul sends every change to all proxies.
     /// </summary>
-    public Func<string?>? Trouble { get; init; }
+    public Func<IReadOnlyList<StoreWarning>> Warnings { get; init; } = () => [];
 
     /// <summary>The time for which the store counts as healthy after a heartbeat. The store sends three heartbeats in this time.</summary>
     public TimeSpan Ttl { get; init; } = TimeSpan.FromSeconds(10);

@@ -11,8 +11,6 @@ internal sealed class Committer : IDisposable
     // The maximum number of changes in a group. The limit keeps a batch to a few megabytes.
     private const int MaxGroup = 512;
 
-    private const string StandbyIsBehind = "PostgreSQL's synchronous standby has not confirmed the last change: nothing can be changed until it has.";
-
     private static readonly TimeSpan MaxGatherTime = TimeSpan.FromMilliseconds(1);
 
     private readonly WorkQueue<IStoreChange> _queue = new();
@@ -57,9 +55,14 @@ internal sealed class Committer : IDisposable
         }
     }
 
-    /// <summary>A sentence that tells operators why changes are refused, or null if changes are accepted.</summary>
-    public string? Trouble => _broken?.Message
-        ?? (_isWithoutRoom ? "The disk is full: nothing can be changed until there is room." : _standby is { IsBehind: true } ? StandbyIsBehind : null);
+    /// <summary>Why changes are refused, or null if changes are accepted.</summary>
+    public StoreWarning? Trouble => this switch
+    {
+        { _broken: not null } => EngineWarnings.DatabaseFailed,
+        { _isWithoutRoom: true } => EngineWarnings.DiskFull,
+        { _standby.IsBehind: true } => EngineWarnings.DatabaseWaits,
+        _ => null,
+    };
 
     public UserWatchers UserWatchers { get; } = new();
 
@@ -95,7 +98,7 @@ internal sealed class Committer : IDisposable
     {
         if (_standby is { IsBehind: true } || _unconfirmed is not null)
         {
-            throw new StoreFaultException(StandbyIsBehind);
+            throw new StoreFaultException(EngineWarnings.DatabaseWaits.Text);
         }
     }
 
@@ -177,7 +180,7 @@ internal sealed class Committer : IDisposable
             {
                 _unconfirmed = group;
                 SetWaitingForStandby(true);
-                applied.ForEach(change => change.Fail(new StoreFaultException(StandbyIsBehind)));
+                applied.ForEach(change => change.Fail(new StoreFaultException(EngineWarnings.DatabaseWaits.Text)));
                 return;
             }
 
@@ -292,7 +295,7 @@ internal sealed class Committer : IDisposable
         SetWaitingForStandby(_standby is { IsBehind: true });
         if (_isWaitingForStandby)
         {
-            return new(StandbyIsBehind);
+            return new(EngineWarnings.DatabaseWaits.Text);
         }
 
         if (_unconfirmed is { } group)

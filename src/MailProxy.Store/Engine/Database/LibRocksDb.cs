@@ -30,8 +30,15 @@ internal static unsafe partial class LibRocksDb
         var text = Marshal.PtrToStringUTF8(error)!;
         Free((void*)error);
         var isFull = Array.Exists(FullDisk, full => text.Contains(full, StringComparison.Ordinal));
-        throw new DatabaseException(text, null, isFull ? DatabaseFault.DiskFull : DatabaseFault.Broken);
+        throw new DatabaseException(text, null, isFull ? DatabaseFault.DiskFull : DatabaseFault.Broken) { IsDamage = IsDamage(text) };
     }
+
+    // RocksDB's C interface gives only the text of a status.
+    private static bool IsDamage(string text) =>
+        text.StartsWith("Corruption", StringComparison.Ordinal)
+        || text.StartsWith("Not implemented", StringComparison.Ordinal)
+        || text.Contains("No such file or directory", StringComparison.Ordinal)
+        || text.Contains("Input/output error", StringComparison.Ordinal);
 
     [LibraryImport(Name, EntryPoint = "rocksdb_free")]
     public static partial void Free(void* memory);

@@ -60,10 +60,9 @@ internal sealed class UserInspection(string node, ProxyNode proxy, IDirectoryPro
             node,
             canonical,
             account,
-            [.. directory.HeldBack(isMeant)
-                .Select(held => new AdminHeldBack(held.User, held.Client, held.Since, held.Last, Math.Round(held.Wait.TotalSeconds, 1), held.Reason))],
+            [.. directory.HeldBack(isMeant).Select(Describe)],
             route is null ? null : JsonSerializer.SerializeToElement(route, OperationJson.Routes),
-            [.. store.Select(look => new AdminStoreAddress(look.Address, look.Problem, look.DownSince, look.IsOut))],
+            [.. store.Select(Describe)],
             sessions.Total,
             [.. refused.Select(Describe)])
         {
@@ -84,6 +83,28 @@ internal sealed class UserInspection(string node, ProxyNode proxy, IDirectoryPro
         login.First, login.Last, login.Count, login.Protocol, login.Client?.ToString(), login.Name, login.Reason, login.Detail, login.Program, login.Session)
     {
         LoggedIn = login.LoggedIn,
+        Code = login.Cause switch
+        {
+            FailureCause.NotAllowed => AdminCodes.NotAllowed,
+            FailureCause.StoreCertificate => AdminCodes.StoreCertificate,
+            _ => AdminCodes.Other,
+        },
+    };
+
+    private static AdminHeldBack Describe(HeldBack held) => new(
+        held.User, held.Client, held.Since, held.Last, Math.Round(held.Wait.TotalSeconds, 1), held.Reason)
+    {
+        Code = held.IsOfAddress ? AdminCodes.AddressBlocked : AdminCodes.Other,
+    };
+
+    private static AdminStoreAddress Describe(StoreAddressLook look) => new(look.Address, look.Problem?.Text, look.DownSince, look.IsOut)
+    {
+        Code = look.Problem switch
+        {
+            null => null,
+            { IsOfCertificate: true } => AdminCodes.StoreCertificate,
+            _ => AdminCodes.Other,
+        },
     };
 
     private static MailProtocol ProtocolOf(string name) =>

@@ -1,0 +1,19 @@
+namespace MailProxy.Http.Admin;
+
+/// <summary>
+/// The codes beside the texts of <see cref="AdminUser"/>. They are strings, so that a command can read the answer of a
+/// proxy that knows more codes. Proxies of version 1.0 send none.
+/// </summary>
+public static class AdminCodes
+{
+    public const string Other = "other";
+
+    /// <summary>A rule of the directory forbids the login, whatever the password is.</summary>
+    public const string NotAllowed = "not_allowed";
+
+    /// <summary>The proxy refuses the store's certificate.</summary>
+    public const string StoreCertificate = "store_certificate";
+
+    /// <summary>The client's address is blocked for all users.</summary>
+    public const string AddressBlocked = "address_blocked";
+}
