@@ -1,13 +1,9 @@
-using MailProxy.Directory.Redis;
 using MailProxy.Http.Admin;
-using MailProxy.Http.Autoconfig;
 using MailProxy.Http.Health;
 using MailProxy.Http.Hosting;
 using MailProxy.Http.Metrics;
 using MailProxy.Http.Users;
 using MailProxy.Routing.Catalog;
-using MailProxy.Routing.Health;
-using MailProxy.Transport;
 using MailProxy.Transport.Tls;
 using Microsoft.AspNetCore.Connections;
 
@@ -29,47 +25,27 @@ public sealed class HttpTier : IAsyncDisposable
     /// <summary>Prepares the listeners, which <see cref="StartAsync"/> opens.</summary>
     /// <param name="options">Options that <see cref="HttpOptions.Validate"/> has found valid.</param>
     /// <param name="checks">The conditions that <c>/readyz</c> checks.</param>
-    /// <param name="tlsFor">Returns the options for a TLS handshake. The argument is the server name that the client sent, or null if it sent none.
-    /// Needed only if <see cref="HttpOptions.Tls"/> is on.</param>
-    /// <param name="health">
-    /// The monitor that knows which store addresses are down, so that requests can avoid them. The mail protocols use the same monitor. Null to try all
-    /// addresses.
-    /// </param>
-    /// <param name="signOuts">Tells all proxies who has signed out on the sign-in page; null if there is no Redis.</param>
-    /// <param name="transport">Handles the connections of users' traffic; null for .NET's sockets.</param>
-    /// <param name="mail">
-    /// The protocols and ports of the proxy's mail listeners, for the autoconfiguration of mail programs. Null if there are no mail listeners.
-    /// </param>
     public HttpTier(
         HttpOptions options,
-        IUserDirectory directory,
-        IRouter router,
-        StoreHttpClientSettings stores,
+        UserTrafficParts users,
         IReadOnlyList<IReadinessCheck> checks,
         Func<AgentReport> agentReport,
-        Func<string?, SslServerAuthenticationOptions>? tlsFor,
         ILoggerFactory loggers,
-        TimeProvider time,
-        StoreHealthMonitor? health = null,
-        IReadOnlyList<OfferedService>? mail = null,
-        RedisSignOuts? signOuts = null,
-        IMailTransport? transport = null)
+        TimeProvider time)
     {
-        _running = new RunningRequests(router, time);
+        _running = new RunningRequests(users.Router, time);
         _requests = new RequestMetrics(_running);
         if (EndPointOf(options.Listen) is { } listen)
         {
-            _connections = new StoreConnections(stores, transport);
-            _users = UserTrafficHost.Create(
-                options, listen, tlsFor, directory, router, _connections, stores, _running, _requests, loggers, time, health, mail ?? [], signOuts,
-                transport);
+            _connections = new StoreConnections(users.Stores, users.Transport);
+            _users = UserTrafficHost.Create(options, listen, users, _connections, _running, _requests, loggers, time);
         }
 
         if (EndPointOf(options.Admin) is { } admin)
         {
             // Collecting metrics costs CPU time, so it is done only if there is an admin listener to serve them.
             _metrics = new MetricsCollector();
-            _admin = CreateAdmin(admin, checks, _metrics, directory, loggers);
+            _admin = CreateAdmin(admin, checks, _metrics, users.Directory, loggers);
         }
 
         if (EndPointOf(options.AgentCheck) is { } agent)

@@ -20,14 +20,11 @@ public sealed class ProxyNode : IDisposable
     private readonly IRelayPool? _relays;
     private volatile NodeServices _services;
 
-    /// <param name="sharedSessions">Counts each user's sessions on all nodes. If null, only the sessions on this node are counted.</param>
-    /// <param name="health">The monitor that knows which stores are down. If null, the node creates its own monitor.</param>
-    /// <param name="sharedRates">Counts the messages that each user sends through all nodes. If null, only the messages through this node are counted.</param>
-    /// <param name="relays">The smarthosts (servers that take mail for other domains) to use if the settings name none.</param>
     public ProxyNode(
         ProxySettings settings, IMailTransport transport, IUserDirectory directory, IRouter router, ILogger<ProxyNode> logger, TimeProvider time, Random random,
-        ISharedSessions? sharedSessions = null, StoreHealthMonitor? health = null, ISharedRates? sharedRates = null, IRelayPool? relays = null)
+        SharedParts? parts = null)
     {
+        var (sharedSessions, health, sharedRates, relays) = parts ?? new();
         var limits = settings.Limits;
         (_transport, _router, _relays) = (transport, router, relays);
         _ownHealth = health is null ? new StoreHealthMonitor(settings.Stores.Health, logger, time, random) : null;
@@ -201,3 +198,11 @@ public sealed class ProxyNode : IDisposable
         return new SmarthostConnector(pool, connector, health, settings.RelayAccess, settings.Relay.TellClient);
     }
 }
+
+/// <summary>What a node's sessions share with other nodes, or with the rest of their process.</summary>
+/// <param name="Sessions">Counts each user's sessions on all nodes. If null, only the sessions on this node are counted.</param>
+/// <param name="Health">The monitor that knows which stores are down. If null, the node creates its own monitor.</param>
+/// <param name="Rates">Counts the messages that each user sends through all nodes. If null, only the messages through this node are counted.</param>
+/// <param name="Relays">The smarthosts (servers that take mail for other domains) to use if the settings name none.</param>
+public sealed record SharedParts(
+    ISharedSessions? Sessions = null, StoreHealthMonitor? Health = null, ISharedRates? Rates = null, IRelayPool? Relays = null);

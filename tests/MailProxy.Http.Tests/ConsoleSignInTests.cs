@@ -113,7 +113,8 @@ public sealed class ConsoleSignInTests : IAsyncDisposable
             () => readToken, IsOpen: false, signIn, _ => { },
             application => application.MapGet("/console/{*rest}", context => context.Response.WriteAsync($"{context.User.Identity!.Name} {signIn.RoleOf(context.User)}")),
             _ => Task.CompletedTask);
-        _server = new AdminServer(new IPEndPoint(IPAddress.Loopback, 0), () => _token, null, new FixedAdminNode(), NullLoggerFactory.Instance, extension);
+        static void Map(WebApplication routes) => routes.MapPost("/v1/sessions/kick", _ => Task.CompletedTask);
+        _server = new AdminServer(new IPEndPoint(IPAddress.Loopback, 0), () => _token, null, Map, NullLoggerFactory.Instance, extension);
         await _server.StartAsync(CancellationToken.None);
         _browser.BaseAddress = new Uri($"http://{_server.EndPoint}");
     }

@@ -96,19 +96,22 @@ public abstract class HttpTierFixture : IAsyncLifetime
     // The certificate for new TLS handshakes.
     protected SslStreamCertificateContext Certificate { get => field ??= SslStreamCertificateContext.Create(Authority.Server(), null, offline: true); set; }
 
-    internal HttpTier Create(HttpOptions options) => new(
-        options,
-        Directory,
-        Router,
-        new StoreHttpClientSettings(host => Authority.ClientSettings(host, Authority.Client("proxy-1")), TokenFor) { Hold = () => Hold, Sources = _ => Sources },
-        Checks,
-        () => Report,
-        _ => new SslServerAuthenticationOptions { ServerCertificateContext = Certificate },
-        NullLoggerFactory.Instance,
-        Time,
-        Health,
-        Mail,
-        transport: _transport);
+    internal HttpTier Create(HttpOptions options)
+    {
+        var stores = new StoreHttpClientSettings(host => Authority.ClientSettings(host, Authority.Client("proxy-1")), TokenFor)
+        {
+            Hold = () => Hold,
+            Sources = _ => Sources,
+        };
+        var users = new UserTrafficParts(Directory, Router, stores)
+        {
+            TlsFor = _ => new SslServerAuthenticationOptions { ServerCertificateContext = Certificate },
+            Health = Health,
+            Mail = Mail,
+            Transport = _transport,
+        };
+        return new(options, users, Checks, () => Report, NullLoggerFactory.Instance, Time);
+    }
 
     protected static HttpRequestMessage Request(Uri uri, string user, string password = "secret", HttpMethod? method = null)
     {

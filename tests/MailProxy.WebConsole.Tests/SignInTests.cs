@@ -1,6 +1,5 @@
 using System.Net;
 using MailProxy.Http.Admin;
-using MailProxy.Http.Tests;
 using MailProxy.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Playwright;
@@ -43,7 +42,7 @@ public sealed class SignInTests(ConsoleBrowser browser) : IClassFixture<ConsoleB
         var extension = new AdminExtension(
             () => null, IsOpen: false, new ConsoleSignIn(() => token, () => null, TimeProvider.System),
             services => ConsoleSite.AddServices(services, new FixedOperations()), ConsoleSite.Map, _ => Task.CompletedTask);
-        var server = new AdminServer(new IPEndPoint(IPAddress.Loopback, 0), () => token, null, new FixedAdminNode(), NullLoggerFactory.Instance, extension);
+        var server = new AdminServer(new IPEndPoint(IPAddress.Loopback, 0), () => token, null, _ => { }, NullLoggerFactory.Instance, extension);
         await server.StartAsync(CancellationToken.None);
         return await browser.OpenAsync(server, $"http://{server.EndPoint}");
     }

@@ -1,3 +1,6 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
 namespace MailProxy.Http.Admin;
 
 /// <summary>If an admin token is configured, refuses requests without it. Client certificates were already checked in the TLS handshake.</summary>
@@ -57,8 +60,8 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
 
     private static Task RefuseAsync(HttpContext context, int status, string title, string why) =>
         context.Request.Path.StartsWithSegments("/api", StringComparison.Ordinal)
-            ? AdminEndpoints.AnswerAsync(context, status, new AdminProblem(status, title, why), AdminJson.Default.AdminProblem, AdminProblem.ContentType)
-            : AdminEndpoints.AnswerAsync(context, status, new AdminError(why), AdminJson.Default.AdminError);
+            ? AnswerAsync(context, status, new AdminProblem(status, title, why), AdminJson.Default.AdminProblem, AdminProblem.ContentType)
+            : AnswerAsync(context, status, new AdminError(why), AdminJson.Default.AdminError);
 
     private static bool IsRight(AdminToken? expected, string header) =>
         expected is not null && header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) && expected.Is(header[Scheme.Length..].Trim());
@@ -85,5 +88,14 @@ internal sealed class AdminAuthentication(Func<AdminToken?> token, Func<AdminTok
             : isOpen && !context.Request.Path.StartsWithSegments("/v1", StringComparison.Ordinal) && IsFromThisMachine(context) && !IsFromForeignPage(context)
                 ? AdminRole.Operator
             : null;
+    }
+
+    private static Task AnswerAsync<T>(
+        HttpContext context, int status, T value, JsonTypeInfo<T> type, string contentType = "application/json; charset=utf-8")
+    {
+        context.Response.StatusCode = status;
+        context.Response.ContentType = contentType;
+        context.Response.Headers.CacheControl = "no-store";
+        return JsonSerializer.SerializeAsync(context.Response.Body, value, type, context.RequestAborted);
     }
 }

@@ -30,59 +30,12 @@ public sealed class AdminClient : IDisposable
         _http = new HttpClient(handler) { Timeout = settings.Patience };
     }
 
-    public Task<AdminAnswer<AdminNode>> NodeAsync(Uri node, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Get, node, "/v1/node", AdminJson.Default.AdminNode, cancellationToken);
-
-    public Task<AdminAnswer<AdminSessionPage>> SessionsAsync(
-        Uri node, string? user, string? after, int limit, AdminSessionFilter? filter, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Get, node, string.Create(CultureInfo.InvariantCulture, $"/v1/sessions?limit={limit}{Parameter("user", user)}{Parameter("after", after)}")
-            + Parameter("store", filter?.Store) + Parameter("client", filter?.Client) + Parameter("protocol", filter?.Protocol),
-            AdminJson.Default.AdminSessionPage, cancellationToken);
-
-    /// <summary>Ends all sessions of a user, or one session by its id.</summary>
-    public Task<AdminAnswer<AdminKicked>> KickAsync(Uri node, string? user, string? id, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Post, node, $"/v1/sessions/kick?{Parameter("user", user)}{Parameter("id", id)}", AdminJson.Default.AdminKicked, cancellationToken);
-
-    public Task<AdminAnswer<AdminUnblocked>> UnblockAsync(Uri node, string? user, string? client, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Post, node, $"/v1/unblock?{Parameter("user", user)}{Parameter("client", client)}", AdminJson.Default.AdminUnblocked,
-            cancellationToken);
-
-    public Task<AdminAnswer<AdminFlushed>> FlushAsync(Uri node, string user, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Post, node, $"/v1/flush?{Parameter("user", user)}", AdminJson.Default.AdminFlushed, cancellationToken);
-
-    public Task<AdminAnswer<AdminUser>> UserAsync(Uri node, string name, string? protocol, string? client, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Get, node, $"/v1/user?{Parameter("name", name)}{Parameter("protocol", protocol)}{Parameter("client", client)}",
-            AdminJson.Default.AdminUser, cancellationToken);
-
-    public Task<AdminAnswer<AdminCluster>> ClusterAsync(Uri node, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Get, node, "/v1/cluster", AdminJson.Default.AdminCluster, cancellationToken);
-
-    public Task<AdminAnswer<AdminNode>> DrainAsync(Uri node, int? seconds, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Post, node, $"/v1/drain?{Parameter("deadline", seconds?.ToString(CultureInfo.InvariantCulture))}", AdminJson.Default.AdminNode,
-            cancellationToken);
-
-    public Task<AdminAnswer<AdminNode>> UndrainAsync(Uri node, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Post, node, "/v1/undrain", AdminJson.Default.AdminNode, cancellationToken);
-
-    public Task<AdminAnswer<AdminReload>> ReloadAsync(Uri node, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Post, node, "/v1/reload", AdminJson.Default.AdminReload, cancellationToken);
-
-    public Task<AdminAnswer<AdminCertificates>> CertificatesAsync(Uri node, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Get, node, "/v1/certificates", AdminJson.Default.AdminCertificates, cancellationToken);
-
-    public Task<AdminAnswer<AdminCertificates>> RenewAsync(Uri node, AdminRenewal request, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Post, node, $"/v1/certificates/renew?{Parameter("serial", request.Serial)}{Parameter("key", request.KeyHash)}",
-            AdminJson.Default.AdminCertificates, cancellationToken);
-
-    public Task<AdminAnswer<AdminLogins>> LoginsAsync(Uri node, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Get, node, "/v1/logins", AdminJson.Default.AdminLogins, cancellationToken);
-
     /// <summary>
-    /// Asks a node to trace the logins of a user, or the logins from an IP address. Calls <paramref name="tell"/> for each line of the trace. Returns null if
-    /// the node ended the trace normally, and otherwise the reason for the failure.
+    /// Sends a request whose answer has a JSON object on each line, and calls <paramref name="tell"/> for each. Returns null
+    /// if the node ended the answer normally, and otherwise the reason for the failure.
     /// </summary>
-    public async Task<string?> TraceAsync(
-        Uri node, string? user, string? client, int seconds, Action<AdminTraceLine> tell, CancellationToken cancellationToken)
+    public async Task<string?> FollowAsync<T>(
+        HttpMethod method, Uri node, string path, JsonTypeInfo<T> type, Action<T> tell, CancellationToken cancellationToken)
     {
         if (Refusal(node) is { } refusal)
         {
@@ -91,8 +44,7 @@ public sealed class AdminClient : IDisposable
 
         try
         {
-            var path = string.Create(CultureInfo.InvariantCulture, $"/v1/trace?seconds={seconds}{Parameter("user", user)}{Parameter("client", client)}");
-            using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(node, path));
+            using var request = new HttpRequestMessage(method, new Uri(node, path));
             request.Headers.Authorization = _settings.Token is null ? null : new AuthenticationHeaderValue("Bearer", _settings.Token.Reveal());
             using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             if (!response.IsSuccessStatusCode)
@@ -101,7 +53,7 @@ public sealed class AdminClient : IDisposable
             }
 
             await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
-            var lines = JsonSerializer.DeserializeAsyncEnumerable(body, AdminJson.Default.AdminTraceLine, topLevelValues: true, cancellationToken);
+            var lines = JsonSerializer.DeserializeAsyncEnumerable(body, type, topLevelValues: true, cancellationToken);
             await foreach (var line in lines)
             {
                 tell(line!);
@@ -178,9 +130,6 @@ public sealed class AdminClient : IDisposable
 
         return null;
     }
-
-    /// <summary>Returns <c>&amp;name=value</c>, or nothing for a value that is null.</summary>
-    public static string Parameter(string name, string? value) => value is null ? "" : $"&{name}={Uri.EscapeDataString(value)}";
 
     /// <summary>Sends any request, and reads its JSON.</summary>
     public async Task<AdminAnswer<T>> SendAsync<T>(

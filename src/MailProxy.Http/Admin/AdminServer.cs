@@ -7,6 +7,8 @@ namespace MailProxy.Http.Admin;
 /// <summary>The listener of the admin API. The API can show and end every session, so clients need a token, a certificate, or both.</summary>
 public sealed class AdminServer : IAsyncDisposable
 {
+    public const string LogCategory = "MailProxy.Admin";
+
     // 64 connections are enough for operators and their scripts. More connections could use up the node's file descriptors.
     private const int MaxConnections = 64;
 
@@ -23,12 +25,12 @@ public sealed class AdminServer : IAsyncDisposable
     /// </param>
     /// <param name="tls">Returns the TLS options for each handshake; null to listen without TLS.</param>
     /// <param name="extension">Runs operators' commands below <c>/api/v1</c>; null if this node runs no commands.</param>
-    /// <param name="more">Adds further requests below <c>/v1</c>.</param>
+    /// <param name="mapRequests">Adds the requests below <c>/v1</c>.</param>
     public AdminServer(
-        IPEndPoint endPoint, Func<AdminToken?> token, Func<SslServerAuthenticationOptions>? tls, IAdminNode node, ILoggerFactory loggers,
-        AdminExtension? extension = null, Action<WebApplication>? more = null)
+        IPEndPoint endPoint, Func<AdminToken?> token, Func<SslServerAuthenticationOptions>? tls, Action<WebApplication> mapRequests,
+        ILoggerFactory loggers, AdminExtension? extension = null)
     {
-        var logger = loggers.CreateLogger("MailProxy.Admin");
+        var logger = loggers.CreateLogger(LogCategory);
         var authentication = new AdminAuthentication(token, extension?.ReadToken ?? (static () => null), extension?.IsOpen == true, extension?.SignIn, logger);
         _host = new KestrelHost(
             "admin API",
@@ -44,8 +46,7 @@ public sealed class AdminServer : IAsyncDisposable
             application =>
             {
                 application.Use(next => context => authentication.InvokeAsync(context, next));
-                application.MapAdmin(node, logger);
-                more?.Invoke(application);
+                mapRequests(application);
                 extension?.SignIn.Map(application, logger);
                 extension?.Map(application);
             },

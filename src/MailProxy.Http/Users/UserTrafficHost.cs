@@ -3,8 +3,6 @@ using MailProxy.Directory.Redis;
 using MailProxy.Http.Autoconfig;
 using MailProxy.Http.Hosting;
 using MailProxy.Http.SignIn;
-using MailProxy.Routing.Health;
-using MailProxy.Transport;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -25,20 +23,14 @@ internal static class UserTrafficHost
     public static KestrelHost Create(
         HttpOptions options,
         IPEndPoint endPoint,
-        Func<string?, SslServerAuthenticationOptions>? tlsFor,
-        IUserDirectory directory,
-        IRouter router,
+        UserTrafficParts parts,
         StoreConnections connections,
-        StoreHttpClientSettings stores,
         RunningRequests running,
         RequestMetrics metrics,
         ILoggerFactory loggers,
-        TimeProvider time,
-        StoreHealthMonitor? health,
-        IReadOnlyList<OfferedService> mail,
-        RedisSignOuts? signOuts,
-        IMailTransport? transport)
+        TimeProvider time)
     {
+        var (directory, router, stores) = parts;
         var logger = loggers.CreateLogger("MailProxy.Http");
         var balancers = new PeerNetworks(options.TrustedPeers);
         return new KestrelHost(
@@ -53,7 +45,7 @@ internal static class UserTrafficHost
 
                 if (options.Tls)
                 {
-                    listen.UseHttps(HandshakeWith(tlsFor ?? throw new InvalidOperationException("HTTPS is configured without a certificate.")));
+                    listen.UseHttps(HandshakeWith(parts.TlsFor ?? throw new InvalidOperationException("HTTPS is configured without a certificate.")));
                 }
             },
             services => services.AddSingleton<ILoggerFactory>(new LoggersForRequests(loggers)).AddHttpForwarder(),
@@ -69,11 +61,11 @@ internal static class UserTrafficHost
                 if (options.Autoconfig is { Host: { Length: > 0 } host } autoconfig)
                 {
                     application.UseMiddleware<AutoconfigMiddleware>(
-                        new SettingsDocuments(host, autoconfig.Name, autoconfig.Services(mail)), new ServedRequests(options));
+                        new SettingsDocuments(host, autoconfig.Name, autoconfig.Services(parts.Mail)), new ServedRequests(options));
                 }
 
                 var origins = new CrossOrigin(options.Origins);
-                var sessions = options.SignIn.IsOn ? SessionsOf(options.SignIn, origins, signOuts, time) : null;
+                var sessions = options.SignIn.IsOn ? SessionsOf(options.SignIn, origins, parts.SignOuts, time) : null;
                 var authentication = new UserAuthentication(directory, options.Realm, logger, time, sessions);
                 if (sessions is not null)
                 {
@@ -82,7 +74,7 @@ internal static class UserTrafficHost
                 }
 
                 var forwarding = new StoreForwarding(
-                    application.Services.GetRequiredService<IHttpForwarder>(), connections, options, health, stores.Patience, time, logger);
+                    application.Services.GetRequiredService<IHttpForwarder>(), connections, options, parts.Health, stores.Patience, time, logger);
                 application.Run(new HomeStoreMiddleware(
                     options, origins, authentication, router, stores, forwarding, running, metrics, time, logger).InvokeAsync);
             },
@@ -100,7 +92,7 @@ internal static class UserTrafficHost
                 kestrel.Limits.MaxConcurrentUpgradedConnections = options.MaxConnections;
             },
             loggers,
-            transport);
+            parts.Transport);
     }
 
     private static SignInSessions SessionsOf(SignInOptions options, CrossOrigin origins, RedisSignOuts? signOuts, TimeProvider time)

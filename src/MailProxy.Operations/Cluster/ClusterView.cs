@@ -17,9 +17,11 @@ internal sealed class ClusterView(ConfigurationFile file, Func<ClusterSettings> 
 
     public ConfigurationFile File => file;
 
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     public ClusterSettings Settings => _settings ??= load();
 
-    public ProxyNodes Proxies => _proxies ??= new ProxyNodes(Settings, notes);
+    public ProxyNodes Proxies => _proxies ??= new ProxyNodes(Settings, notes, Time);
 
     /// <summary>False while the proxy's directory is not ready, as in the first seconds after a start.</summary>
     public bool IsReady => running?.Directory.Unreadiness is null;
@@ -35,7 +37,7 @@ internal sealed class ClusterView(ConfigurationFile file, Func<ClusterSettings> 
             return started;
         }
 
-        _directory = UserDirectoryFactory.Create(Settings.Directory, NullLoggerFactory.Instance, TimeProvider.System);
+        _directory = UserDirectoryFactory.Create(Settings.Directory, NullLoggerFactory.Instance, Time);
         await _directory.StartAsync(stop);
         return _directory;
     }
@@ -72,7 +74,7 @@ internal sealed class ClusterView(ConfigurationFile file, Func<ClusterSettings> 
     private IRoutingSource StartRouting()
     {
         IRoutingSource routing = Settings.Routing.Mode == RoutingMode.Static
-            ? new StaticRouting(Settings.Routing) : new RoutingService(Settings.Consul, NullLoggerFactory.Instance, TimeProvider.System);
+            ? new StaticRouting(Settings.Routing) : new RoutingService(Settings.Consul, NullLoggerFactory.Instance, Time);
         routing.Start();
         return routing;
     }

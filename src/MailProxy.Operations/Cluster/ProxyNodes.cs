@@ -14,12 +14,14 @@ internal sealed class ProxyNodes : IDisposable
     private readonly AdminClient _client;
     private Task<AdminCluster>? _known;
 
-    public ProxyNodes(ClusterSettings config, TextWriter notes)
+    public ProxyNodes(ClusterSettings config, TextWriter notes, TimeProvider time)
     {
-        (_config, _notes) = (config, notes);
+        (_config, _notes, Time) = (config, notes, time);
         _client = new AdminClient(config.LoadAdminAccess(config.Stores.Health.ProbeTimeout > Patience ? config.Stores.Health.ProbeTimeout : Patience));
-        Consul = config.Routing.Mode == RoutingMode.Consul ? new ClusterAdmin(config.Consul, TimeProvider.System) : null;
+        Consul = config.Routing.Mode == RoutingMode.Consul ? new ClusterAdmin(config.Consul, Time) : null;
     }
+
+    public TimeProvider Time { get; }
 
     /// <summary>The cluster's data in Consul; null if the configuration does not use Consul.</summary>
     public ClusterAdmin? Consul { get; }
@@ -86,11 +88,11 @@ internal sealed class ProxyNodes : IDisposable
             return null;
         }
 
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Patience);
+        using var timeout = new CancellationTokenSource(Patience, Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
-            using var ledger = new MoveLedger(_config.Consul, TimeProvider.System);
+            using var ledger = new MoveLedger(_config.Consul, Time);
             return await ledger.PinAsync(user, limit.Token) is { Move: { } id } ? await ledger.FindAsync(id, limit.Token) : null;
         }
         catch (Exception exception) when (exception is ConsulException or MoveException
@@ -153,7 +155,7 @@ internal sealed class ProxyNodes : IDisposable
 
     /// <summary>Asks each proxy for its state. The list is empty if there is no proxy to ask.</summary>
     public async Task<IReadOnlyList<NodeAnswer<AdminNode>>> StatesAsync(CancellationToken cancellationToken) =>
-        CanAsk ? await AskAsync(null, (client, at, token) => client.NodeAsync(at, token), cancellationToken) : [];
+        CanAsk ? await AskAsync(null, ProxyRequests.Node.AskAsync, cancellationToken) : [];
 
     /// <summary>Sends a request to all proxies, and waits until the last answer has ended. An answer can take minutes.</summary>
     /// <param name="follow">
@@ -188,7 +190,9 @@ internal sealed class ProxyNodes : IDisposable
     private async Task<AdminCluster> AskOwnAsync(ConsulException problem, CancellationToken cancellationToken)
     {
         var own = Own;
-        var answer = own.Admin is null ? new AdminAnswer<AdminCluster>(null, "its admin API is off") : await _client.ClusterAsync(own.Admin, cancellationToken);
+        var answer = own.Admin is null
+            ? new AdminAnswer<AdminCluster>(null, "its admin API is off")
+            : await ProxyRequests.Cluster.AskAsync(_client, own.Admin, cancellationToken);
         if (answer.Value is not { } cluster)
         {
             throw new ConsulException(

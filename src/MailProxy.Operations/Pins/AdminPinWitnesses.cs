@@ -15,7 +15,7 @@ internal sealed class AdminPinWitnesses(ClusterView cluster) : IPinWitnesses
         foreach (var some in Parts(pins))
         {
             var question = new PinQuestion(some, isDryRun);
-            var said = await cluster.Proxies.AskAsync(null, (client, at, token) => client.PostAsync<PinVerdict>(at, "/v1/pins/needless", token, question), stop);
+            var said = await cluster.Proxies.AskAsync(null, ProxyRequests.NeedlessPins.With(question), stop);
             answers.AddRange(said.Select(one => new PinTestimony(one.Proxy.Node, some.Keys, one.Value?.Needed, one.Problem)));
             if (said.Any(one => one.Value is null))
             {

@@ -42,7 +42,7 @@ internal static class PinOperations
     private static async Task<IEnumerable<PinLine>> ReadAsync(OperationCall call)
     {
         using var routes = call.Cluster.Settings.Routing.Mode == RoutingMode.Consul
-            ? new RouteLedgers(call.Cluster.Settings.Consul, TimeProvider.System)
+            ? new RouteLedgers(call.Cluster.Settings.Consul, call.Cluster.Time)
             : throw new OperationException($"{call.Cluster.File.Path}: Routing:Mode is static, so there are no pins in Consul.");
         return (await routes.Pins.ListAsync(call.Stop)).OrderBy(entry => entry.Key, StringComparer.Ordinal)
             .Select(entry => new PinLine(entry.Key, entry.Value.Pin.Store, KindOf(entry.Value.Pin), entry.Value.Pin.Moving, entry.Value.Pin.Server));

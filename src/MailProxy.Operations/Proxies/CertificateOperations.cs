@@ -7,7 +7,7 @@ internal static class CertificateOperations
 
     public static async Task<CertificatesAnswer> ListAsync(OperationCall call, CertificatesRequest _)
     {
-        var answers = await call.Cluster.Proxies.AskSomeAsync(null, (client, at, token) => client.CertificatesAsync(at, token), call.Stop);
+        var answers = await call.Cluster.Proxies.AskSomeAsync(null, ProxyRequests.Certificates.AskAsync, call.Stop);
         return new(answers.Values(), answers.Unanswered());
     }
 
@@ -15,7 +15,7 @@ internal static class CertificateOperations
     public static async Task<RenewAnswer> RenewAsync(OperationCall call, RenewRequest request)
     {
         var nodes = call.Cluster.Proxies;
-        var answers = await nodes.AskSomeAsync(null, (client, at, token) => client.CertificatesAsync(at, token), call.Stop);
+        var answers = await nodes.AskSomeAsync(null, ProxyRequests.Certificates.AskAsync, call.Stop);
         if (answers.All(answer => answer.Value is { Acme: null }))
         {
             throw new OperationException("No proxy uses ACME. To renew a certificate in a file, replace the file.");
@@ -53,11 +53,11 @@ internal static class CertificateOperations
         // The proxy limits the time of an order, so the wait ends.
         async Task<AdminAnswer<AdminCertificates>> RequestAsync(AdminClient client, Uri at, CancellationToken token)
         {
-            var answer = await client.RenewAsync(at, request, token);
+            var answer = await ProxyRequests.Renew.SendAsync(client, at, new(request.Serial, request.KeyHash), token);
             while (answer.Value?.Acme is { IsRenewing: true })
             {
-                await Task.Delay(Poll, token);
-                answer = await client.CertificatesAsync(at, token);
+                await Task.Delay(Poll, nodes.Time, token);
+                answer = await ProxyRequests.Certificates.AskAsync(client, at, token);
             }
 
             return answer;

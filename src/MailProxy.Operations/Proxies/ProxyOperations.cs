@@ -7,7 +7,7 @@ internal static class ProxyOperations
 
     public static async Task<ProxiesAnswer> ListAsync(OperationCall call, ProxiesRequest _)
     {
-        var answers = await call.Cluster.Proxies.AskSomeAsync(null, (client, at, token) => client.NodeAsync(at, token), call.Stop);
+        var answers = await call.Cluster.Proxies.AskSomeAsync(null, ProxyRequests.Node.AskAsync, call.Stop);
         return new([.. answers.Select(answer => new ProxyAnswer(answer.Proxy, answer.Value, answer.Problem))]);
     }
 
@@ -15,8 +15,9 @@ internal static class ProxyOperations
     public static async Task<DrainingProxy> DrainAsync(OperationCall call, DrainProxyRequest request)
     {
         var (nodes, name) = (call.Cluster.Proxies, request.Node);
-        var node = await nodes.AskOneAsync(name, (client, at, token) => client.DrainAsync(at, request.Deadline, token), call.Stop);
-        using var timer = new PeriodicTimer(PollInterval);
+        var query = new DrainQuery(request.Deadline?.ToString(CultureInfo.InvariantCulture));
+        var node = await nodes.AskOneAsync(name, ProxyRequests.Drain.With(query), call.Stop);
+        using var timer = new PeriodicTimer(PollInterval, call.Cluster.Time);
         while (!request.Detach && node.State != "drained")
         {
             call.Report(new DrainingProxy(node));
@@ -28,7 +29,7 @@ internal static class ProxyOperations
             try
             {
                 await timer.WaitForNextTickAsync(call.Stop);
-                node = await nodes.AskAsync(name, (client, at, token) => client.NodeAsync(at, token), call.Stop) is [var next]
+                node = await nodes.AskAsync(name, ProxyRequests.Node.AskAsync, call.Stop) is [var next]
                     ? next.Value ?? throw new OperationException($"{name}: {next.Problem}")
                     : throw new OperationException($"{name}: it is no longer listed, so it has stopped");
             }
@@ -42,11 +43,11 @@ internal static class ProxyOperations
     }
 
     public static async Task<UndrainedProxy> UndrainAsync(OperationCall call, UndrainProxyRequest request) =>
-        new(await call.Cluster.Proxies.AskOneAsync(request.Node, (client, at, token) => client.UndrainAsync(at, token), call.Stop));
+        new(await call.Cluster.Proxies.AskOneAsync(request.Node, ProxyRequests.Undrain.AskAsync, call.Stop));
 
     /// <summary>Makes a proxy read its configuration again, as the signal SIGHUP does.</summary>
     public static async Task<ReloadedProxy> ReloadAsync(OperationCall call, ReloadProxyRequest request) =>
-        new(request.Node, await call.Cluster.Proxies.AskOneAsync(request.Node, (client, at, token) => client.ReloadAsync(at, token), call.Stop));
+        new(request.Node, await call.Cluster.Proxies.AskOneAsync(request.Node, ProxyRequests.Reload.AskAsync, call.Stop));
 
     /// <summary>
     /// Tells the cluster that a proxy is switched off for good. Moves of users, and changes of a store's servers, then no longer wait for this proxy.

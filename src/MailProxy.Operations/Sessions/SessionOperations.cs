@@ -21,17 +21,20 @@ internal static class SessionOperations
     public static async Task<KickAnswer> KickAsync(OperationCall call, KickRequest request)
     {
         var user = request.User?.ToLowerInvariant();
-        var answers = await call.Cluster.Proxies.AskSomeAsync(null, (client, at, token) => client.KickAsync(at, user, request.Id, token), call.Stop);
+        var answers = await call.Cluster.Proxies.AskSomeAsync(null, ProxyRequests.Kick.With(new(user, request.Id)), call.Stop);
         KickedAt[] nodes = [.. answers.Select(answer => new KickedAt(answer.Proxy.Node, answer.Value?.Sessions, answer.Problem))];
         return new(nodes.Sum(node => node.Kicked ?? 0), nodes) { User = user, Id = request.Id };
     }
 
     public static async Task<LoginsAnswer> CountLoginsAsync(OperationCall call, LoginsRequest _)
     {
-        var answers = await call.Cluster.Proxies.AskSomeAsync(null, (client, at, token) => client.LoginsAsync(at, token), call.Stop);
+        var answers = await call.Cluster.Proxies.AskSomeAsync(null, ProxyRequests.Logins.AskAsync, call.Stop);
         var clients = answers.Values().SelectMany(node => node.Clients).GroupBy(one => one.Client)
             .Select(same => new AdminGuesser(same.Key, same.Sum(one => one.Logins), same.Max(one => one.Names), same.Max(one => one.Last)));
-        return new(Add(answers.Values(), DateTimeOffset.UtcNow), answers.Unanswered()) { Clients = [.. clients.OrderByDescending(one => one.Logins).Take(10)] };
+        return new(Add(answers.Values(), call.Cluster.Time.GetUtcNow()), answers.Unanswered())
+        {
+            Clients = [.. clients.OrderByDescending(one => one.Logins).Take(10)],
+        };
     }
 
     /// <summary>Reports what mail programs, proxies and stores say to each other until login, at all proxies at once. Passwords are left out.</summary>
@@ -45,8 +48,9 @@ internal static class SessionOperations
 
         try
         {
+            var query = new TraceQuery($"{request.Seconds}", request.User, request.Client);
             var answers = await nodes.FollowAsync(
-                (admin, node, at, token) => admin.TraceAsync(at, request.User, request.Client, request.Seconds, line => Report(node, line), token), call.Stop);
+                (admin, node, at, token) => ProxyRequests.Trace.FollowAsync(admin, at, query, line => Report(node, line), token), call.Stop);
             return new(IsDone: true) { Unanswered = answers.Unanswered() };
         }
         catch (OperationCanceledException) when (call.Stop.IsCancellationRequested)

@@ -14,7 +14,9 @@ internal static class SessionSearch
         string? after = null;
         while (true)
         {
-            var answer = await client.SessionsAsync(node, user, after, Math.Min(Page, limit - sessions.Count), filter, cancellationToken);
+            var count = Math.Min(Page, limit - sessions.Count);
+            var query = new SessionsQuery($"{count}", user, after, filter.Store, filter.Client, filter.Protocol);
+            var answer = await ProxyRequests.Sessions.SendAsync(client, node, query, cancellationToken);
             if (answer.Value is not { } page)
             {
                 return answer;

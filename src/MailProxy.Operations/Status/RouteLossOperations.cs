@@ -9,7 +9,7 @@ internal static class RouteLossOperations
     public static async Task<LostRoutesAnswer> ListAsync(OperationCall call, LostRoutesRequest request)
     {
         var answers = await call.Cluster.Proxies.AskSomeAsync(
-            request.Node, (client, at, stop) => client.GetAsync<List<LostKey>>(at, "/v1/routes/lost", stop), call.Stop);
+            request.Node, ProxyRequests.LostRoutes.AskAsync, call.Stop);
         var byKey = answers.SelectMany(answer => answer.Value ?? []).ToLookup(lost => lost.Key);
         return byKey.FirstOrDefault(values => values.Any(one => !one.Value.SequenceEqual(values.First().Value))) is { } disputed
             ? throw new OperationException($"The proxies remember {PrintableText.Of(disputed.Key)} differently. Compare their lists with --node, and choose one.")
@@ -19,7 +19,7 @@ internal static class RouteLossOperations
     public static async Task<AcceptedLoss> AcceptAsync(OperationCall call, AcceptLossRequest _)
     {
         var answers = await call.Cluster.Proxies.AskSomeAsync(
-            null, (client, at, stop) => client.PostAsync<NodeChange>(at, "/v1/routes/accept-loss", stop), call.Stop);
+            null, ProxyRequests.AcceptLoss.AskAsync, call.Stop);
         return new([.. answers.Where(answer => answer.Value is { IsDone: true }).Select(answer => answer.Proxy.Node)], answers.Unanswered());
     }
 }

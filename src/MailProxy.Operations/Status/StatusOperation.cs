@@ -11,24 +11,24 @@ internal static class StatusOperation
 
     public static async Task<StatusAnswer> LookAsync(OperationCall call, StatusRequest _)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
-        limit.CancelAfter(Patience);
+        using var timeout = new CancellationTokenSource(Patience, call.Cluster.Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, timeout.Token);
         var asking = call.Cluster.Proxies.AskAnyAsync(AskAsync, call.Stop);
         var (jobs, rooms) = (JobsAsync(call.Cluster, limit.Token), RoomsAsync(call.Cluster, limit.Token));
         await Task.WhenAll(jobs, rooms).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return ProblemList.Of(
             await asking, jobs.IsCompletedSuccessfully ? await jobs : [], rooms.IsCompletedSuccessfully ? await rooms : new Dictionary<string, StoreRoom>(),
-            DateTimeOffset.UtcNow);
+            call.Cluster.Time.GetUtcNow());
     }
 
     // A proxy answers before its probes of hung servers have ended, so it is asked again.
     private static async Task<AdminAnswer<NodeFindings>> AskAsync(AdminClient client, Uri node, CancellationToken stop) =>
-        await client.GetAsync<NodeFindings>(node, "/v1/problems", stop) is var first && first.Value is { IsLooking: true }
-            ? await client.GetAsync<NodeFindings>(node, "/v1/problems", stop) : first;
+        await ProxyRequests.Problems.AskAsync(client, node, stop) is var first && first.Value is { IsLooking: true }
+            ? await ProxyRequests.Problems.AskAsync(client, node, stop) : first;
 
     private static async Task<IReadOnlyList<JobListing>> JobsAsync(ClusterView cluster, CancellationToken stop)
     {
-        using var ledger = cluster.Settings.Routing.Mode == RoutingMode.Consul ? new JobLedger(cluster.Settings.Consul, TimeProvider.System) : null;
+        using var ledger = cluster.Settings.Routing.Mode == RoutingMode.Consul ? new JobLedger(cluster.Settings.Consul, cluster.Time) : null;
         return ledger is null ? [] : await ledger.ListAsync(stop);
     }
 

@@ -18,20 +18,20 @@ internal static class RoomOperations
     public static async Task<IReadOnlyDictionary<string, StoreRoom>> ReadAsync(ClusterView cluster, IEnumerable<StoreNode> stores, CancellationToken stop)
     {
         var rooms = new ConcurrentDictionary<string, StoreRoom>();
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(Patience);
+        using var timeout = new CancellationTokenSource(Patience, cluster.Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         var byKind = stores.ToLookup(store => StoreKinds.Of(store) == StoreKind.Reference);
         async Task AskAsync()
         {
             var reach = cluster.Settings.LoadStoreReach();
             using var clients = new StoreApiClients(reach.ClientCertificate, reach.Authorities);
             await Task.WhenAll(byKind[true].Where(store => store.State != StoreState.Offline).Select(
-                async store => rooms[store.Id] = await StoreRoom.AskAsync(clients, store, TimeProvider.System, limit.Token)));
+                async store => rooms[store.Id] = await StoreRoom.AskAsync(clients, store, cluster.Time, limit.Token)));
         }
 
         async Task RecallAsync()
         {
-            using var routes = new RouteLedgers(cluster.Settings.Consul, TimeProvider.System);
+            using var routes = new RouteLedgers(cluster.Settings.Consul, cluster.Time);
             var recorded = await routes.Rooms.ListAsync(limit.Token);
             foreach (var store in byKind[false].Where(store => recorded.ContainsKey(store.Id)))
             {

@@ -96,7 +96,7 @@ internal static class ServerOperations
                 call.Report(told = left);
             }
 
-            await Task.Delay(LookEvery, call.Stop);
+            await Task.Delay(LookEvery, call.Cluster.Time, call.Stop);
         }
     }
 }

@@ -44,9 +44,9 @@ internal static class StoreOperations
 
     public static async Task<SlotsAnswer> ListSlotsAsync(OperationCall call, SlotsRequest _)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
-        patience.CancelAfter(Patience);
-        using var routes = new RouteLedgers(call.Cluster.Settings.Consul, TimeProvider.System);
+        using var timeout = new CancellationTokenSource(Patience, call.Cluster.Time);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, timeout.Token);
+        using var routes = new RouteLedgers(call.Cluster.Settings.Consul, call.Cluster.Time);
         try
         {
             var table = (await routes.Slots.ReadAsync(patience.Token)).Table;

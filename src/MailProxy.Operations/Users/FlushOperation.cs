@@ -15,7 +15,7 @@ internal static class FlushOperation
         var settings = cluster.File.IsNamed || (request.Admin.Count == 0 && File.Exists(cluster.File.Path)) ? cluster.Settings : null;
         if (request.Admin.Count == 0 && settings?.Own.Admin is not null)
         {
-            var answers = await cluster.Proxies.AskSomeAsync(null, (client, at, token) => client.FlushAsync(at, user, token), call.Stop);
+            var answers = await cluster.Proxies.AskSomeAsync(null, ProxyRequests.Flush.With(new(user)), call.Stop);
             return new(user, [.. answers.Select(answer => new ForgottenAt(answer.Proxy.Node, answer.Value?.Forgotten, answer.Problem))]);
         }
 

@@ -11,11 +11,11 @@ internal static class LockOperation
     public static async Task<LockAnswer> SetAsync(OperationCall call, LockRequest request)
     {
         var (nodes, typed) = (call.Cluster.Proxies, request.User.Trim().ToLowerInvariant());
-        var note = request is LockUserRequest ? $"by {PrintableText.Of(call.Operator, 200)} at {Diagnosis.Time(DateTimeOffset.UtcNow)}" : null;
+        var note = request is LockUserRequest ? $"by {PrintableText.Of(call.Operator, 200)} at {Diagnosis.Time(call.Cluster.Time.GetUtcNow())}" : null;
         var user = await FindNameAsync(call, typed) ?? typed;
         var isChanged = nodes.Consul is { } consul && await consul.SetLockAsync(user, note, call.Stop);
-        var path = $"/v1/{(note is null ? "unlock" : "lock")}?{AdminClient.Parameter("user", user)}{AdminClient.Parameter("note", note)}";
-        var answers = await nodes.AskAsync(null, (client, at, stop) => client.PostAsync<NodeChange>(at, path, stop), call.Stop);
+        var ask = note is null ? ProxyRequests.Unlock.With(new(user)) : ProxyRequests.Lock.With(new(user, note));
+        var answers = await nodes.AskAsync(null, ask, call.Stop);
         if (nodes.Consul is null && answers.Values().Count == 0)
         {
             throw new OperationException($"{answers[0].Proxy.Node} did not confirm the change: {answers[0].Problem}");
@@ -36,8 +36,8 @@ internal static class LockOperation
     // Returns the name that sessions have, or null with a note if the directory does not tell it.
     private static async Task<string?> FindNameAsync(OperationCall call, string typed)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
-        limit.CancelAfter(DirectoryPatience);
+        using var timeout = new CancellationTokenSource(DirectoryPatience, call.Cluster.Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, timeout.Token);
         var problem = "does not answer";
         try
         {

@@ -18,8 +18,8 @@ internal static class RouteOperation
                 $"Routing:Stores is empty: the service in Directory:HttpAuth names the server at each login. To ask it: mailproxy user test {name}");
         }
 
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
-        patience.CancelAfter(Patience);
+        using var timeout = new CancellationTokenSource(Patience, call.Cluster.Time);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, timeout.Token);
         var routing = cluster.Routing;
         IDirectoryProvider? directory = null;
         try
@@ -32,12 +32,12 @@ internal static class RouteOperation
             }
 
             // A running proxy may use saved routes, which its source does not count as loaded.
-            var isReady = routing.Router.Unreadiness is null || await RoutingReadiness.IsSoonReadyAsync(routing, TimeProvider.System, patience.Token);
+            var isReady = routing.Router.Unreadiness is null || await RoutingReadiness.IsSoonReadyAsync(routing, call.Cluster.Time, patience.Token);
             var reports = isReady ? null : await KnownRoutes.AskAsync(cluster, found.Users, protocol, patience.Token);
             IReadOnlyList<NodeAnswer<AdminNode>> proxies = [];
             if (reports is null)
             {
-                await (isReady ? Task.CompletedTask : RoutingReadiness.WaitAsync(routing, Patience, call.Notes, TimeProvider.System, patience.Token));
+                await (isReady ? Task.CompletedTask : RoutingReadiness.WaitAsync(routing, Patience, call.Notes, call.Cluster.Time, patience.Token));
                 reports = [.. found.Users.Select(user => RouteInspection.Inspect(routing.Router, cluster.Settings.Stores, user, protocol))];
                 proxies = call.Remarks is null ? [] : await UnreachableStores.AskAsync(cluster, call.Stop);
             }

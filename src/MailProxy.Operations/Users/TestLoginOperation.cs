@@ -17,12 +17,12 @@ internal static class TestLoginOperation
         var secretName = mechanism == "PLAIN" ? "password" : "token";
         using var password = new Secret(
             call.ReadPassword($"The {secretName} of {user}: ") ?? throw new OperationException($"No {secretName} was given.") { IsUsage = true });
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        patience.CancelAfter(Patience);
+        using var timeout = new CancellationTokenSource(Patience, call.Cluster.Time);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
 
         // Even a proxy opens the directory again, because its own would count a wrong password against the user.
         await using var directory = UserDirectoryFactory.Create(
-            config.Directory, NullLoggerFactory.Instance, TimeProvider.System, masterSeparator: config.MasterSeparator);
+            config.Directory, NullLoggerFactory.Instance, call.Cluster.Time, masterSeparator: config.MasterSeparator);
         var report = new UserTestReport(user, call.Remarks);
         try
         {

@@ -14,14 +14,14 @@ internal static class UserOperations
             throw new OperationException("Name a user.");
         }
 
-        var answers = await nodes.AskSomeAsync(null, (client, at, token) => client.UserAsync(at, user, request.Protocol, request.Client, token), call.Stop);
+        var answers = await nodes.AskSomeAsync(null, ProxyRequests.User.With(new(user, request.Protocol, request.Client)), call.Stop);
         if (answers.Values() is not [var first, ..] told)
         {
             return new(user, null, null, [], answers.Unanswered());
         }
 
         var move = told.Any(Diagnosis.IsHeld) ? await nodes.FindMoveAsync(first.Name, call.Stop) : null;
-        var diagnosis = Diagnosis.Of(user, told, move, DateTimeOffset.UtcNow, call.Cluster.File.IsNamed ? $" --config {call.Cluster.File.Path}" : "");
+        var diagnosis = Diagnosis.Of(user, told, move, call.Cluster.Time.GetUtcNow(), call.Cluster.File.IsNamed ? $" --config {call.Cluster.File.Path}" : "");
         return new(first.Name, JsonNamingPolicy.SnakeCaseLower.ConvertName(diagnosis.Cause.ToString()), diagnosis.Sentence, told, answers.Unanswered())
         {
             Explanation = diagnosis.Explanation,
@@ -32,8 +32,8 @@ internal static class UserOperations
     public static async Task<FoundUsers> FindAsync(OperationCall call, FindUsersRequest request)
     {
         const int Most = 50;
-        var path = $"/v1/users?{AdminClient.Parameter("part", request.Part.Trim())}";
-        var answers = await call.Cluster.Proxies.AskSomeAsync(null, (client, at, token) => client.GetAsync<List<string>>(at, path, token), call.Stop);
+        var query = new FindQuery(request.Part.Trim());
+        var answers = await call.Cluster.Proxies.AskSomeAsync(null, ProxyRequests.Users.With(query), call.Stop);
         var users = answers.Values().SelectMany(names => names).Distinct().Order(StringComparer.Ordinal).ToList();
         return new([.. users.Take(Most)], users.Count > Most, answers.Unanswered());
     }
@@ -45,7 +45,7 @@ internal static class UserOperations
     public static async Task<UnblockAnswer> UnblockAsync(OperationCall call, UnblockRequest request)
     {
         var user = request.User?.ToLowerInvariant();
-        var answers = await call.Cluster.Proxies.AskSomeAsync(null, (admin, at, token) => admin.UnblockAsync(at, user, request.Client, token), call.Stop);
+        var answers = await call.Cluster.Proxies.AskSomeAsync(null, ProxyRequests.Unblock.With(new(user, request.Client)), call.Stop);
         ForgottenAt[] nodes = [.. answers.Select(answer => new ForgottenAt(answer.Proxy.Node, answer.Value?.Forgotten, answer.Problem))];
         return new(nodes.Sum(node => node.Forgotten ?? 0), nodes) { Whom = string.Join(" and ", new[] { user, request.Client }.OfType<string>()) };
     }

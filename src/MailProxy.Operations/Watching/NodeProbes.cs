@@ -87,8 +87,8 @@ internal sealed class NodeProbes(WatchedNode node, CancellationToken stop)
 
     private async Task<string?> TryAsync(Func<CancellationToken, Task<string?>> probe, TimeSpan? patience = null)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(patience ?? Patience);
+        using var timeout = new CancellationTokenSource(patience ?? Patience, node.Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         try
         {
             return await probe(limit.Token).WaitAsync(limit.Token);

@@ -1,5 +1,6 @@
 using System.Text;
 using MailProxy.Proxy.Accept;
+using MailProxy.Proxy.Failures;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Routing.Catalog;
 using MailProxy.Testing;
@@ -54,6 +55,7 @@ public abstract class FailureLogSuite(RigTransport on)
             rig, client, LogLevel.Warning,
             $": store_tls_failed (user <alice@example.org>, store-1 ({rig.HostAndPortOf("store-1", 143)}): TLS failed: its certificate is signed by an unknown CA, CN=Test CA "
             + "(CN=localhost, valid from 1990-01-01 to 2099-01-01))");
+        await Eventually.TrueAsync(() => rig.Node.RefusedLogins.Of(_ => true, 1) is [{ Cause: FailureCause.StoreCertificate }]);
     }
 
     [Theory]

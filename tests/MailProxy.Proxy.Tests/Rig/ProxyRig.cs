@@ -233,6 +233,6 @@ internal sealed class ProxyRig : IAsyncDisposable
         };
         return new ProxyNode(
             Settings, Transport, Users ?? new UnavailableDirectory(_directory, () => DirectoryIsAway), Router,
-            new LoggerOf<ProxyNode>(Log), Time, new Random(1), SharedSessions);
+            new LoggerOf<ProxyNode>(Log), Time, new Random(1), new SharedParts(SharedSessions));
     }
 }

@@ -68,13 +68,13 @@ public sealed class CatalogFeedTests
         // The empty answer is accepted, so that the watch keeps using blocking queries and sees at once when a store is back.
         Assert.Equal(WatchVerdict.Believed, await rig.CatalogAsync());
         Assert.Equal(2, rig.Router.Stores.Count);
-        Assert.Contains("no longer lists any mail-store", Assert.Single(rig.Catalog.Problems), StringComparison.Ordinal);
+        Assert.Contains("no longer lists any mail-store", Assert.Single(rig.Catalog.Problems).Text, StringComparison.Ordinal);
         Assert.Single(rig.Log.Warnings);
 
         // A fresh Consul knows only the stores that have registered again so far.
         await rig.CatalogAsync(FeedRig.Store("s1"));
         Assert.Equal(2, rig.Router.Stores.Count);
-        Assert.Contains("Consul no longer lists s2", Assert.Single(rig.Catalog.Problems), StringComparison.Ordinal);
+        Assert.Contains("Consul no longer lists s2", Assert.Single(rig.Catalog.Problems).Text, StringComparison.Ordinal);
         await rig.CatalogAsync(FeedRig.Store("s1"), FeedRig.Store("s2"));
         Assert.Empty(rig.Catalog.Problems);
     }

@@ -22,7 +22,7 @@ public sealed class PinFeedTests
 
         Assert.Equal(["a@x"], rig.Router.View.Pins.Keys);
         Assert.Contains("mp/users/b@x", Assert.Single(rig.Log.Warnings), StringComparison.Ordinal);
-        Assert.Contains("mp/users/b@x", Assert.Single(rig.Pins.Problems), StringComparison.Ordinal);
+        Assert.Contains("mp/users/b@x", Assert.Single(rig.Pins.Problems).Text, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -97,7 +97,7 @@ public sealed class PinFeedTests
             await rig.CatalogAsync(FeedRig.Store("s1"), FeedRig.Store("s2"));
             await rig.SlotsAsync(FeedRig.Pair("mp/slots", """{"count":1,"ranges":[{"from":0,"to":0,"store":"s2"}]}"""));
             await rig.DomainsAsync(FeedRig.Pair("mp/domains/x", "s1,", 6));
-            Assert.Contains("mp/domains/x", Assert.Single(rig.Feeds[1].Problems), StringComparison.Ordinal);
+            Assert.Contains("mp/domains/x", Assert.Single(rig.Feeds[1].Problems).Text, StringComparison.Ordinal);
         }
 
         Assert.Equal("s1", knew.Router.Route("a@x", null).StoreId);
@@ -230,7 +230,7 @@ public sealed class PinFeedTests
         await rig.PinsAsync(Pins(DisappearanceGuard.Many));
         Assert.Equal(WatchVerdict.Doubted, await rig.PinsAsync());
         Assert.Equal(DisappearanceGuard.Many, rig.Router.View.Pins.Count);
-        Assert.Contains("pins", Assert.Single(rig.Pins.Problems), StringComparison.Ordinal);
+        Assert.Contains("pins", Assert.Single(rig.Pins.Problems).Text, StringComparison.Ordinal);
 
         for (var seconds = 1; seconds < DisappearanceGuard.ConfirmAfter.TotalSeconds; seconds++)
         {

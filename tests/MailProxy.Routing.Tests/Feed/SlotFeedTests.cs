@@ -23,7 +23,7 @@ public sealed class SlotFeedTests
         await rig.SlotsAsync(FeedRig.Pair("mp/slots", value, 6));
         Assert.Equal((4, 5UL), (rig.Router.View.Slots!.Count, rig.Slots.Applied));
         Assert.Equal("s1", rig.Router.Route("a@x", null).StoreId);
-        var problem = Assert.Single(rig.Slots.Problems);
+        var problem = Assert.Single(rig.Slots.Problems).Text;
         Assert.Contains(why, problem, StringComparison.Ordinal);
         Assert.Contains("the last good table stays in use", problem, StringComparison.Ordinal);
         Assert.Single(rig.Log.Warnings);
@@ -56,7 +56,7 @@ public sealed class SlotFeedTests
         var decision = rig.Router.Route("a@x", null);
         Assert.Equal((RouteOutcome.NoRoute, RouteReason.Slot), (decision.Outcome, decision.Reason));
         Assert.Contains("0-4 is not within 0-3", decision.Detail, StringComparison.Ordinal);
-        Assert.Contains("temporary failure", Assert.Single(rig.Slots.Problems), StringComparison.Ordinal);
+        Assert.Contains("temporary failure", Assert.Single(rig.Slots.Problems).Text, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -1,47 +1,35 @@
 using System.Runtime.CompilerServices;
 using MailProxy.Hosting.Draining;
 using MailProxy.Http;
-using MailProxy.Http.Health;
+using MailProxy.Operations.SingleProxy;
 using MailProxy.Proxy.SessionList;
 using MailProxy.Proxy.Traffic;
 
 namespace MailProxy.Hosting.Admin;
 
 /// <param name="planFor">Returns the plan of a drain. The argument is the longest time that the drain may take; null for the configured time.</param>
-/// <param name="known">The proxies that Consul lists; null if the node does not use Consul.</param>
 internal sealed class ProxyAdmin(
-    string name,
-    ProxyNode proxy,
-    IDirectoryProvider directory,
-    NodeDrain drain,
-    IReadOnlyList<IReadinessCheck> checks,
-    Func<bool> isStopping,
-    Func<TimeSpan?, DrainPlan> planFor,
-    Func<Task<AdminReload>> reload,
-    IRouter router,
-    HttpTier http,
-    KnownProxies? known,
-    ProxyCertificates certificates,
-    IMailTransport transport,
-    LastLogins lastLogins) : IAdminNode
+    ProxyCore core, ProxyState state, HttpTier http, Func<TimeSpan?, DrainPlan> planFor, LastLogins lastLogins) : IAdminNode
 {
     // The maximum number of stores that the proxy tests for one status report. It tests only stores without sessions, which are rare in a large cluster.
     private const int MostTested = 20;
 
-    private readonly UserInspection _users = new(name, proxy, directory);
+    private readonly UserInspection _users = new(core.Config.Node.Name, core.Proxy, core.Directory);
+
+    private string Name => core.Config.Node.Name;
 
     public AdminNode Report()
     {
         // To give the operator a current status, the proxy tests the stores at which it has no sessions. The other stores need no test: their sessions would
         // reveal a failure.
-        var byStore = proxy.Sessions.ByStore();
-        foreach (var store in router.Stores.Where(store => store.State == StoreState.Online && !byStore.ContainsKey(store.Id)).Take(MostTested))
+        var byStore = core.Proxy.Sessions.ByStore();
+        foreach (var store in core.Routing.Router.Stores.Where(store => store.State == StoreState.Online && !byStore.ContainsKey(store.Id)).Take(MostTested))
         {
-            proxy.Health.Suspect(store);
+            core.Proxy.Health.Suspect(store);
         }
 
-        AdminCheck[] told = [.. checks.Select(check => new AdminCheck(check.Name, check.Unreadiness, check.Detail, check.NeedsCare))];
-        var state = isStopping() ? "stopping" : drain.State switch
+        AdminCheck[] told = [.. state.Checks.Select(check => new AdminCheck(check.Name, check.Unreadiness, check.Detail, check.NeedsCare))];
+        var word = state.IsStopped ? "stopping" : state.Drain.State switch
         {
             DrainState.Refusing => "refusing",
             DrainState.Ending => "ending",
@@ -49,11 +37,11 @@ internal sealed class ProxyAdmin(
             _ => "serving",
         };
         return new AdminNode(
-            name, ProgramVersion.Text, state, Array.TrueForAll(told, check => check.Problem is null), told, proxy.Limits.Count, proxy.LinkedSessions,
-            byStore, drain.Left?.TotalSeconds)
+            Name, ProgramVersion.Text, word, Array.TrueForAll(told, check => check.Problem is null), told, core.Proxy.Limits.Count, core.Proxy.LinkedSessions,
+            byStore, state.Drain.Left?.TotalSeconds)
         {
-            ByServer = proxy.Sessions.ByServer(),
-            Down = [.. proxy.Health.Down.Select(down => new AdminDownAddress(down.Store, down.Service, down.Address, down.Since, down.Reason))],
+            ByServer = core.Proxy.Sessions.ByServer(),
+            Down = [.. core.Proxy.Health.Down.Select(down => new AdminDownAddress(down.Store, down.Service, down.Address, down.Since, down.Reason))],
         };
     }
 
@@ -61,22 +49,22 @@ internal sealed class ProxyAdmin(
 
     public AdminSessionPage Sessions(string? user, string? after, int limit, AdminSessionFilter filter)
     {
-        var page = proxy.Sessions.Page(user, after, limit, filter.IsEmpty ? null : session => filter.Matches(Describe(session)));
+        var page = core.Proxy.Sessions.Page(user, after, limit, filter.IsEmpty ? null : session => filter.Matches(Describe(session)));
         var requests = http.Requests(user).Where(filter.Matches).ToList();
         var last = page.Next is null ? requests.Take(LiveSessions.PageLimit) : [];
-        return new AdminSessionPage(name, [.. page.Sessions.Select(Describe), .. last], page.Total + requests.Count, page.Next);
+        return new AdminSessionPage(Name, [.. page.Sessions.Select(Describe), .. last], page.Total + requests.Count, page.Next);
     }
 
-    public AdminKicked KickUser(string user) => new(name, proxy.Sessions.KickUser(user) + http.KickUser(user));
+    public AdminKicked KickUser(string user) => new(Name, core.Proxy.Sessions.KickUser(user) + http.KickUser(user));
 
-    public AdminKicked KickSession(string id) => new(name, proxy.Sessions.KickSession(id) + http.KickRequest(id));
+    public AdminKicked KickSession(string id) => new(Name, core.Proxy.Sessions.KickSession(id) + http.KickRequest(id));
 
-    public async Task<AdminUnblocked> UnblockAsync(string? user, IPAddress? client) => new(name, await directory.UnblockAsync(user, client));
+    public async Task<AdminUnblocked> UnblockAsync(string? user, IPAddress? client) => new(Name, await core.Directory.UnblockAsync(user, client));
 
     public AdminFlushed Flush(string user)
     {
-        router.ForgetHome(user);
-        return new(name, directory.Forget(user));
+        core.Routing.Router.ForgetHome(user);
+        return new(Name, core.Directory.Forget(user));
     }
 
     public Task<string> NameAsync(string typed, CancellationToken cancellationToken) => _users.NameAsync(typed, cancellationToken);
@@ -87,22 +75,22 @@ internal sealed class ProxyAdmin(
         return user with
         {
             Last = [.. lastLogins.Of(user.Name).Select(login => new AdminLogin(login.Time, login.Protocol, login.Client))],
-            Locked = router.Locks.GetValueOrDefault(user.Name.ToLowerInvariant()),
+            Locked = core.Routing.Router.Locks.GetValueOrDefault(user.Name.ToLowerInvariant()),
         };
     }
 
     public AdminCluster Cluster() => new(
-        name,
-        [.. known?.All.Select(proxy => new AdminProxy(proxy.Node, proxy.Version, proxy.Started, proxy.Applied, proxy.Admin)) ?? []],
-        [.. router.Stores.OrderBy(store => store.Id, StringComparer.Ordinal).Select(Describe)],
-        Math.Round(router.ViewAge.TotalSeconds, 1));
+        Name,
+        [.. core.Known?.All.Select(proxy => new AdminProxy(proxy.Node, proxy.Version, proxy.Started, proxy.Applied, proxy.Admin)) ?? []],
+        [.. core.Routing.Router.Stores.OrderBy(store => store.Id, StringComparer.Ordinal).Select(Describe)],
+        Math.Round(core.Routing.Router.ViewAge.TotalSeconds, 1));
 
     public AdminLogins Logins() =>
-        new(name, [.. proxy.Logins.Read().Select(minute => new AdminLoginMinute(minute.Minute, minute.Served, minute.Failed))])
+        new(Name, [.. core.Proxy.Logins.Read().Select(minute => new AdminLoginMinute(minute.Minute, minute.Served, minute.Failed))])
         {
             Clients =
             [
-                .. proxy.RefusedLogins.Of(login => login.Reason is "bad_credentials" or "throttled" && DateTimeOffset.UtcNow - login.Last < TimeSpan.FromHours(1), int.MaxValue)
+                .. core.Proxy.RefusedLogins.Of(login => login.Reason is "bad_credentials" or "throttled" && DateTimeOffset.UtcNow - login.Last < TimeSpan.FromHours(1), int.MaxValue)
                     .GroupBy(login => $"{login.Client?.Address}")
                     .Select(same => new AdminGuesser(same.Key, same.Sum(one => one.Count), same.DistinctBy(one => one.Name).Count(), same.Max(one => one.Last)))
                     .OrderByDescending(guesser => guesser.Logins).Take(20),
@@ -114,8 +102,8 @@ internal sealed class ProxyAdmin(
     {
         var user = filter.User is { } typed ? await _users.NameAsync(typed, cancellationToken) : null;
         bool IsUser(string other) =>
-            LoginName.IsSame(user!, other) || LoginName.IsSame(filter.User!, other) || LoginName.IsSame(filter.User!, proxy.LoginOf(other));
-        using var watch = proxy.Transcripts.Watch(user is null ? null : IsUser, filter.Client);
+            LoginName.IsSame(user!, other) || LoginName.IsSame(filter.User!, other) || LoginName.IsSame(filter.User!, core.Proxy.LoginOf(other));
+        using var watch = core.Proxy.Transcripts.Watch(user is null ? null : IsUser, filter.Client);
         await whenWatching();
         await foreach (var line in watch.Lines.ReadAllAsync(cancellationToken))
         {
@@ -125,10 +113,10 @@ internal sealed class ProxyAdmin(
 
     public AdminNode Drain(TimeSpan? deadline)
     {
-        if (!isStopping())
+        if (!state.IsStopped)
         {
             // The answer is sent at once. Commands that wait for the end of the drain ask for the node's state repeatedly.
-            _ = drain.Begin(planFor(deadline));
+            _ = state.Drain.Begin(planFor(deadline));
         }
 
         return Report();
@@ -136,20 +124,20 @@ internal sealed class ProxyAdmin(
 
     public async Task<AdminNode> UndrainAsync()
     {
-        if (isStopping())
+        if (state.IsStopped)
         {
             throw new IOException("this node is stopping, so it cannot serve again");
         }
 
-        await drain.EndAsync(CancellationToken.None);
+        await state.Drain.EndAsync(CancellationToken.None);
         return Report();
     }
 
-    public Task<AdminReload> ReloadAsync() => reload();
+    public Task<AdminReload> ReloadAsync() => state.Reload.RunAsync(isAsked: true);
 
-    public AdminCertificates Certificates() => certificates.Report(servesBothTypes: transport is LinuxTransport);
+    public AdminCertificates Certificates() => core.Certificates.Report(servesBothTypes: core.Transport is LinuxTransport);
 
-    public bool Renew(AdminRenewal request) => certificates.Renew(request);
+    public bool Renew(AdminRenewal request) => core.Certificates.Renew(request);
 
     private static AdminStore Describe(StoreNode store) => new(
         store.Id, string.Join(", ", store.Candidates.Select(candidate => candidate.Address)),

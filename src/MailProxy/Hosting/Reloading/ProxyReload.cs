@@ -1,12 +1,12 @@
 namespace MailProxy.Hosting.Reloading;
 
-internal sealed class ProxyReload(ProxyConfig first, ConfigSource<ProxyConfig>? source, ReloadParts parts, TimeProvider time, ILogger logger)
-    : NodeReload<ProxyConfig>(first.Node.Name, first, source, time, logger)
+internal sealed class ProxyReload(
+    ProxyCore parts, ConfigSource<ProxyConfig>? source, AdminAccess? access, NodeListeners listeners, Func<bool> isDraining)
+    : NodeReload<ProxyConfig>(parts.Config.Node.Name, parts.Config, source, parts.Time, parts.Logger)
 {
-    private readonly TimeProvider _time = time;
-    private readonly ILogger _logger = logger;
-
-    public IEnumerable<string> Refusals => parts.Refusals;
+    /// <summary>The reasons why changed certificates or keys are not used. The old ones stay in use.</summary>
+    public IEnumerable<string> Refusals =>
+        new[] { parts.Certificates.Server?.Refusal, parts.Certificates.Stores.Refusal, parts.Tokens?.Refusal, access?.Refusal }.OfType<string>();
 
     /// <summary>Returns the part of the configuration that sessions need.</summary>
     /// <exception cref="IOException">A file with a password cannot be read.</exception>
@@ -27,8 +27,8 @@ internal sealed class ProxyReload(ProxyConfig first, ConfigSource<ProxyConfig>? 
     {
         parts.Certificates.Reload();
         parts.Tokens?.Reload();
-        parts.Access?.Reload();
-        return [.. parts.Refusals];
+        access?.Reload();
+        return [.. Refusals];
     }
 
     protected override bool IsLate(string path, ProxyConfig next) => RestartOnly.Has<ProxyConfig>(path, ServesTls(next));
@@ -50,7 +50,7 @@ internal sealed class ProxyReload(ProxyConfig first, ConfigSource<ProxyConfig>? 
 
         if (IsIn("Directory", changed) || changed.Contains($"{nameof(next.Authentication)}:{nameof(next.Authentication.MasterSeparator)}"))
         {
-            var directory = UserDirectoryFactory.Create(next.Directory, parts.Loggers, _time, parts.Shared, next.Authentication.MasterSeparator);
+            var directory = UserDirectoryFactory.Create(next.Directory, parts.Loggers, parts.Time, parts.Shared, next.Authentication.MasterSeparator);
             await directory.StartAsync(CancellationToken.None);
             parts.Directory.Switch(directory);
         }
@@ -63,7 +63,7 @@ internal sealed class ProxyReload(ProxyConfig first, ConfigSource<ProxyConfig>? 
 
         if (IsIn("Limits", changed) || IsIn("Listeners", changed))
         {
-            OpenFiles.CheckProxy(next, _logger);
+            OpenFiles.CheckProxy(next, parts.Logger);
         }
 
         if (parts.Loggers is LeveledLoggerFactory leveled)
@@ -71,32 +71,14 @@ internal sealed class ProxyReload(ProxyConfig first, ConfigSource<ProxyConfig>? 
             leveled.Level = next.Log.Level;
         }
 
-        var problems = IsIn("Listeners", changed) ? await parts.Listeners.ReplaceAsync(next.Listeners, parts.IsDraining(), CancellationToken.None) : [];
+        var problems = IsIn("Listeners", changed) ? await listeners.ReplaceAsync(next.Listeners, isDraining(), CancellationToken.None) : [];
         foreach (var problem in problems)
         {
-            _logger.LogError("A listener of the new configuration could not be opened: {Problem}", problem);
+            parts.Logger.LogError("A listener of the new configuration could not be opened: {Problem}", problem);
         }
 
         return problems;
     }
 
     private bool ServesTls(ProxyConfig next) => parts.Certificates.Server is not null && (next.Tls.NamesCertificates || Running.Acme.IsOn);
-}
-
-/// <summary>The parts of a proxy whose settings can change while it runs.</summary>
-internal sealed record ReloadParts(
-    ProxyCertificates Certificates,
-    StoreTokenSigner? Tokens,
-    AdminAccess? Access,
-    IRoutingSource Routing,
-    SwitchingDirectory Directory,
-    RedisCounts? Shared,
-    ProxyNode Proxy,
-    NodeListeners Listeners,
-    Func<bool> IsDraining,
-    ILoggerFactory Loggers)
-{
-    /// <summary>The reasons why changed certificates or keys are not used. The old ones stay in use.</summary>
-    public IEnumerable<string> Refusals =>
-        new[] { Certificates.Server?.Refusal, Certificates.Stores.Refusal, Tokens?.Refusal, Access?.Refusal }.OfType<string>();
 }

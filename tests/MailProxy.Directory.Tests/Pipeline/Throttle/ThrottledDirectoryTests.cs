@@ -141,6 +141,7 @@ public sealed class ThrottledDirectoryTests : IAsyncDisposable
         Assert.InRange(_provider.Asked - asked, 0, 2);
         Assert.Contains(later, one => one.IsCompleted && one.Result.Outcome == AuthenticationOutcome.Throttled);
         Assert.StartsWith($"Passwords are guessed from {named}: ", Assert.Single(_log.Entries).Text, StringComparison.Ordinal);
+        Assert.Contains(_directory.HeldBack(_ => true), held => held.IsOfAddress);
         _provider.Answer = AuthenticationOutcome.Authenticated;
         Assert.Equal(AuthenticationOutcome.Authenticated, (await AtOnceAsync("right", "somebody", neighbour)).Outcome);
     }
@@ -233,6 +234,7 @@ public sealed class ThrottledDirectoryTests : IAsyncDisposable
         Assert.Equal(AuthenticationOutcome.Throttled, (await AskAsync("again", "Alice")).Outcome);
         Assert.Empty(_directory.HeldBack(name => name == "bob"));
         var held = Assert.Single(_directory.HeldBack(name => name.Equals("alice", StringComparison.OrdinalIgnoreCase)));
+        Assert.False(held.IsOfAddress);
         Assert.Equal(("192.0.2.99", began, began + TimeSpan.FromSeconds(30)), (held.Client, held.Since, held.Last));
         Assert.Equal((TimeSpan.Zero, "too many wrong passwords for this user from this address"), (held.Wait, held.Reason));
 

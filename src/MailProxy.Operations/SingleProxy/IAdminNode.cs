@@ -1,7 +1,7 @@
-namespace MailProxy.Http.Admin;
+namespace MailProxy.Operations.SingleProxy;
 
 /// <summary>The requests that the admin API passes on to its node. Implementations must be thread-safe.</summary>
-public interface IAdminNode
+internal interface IAdminNode
 {
     AdminNode Report();
 
@@ -60,28 +60,4 @@ public interface IAdminNode
 
     /// <summary>Begins to replace the certificate from ACME, and returns at once. Returns false if the node does not use ACME.</summary>
     bool Renew(AdminRenewal request);
-}
-
-/// <summary>The answer to <c>POST /v1/sessions/kick</c>.</summary>
-/// <param name="Sessions">Number of sessions that were told to end.</param>
-public sealed record AdminKicked(string Node, int Sessions);
-
-/// <summary>The answer to <c>POST /v1/unblock</c>.</summary>
-/// <param name="Forgotten">Number of deleted records of wrong passwords; 0 if the user or address was not blocked.</param>
-public sealed record AdminUnblocked(string Node, int Forgotten);
-
-/// <summary>The answer to <c>POST /v1/flush</c>.</summary>
-/// <param name="Forgotten">Number of deleted answers of the directory.</param>
-public sealed record AdminFlushed(string Node, int Forgotten);
-
-/// <summary>The answer to <c>POST /v1/reload</c>.</summary>
-/// <param name="Applied">Changed settings that the node uses without a restart.</param>
-/// <param name="NeedRestart">Changed settings that the node uses only after a restart.</param>
-/// <param name="Errors">Errors in the configuration. If there are any errors, the node keeps its old settings.</param>
-/// <param name="Problems">Problems while the new settings were applied, such as a listener that cannot be opened.</param>
-public sealed record AdminReload(string Node, IReadOnlyList<string> Applied, IReadOnlyList<string> NeedRestart, IReadOnlyList<string> Errors,
-    IReadOnlyList<string> Problems)
-{
-    /// <summary>Settings that are probably a mistake. Older versions of MailProxy don't send this list.</summary>
-    public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
 }

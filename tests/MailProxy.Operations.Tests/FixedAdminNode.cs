@@ -1,9 +1,9 @@
-using System.Runtime.CompilerServices;
 using System.Net;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
-using MailProxy.Http.Admin;
+using MailProxy.Operations.SingleProxy;
 
-namespace MailProxy.Http.Tests;
+namespace MailProxy.Operations.Tests;
 
 /// <summary>A node that records the requests.</summary>
 internal sealed class FixedAdminNode : IAdminNode

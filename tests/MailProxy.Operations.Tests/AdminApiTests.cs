@@ -2,12 +2,10 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using MailProxy.Http.Admin;
-using MailProxy.Testing;
+using MailProxy.Operations.SingleProxy;
 using Microsoft.Extensions.Logging;
-using Xunit;
 
-namespace MailProxy.Http.Tests;
+namespace MailProxy.Operations.Tests;
 
 /// <summary>Tests who may use the admin API, what the API answers, and where the API's client sends the token.</summary>
 public sealed class AdminApiTests : IAsyncDisposable
@@ -65,21 +63,21 @@ public sealed class AdminApiTests : IAsyncDisposable
     {
         var at = await StartAsync(token: true);
         using var client = Client(AdminToken.Of(Token));
-        Assert.Equal(2, (await client.NodeAsync(at, default)).Value!.ByStore["store-1"]);
-        var session = Assert.Single((await client.SessionsAsync(at, "a+b@example.org", "x", 7, null, default)).Value!.Sessions);
+        Assert.Equal(2, (await ProxyRequests.Node.AskAsync(client, at, default)).Value!.ByStore["store-1"]);
+        var session = Assert.Single((await ProxyRequests.Sessions.SendAsync(client, at, new("7", "a+b@example.org", "x", null, null, null), default)).Value!.Sessions);
         Assert.Equal(("a+b@example.org", 1.5, 20L), (session.User, session.Seconds, session.BytesOut));
-        Assert.Equal(2, (await client.KickAsync(at, "a+b&id=1@example.org", null, default)).Value!.Sessions);
-        Assert.Equal(1, (await client.KickAsync(at, null, "3dsx0bbsj4n98", default)).Value!.Sessions);
-        Assert.Equal(3, (await client.UnblockAsync(at, "a+b@example.org", "2001:db8::1", default)).Value!.Forgotten);
-        Assert.Equal("refusing", (await client.DrainAsync(at, 90, default)).Value!.State);
-        Assert.Equal("refusing", (await client.DrainAsync(at, null, default)).Value!.State);
-        Assert.Equal("serving", (await client.UndrainAsync(at, default)).Value!.State);
-        Assert.Equal(["Node:Name"], (await client.ReloadAsync(at, default)).Value!.NeedRestart);
+        Assert.Equal(2, (await ProxyRequests.Kick.SendAsync(client, at, new("a+b&id=1@example.org", null), default)).Value!.Sessions);
+        Assert.Equal(1, (await ProxyRequests.Kick.SendAsync(client, at, new(null, "3dsx0bbsj4n98"), default)).Value!.Sessions);
+        Assert.Equal(3, (await ProxyRequests.Unblock.SendAsync(client, at, new("a+b@example.org", "2001:db8::1"), default)).Value!.Forgotten);
+        Assert.Equal("refusing", (await ProxyRequests.Drain.SendAsync(client, at, new("90"), default)).Value!.State);
+        Assert.Equal("refusing", (await ProxyRequests.Drain.SendAsync(client, at, new(Deadline: null), default)).Value!.State);
+        Assert.Equal("serving", (await ProxyRequests.Undrain.AskAsync(client, at, default)).Value!.State);
+        Assert.Equal(["Node:Name"], (await ProxyRequests.Reload.AskAsync(client, at, default)).Value!.NeedRestart);
         Assert.Equal(
             ["sessions a+b@example.org x 7", "kick user a+b&id=1@example.org", "kick id 3dsx0bbsj4n98", "unblock a+b@example.org 2001:db8::1", "drain 00:01:30",
                 "drain "], _node.Asked);
         _node.Trouble = "Cannot listen on 0.0.0.0:143.";
-        Assert.Contains("409: Cannot listen on 0.0.0.0:143.", (await client.UndrainAsync(at, default)).Problem, StringComparison.Ordinal);
+        Assert.Contains("409: Cannot listen on 0.0.0.0:143.", (await ProxyRequests.Undrain.AskAsync(client, at, default)).Problem, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -87,14 +85,14 @@ public sealed class AdminApiTests : IAsyncDisposable
     {
         var at = await StartAsync(token: true);
         using var client = Client(AdminToken.Of(Token));
-        var user = (await client.UserAsync(at, "zoë+x@example.org ", "pop3", "2001:db8::1", default)).Value!;
+        var user = (await ProxyRequests.User.SendAsync(client, at, new("zoë+x@example.org ", "pop3", "2001:db8::1"), default)).Value!;
         Assert.Equal(("zoë+x@example.org ", "disabled", "store-1"), (user.Name, user.Account.State, user.Route!.Value.GetProperty("store").GetString()));
         Assert.Equal((2, "Thunderbird"), (Assert.Single(user.Refused).Count, user.Refused[0].Program));
         Assert.Equal(["user zoë+x@example.org  pop3 2001:db8::1"], _node.Asked);
-        var cluster = (await client.ClusterAsync(at, default)).Value!;
+        var cluster = (await ProxyRequests.Cluster.AskAsync(client, at, default)).Value!;
         Assert.Equal((7UL, 143), (Assert.Single(cluster.Proxies).Applied, Assert.Single(cluster.Stores).Ports["imap"]));
-        Assert.Contains("400: give name=USER", (await client.UserAsync(at, "", null, null, default)).Problem, StringComparison.Ordinal);
-        Assert.Contains("400: give name=USER", (await client.UserAsync(at, "a", "gopher", null, default)).Problem, StringComparison.Ordinal);
+        Assert.Contains("400: give name=USER", (await ProxyRequests.User.SendAsync(client, at, new("", null, null), default)).Problem, StringComparison.Ordinal);
+        Assert.Contains("400: give name=USER", (await ProxyRequests.User.SendAsync(client, at, new("a", "gopher", null), default)).Problem, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -121,22 +119,22 @@ public sealed class AdminApiTests : IAsyncDisposable
         var at = await StartAsync(token: false, tls: true);
         using (var none = Client(null, _authority.Authorities))
         {
-            Assert.NotNull((await none.NodeAsync(at, default)).Problem);
+            Assert.NotNull((await ProxyRequests.Node.AskAsync(none, at, default)).Problem);
         }
 
         using (var foreign = Client(null, _authority.Authorities, new TestAuthority().Client("operator")))
         {
-            Assert.NotNull((await foreign.NodeAsync(at, default)).Problem);
+            Assert.NotNull((await ProxyRequests.Node.AskAsync(foreign, at, default)).Problem);
         }
 
         // A server certificate from the same CA does not count as an operator's certificate.
         using (var server = Client(null, _authority.Authorities, _authority.Server()))
         {
-            Assert.NotNull((await server.NodeAsync(at, default)).Problem);
+            Assert.NotNull((await ProxyRequests.Node.AskAsync(server, at, default)).Problem);
         }
 
         using var right = Client(null, _authority.Authorities, _authority.Client("operator"));
-        var answer = await right.NodeAsync(at, default);
+        var answer = await ProxyRequests.Node.AskAsync(right, at, default);
         Assert.True(answer.Value is not null, answer.Problem);
     }
 
@@ -146,11 +144,11 @@ public sealed class AdminApiTests : IAsyncDisposable
         var at = await StartAsync(token: true, tls: true);
         using (var certificate = Client(null, _authority.Authorities, _authority.Client("operator")))
         {
-            Assert.Contains("401", (await certificate.NodeAsync(at, default)).Problem, StringComparison.Ordinal);
+            Assert.Contains("401", (await ProxyRequests.Node.AskAsync(certificate, at, default)).Problem, StringComparison.Ordinal);
         }
 
         using var both = Client(AdminToken.Of(Token), _authority.Authorities, _authority.Client("operator"));
-        Assert.NotNull((await both.NodeAsync(at, default)).Value);
+        Assert.NotNull((await ProxyRequests.Node.AskAsync(both, at, default)).Value);
     }
 
     [Theory]
@@ -161,7 +159,7 @@ public sealed class AdminApiTests : IAsyncDisposable
     public async Task A_token_goes_to_this_machine_or_over_verified_tls_and_nowhere_else(string url, string told)
     {
         using var client = Client(AdminToken.Of(Token));
-        Assert.Contains(told, (await client.NodeAsync(new Uri(url), default)).Problem, StringComparison.Ordinal);
+        Assert.Contains(told, (await ProxyRequests.Node.AskAsync(client, new Uri(url), default)).Problem, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -169,7 +167,7 @@ public sealed class AdminApiTests : IAsyncDisposable
     {
         var at = await StartAsync(token: true, tls: true);
         using var client = Client(AdminToken.Of(Token), new TestAuthority().Authorities, _authority.Client("operator"));
-        var problem = (await client.NodeAsync(at, default)).Problem;
+        var problem = (await ProxyRequests.Node.AskAsync(client, at, default)).Problem;
         Assert.Contains("certificate", problem, StringComparison.OrdinalIgnoreCase);
         Assert.DoesNotContain(_log.Entries, entry => entry.Text.Contains("refused", StringComparison.Ordinal));
     }
@@ -180,7 +178,7 @@ public sealed class AdminApiTests : IAsyncDisposable
         var at = await StartAsync(token: true);
         await _parts[0].DisposeAsync();
         using var client = Client(AdminToken.Of(Token));
-        Assert.StartsWith(at.Authority, (await client.NodeAsync(at, default)).Problem, StringComparison.Ordinal);
+        Assert.StartsWith(at.Authority, (await ProxyRequests.Node.AskAsync(client, at, default)).Problem, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -204,7 +202,7 @@ public sealed class AdminApiTests : IAsyncDisposable
     private async Task<Uri> StartAsync(bool token, bool tls = false)
     {
         var server = new AdminServer(
-            new IPEndPoint(IPAddress.Loopback, 0), () => token ? AdminToken.Of(Token) : null, tls ? Handshake : null, _node,
+            new IPEndPoint(IPAddress.Loopback, 0), () => token ? AdminToken.Of(Token) : null, tls ? Handshake : null, new AdminEndpoints(_node, _log).Map,
             new LoggerFactory([new OneLogger(_log)]));
         _parts.Add(server);
         await server.StartAsync(CancellationToken.None);

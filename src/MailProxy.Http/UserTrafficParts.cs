@@ -1,0 +1,28 @@
+using MailProxy.Directory.Redis;
+using MailProxy.Http.Autoconfig;
+using MailProxy.Routing.Health;
+using MailProxy.Transport;
+
+namespace MailProxy.Http;
+
+/// <summary>What the listener for users' HTTP requests needs from the rest of the proxy.</summary>
+public sealed record UserTrafficParts(IUserDirectory Directory, IRouter Router, StoreHttpClientSettings Stores)
+{
+    /// <summary>
+    /// Returns the options for a TLS handshake. The argument is the server name that the client sent, or null if it sent
+    /// none. Needed only if <see cref="HttpOptions.Tls"/> is on.
+    /// </summary>
+    public Func<string?, SslServerAuthenticationOptions>? TlsFor { get; init; }
+
+    /// <summary>Knows which store addresses are down, also for the mail protocols. Null to try all addresses.</summary>
+    public StoreHealthMonitor? Health { get; init; }
+
+    /// <summary>The protocols and ports of the proxy's mail listeners, for the autoconfiguration of mail programs.</summary>
+    public IReadOnlyList<OfferedService> Mail { get; init; } = [];
+
+    /// <summary>Tells all proxies who has signed out on the sign-in page; null if there is no Redis.</summary>
+    public RedisSignOuts? SignOuts { get; init; }
+
+    /// <summary>Handles the connections; null for .NET's sockets.</summary>
+    public IMailTransport? Transport { get; init; }
+}

@@ -1,0 +1,81 @@
+using System.Text.Json.Serialization;
+using MailProxy.Operations.Mail;
+using MailProxy.Operations.Pins;
+using MailProxy.Routing.Consul.Feeds;
+using static System.Net.Http.HttpMethod;
+
+namespace MailProxy.Operations.SingleProxy;
+
+/// <summary>
+/// All requests to a single proxy. Operations send them by these rows, and <see cref="AdminEndpoints"/> and
+/// <see cref="WatchEndpoints"/> answer by the same rows. Proxies of different versions ask each other, so paths and the
+/// names of parameters and fields must stay. The read-only token may not send a POST.
+/// </summary>
+internal static class ProxyRequests
+{
+    // These answers leave out the fields that are null, and escape all that is not ASCII.
+    private static readonly JsonSerializerOptions Sparse = new(OperationJson.Line)
+    {
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+        Encoder = null,
+    };
+
+    public static readonly ProxyRequest<AdminNode> Node = new(Get, "/v1/node", Sparse);
+    public static readonly ProxyRequest<AdminCluster> Cluster = new(Get, "/v1/cluster", Sparse);
+    public static readonly ProxyRequest<DrainQuery, AdminNode> Drain = new(Post, "/v1/drain", Sparse);
+    public static readonly ProxyRequest<AdminNode> Undrain = new(Post, "/v1/undrain", Sparse);
+    public static readonly ProxyRequest<AdminReload> Reload = new(Post, "/v1/reload", Sparse);
+    public static readonly ProxyRequest<AdminCertificates> Certificates = new(Get, "/v1/certificates", Sparse);
+    public static readonly ProxyRequest<RenewQuery, AdminCertificates> Renew = new(Post, "/v1/certificates/renew", Sparse);
+
+    public static readonly ProxyRequest<SessionsQuery, AdminSessionPage> Sessions = new(Get, "/v1/sessions", Sparse);
+    public static readonly ProxyRequest<KickQuery, AdminKicked> Kick = new(Post, "/v1/sessions/kick", Sparse);
+    public static readonly ProxyRequest<AdminLogins> Logins = new(Get, "/v1/logins", Sparse);
+    public static readonly ProxyRequest<TraceQuery, AdminTraceLine> Trace = new(Get, "/v1/trace", Sparse);
+
+    public static readonly ProxyRequest<WhyQuery, AdminUser> User = new(Get, "/v1/user", Sparse);
+    public static readonly ProxyRequest<FindQuery, List<string>> Users = new(Get, "/v1/users");
+    public static readonly ProxyRequest<UnblockQuery, AdminUnblocked> Unblock = new(Post, "/v1/unblock", Sparse);
+    public static readonly ProxyRequest<UserQuery, AdminFlushed> Flush = new(Post, "/v1/flush", Sparse);
+    public static readonly ProxyRequest<LockQuery, NodeChange> Lock = new(Post, "/v1/lock");
+    public static readonly ProxyRequest<UserQuery, NodeChange> Unlock = new(Post, "/v1/unlock");
+
+    public static readonly ProxyRequest<NodeFindings> Problems = new(Get, "/v1/problems");
+    public static readonly ProxyRequest<NodeTraffic> Traffic = new(Get, "/v1/traffic");
+    public static readonly ProxyRequest<SendersQuery, List<SenderLine>> Senders = new(Get, "/v1/senders");
+    public static readonly ProxyRequest<List<AuditLine>> Audit = new(Get, "/v1/audit");
+    public static readonly ProxyRequest<HistoryQuery, NodeMail> Mail = new(Post, "/v1/mail");
+
+    public static readonly ProxyRequest<List<LostKey>> LostRoutes = new(Get, "/v1/routes/lost");
+    public static readonly ProxyRequest<NodeChange> AcceptLoss = new(Post, "/v1/routes/accept-loss");
+    public static readonly ProxyRequest<PinQuestion, PinVerdict> NeedlessPins = new(Post, "/v1/pins/needless")
+    {
+        BodyForm = """{"pins":{"USER":"STORE"}}""",
+    };
+}
+
+internal sealed record DrainQuery(string? Deadline);
+
+internal sealed record RenewQuery(string? Serial, string? Key);
+
+internal sealed record SessionsQuery(
+    string? Limit, string? User, string? After, string? Store, string? Client, string? Protocol);
+
+internal sealed record KickQuery(string? User, string? Id);
+
+internal sealed record TraceQuery(string? Seconds, string? User, string? Client);
+
+internal sealed record WhyQuery(string? Name, string? Protocol, string? Client);
+
+internal sealed record FindQuery(string? Part);
+
+internal sealed record UnblockQuery(string? User, string? Client);
+
+internal sealed record UserQuery(string? User);
+
+internal sealed record LockQuery(string? User, string? Note);
+
+internal sealed record SendersQuery(string? Limit);
+
+internal sealed record HistoryQuery(
+    string? Limit, string? To, string? From, string? MessageId, string? Since, string? Until, string? Operator);

@@ -1,0 +1,38 @@
+using MailProxy.Http;
+using MailProxy.Http.Health;
+
+namespace MailProxy.Hosting;
+
+/// <summary>Builds a proxy's listeners for users' HTTP and for health checks.</summary>
+internal static class ProxyHttp
+{
+    public static HttpTier Create(ProxyCore core, ProxyState state)
+    {
+        var reload = state.Reload;
+        var stores = new StoreHttpClientSettings(
+            core.Certificates.Stores.Identity.SettingsFor,
+            (store, user) => StoreTokenFile.Source(reload.Running.Stores, core.Tokens)(store, user))
+        {
+            Hold = () => reload.Running.Limits.Hold,
+            Patience = () => reload.Running.Limits.StoreLogin,
+            Claims = core.Proxy.Claims,
+            Sources = host => reload.Running.Stores.SourcesAt(host, core.Routing.Router),
+        };
+        var users = new UserTrafficParts(core.Logins, core.Routing.Router, stores)
+        {
+            TlsFor = core.Certificates.Server is { } server ? server.Tls.OptionsFor : null,
+            Health = core.Proxy.Health,
+            Mail = OfferedServices.Of(core.Config.Listeners),
+            SignOuts = core.Shared?.SignOuts,
+            Transport = core.HttpTransport,
+        };
+        return new HttpTier(core.Config.Http, users, state.Checks, () => new(AgentStateOf(state)), core.Loggers, core.Time);
+    }
+
+    private static AgentState AgentStateOf(ProxyState state) => state switch
+    {
+        { IsDraining: true } => AgentState.Drain,
+        { IsReady: true } => AgentState.Ready,
+        _ => AgentState.Down,
+    };
+}

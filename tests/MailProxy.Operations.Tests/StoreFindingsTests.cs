@@ -1,0 +1,137 @@
+using MailProxy.Routing.Consul;
+using MailProxy.Routing.Consul.Client.Model;
+using MailProxy.Routing.Consul.Feeds;
+using MailProxy.Routing.Health;
+
+namespace MailProxy.Operations.Tests;
+
+/// <summary>Tests the way from a store's checks in Consul to its problems.</summary>
+public sealed class StoreFindingsTests
+{
+    public static TheoryData<StoreWarningCode, string, string> Codes => new()
+    {
+        { StoreWarningCode.Other, "other", "store_warns" },
+        { StoreWarningCode.DiskFull, "disk_full", "store_full" },
+        { StoreWarningCode.DiskNearlyFull, "disk_nearly_full", "store_full" },
+        { StoreWarningCode.RoomUnknown, "room_unknown", "store_warns" },
+        { StoreWarningCode.DatabaseFailed, "database_failed", "store_defers_mail" },
+        { StoreWarningCode.DatabaseWaits, "database_waits", "store_defers_mail" },
+        { StoreWarningCode.NoFileDescriptors, "no_file_descriptors", "store_fails_logins store_defers_mail" },
+        { StoreWarningCode.NoStandby, "no_standby", "standby_behind" },
+        { StoreWarningCode.CertificateEnds, "certificate_ends", "store_certificate" },
+        { StoreWarningCode.MailSetAside, "mail_set_aside", "store_warns" },
+        { StoreWarningCode.ArchiveFails, "archive_fails", "store_warns" },
+    };
+
+    [Fact]
+    public void The_table_has_each_code() => Assert.Equal(Enum.GetValues<StoreWarningCode>().Length, Codes.Count);
+
+    [Theory]
+    [MemberData(nameof(Codes))]
+    public void The_code_decides_whatever_the_text_says(StoreWarningCode code, string name, string kinds)
+    {
+        foreach (var text in new[] { "Other words.", "The disk is full.", "a [codes: no_standby]" })
+        {
+            var output = CheckOutput.Write([new(code, text)])!;
+            Assert.Equal($"{text} [codes: {name}]", output);
+            Assert.Equal(kinds, Kinds(StoreWith([Warning(output)])));
+        }
+    }
+
+    [Theory]
+    [InlineData("The disk is full: nothing can be changed until there is room.", "store_full")]
+    [InlineData("The disk is nearly full: new mail is refused.", "store_full")]
+    [InlineData("The store's database failed; nothing more is written until the store is restarted on a healthy disk.", "store_defers_mail")]
+    [InlineData("PostgreSQL's synchronous standby has not confirmed the last change: nothing can be changed until it has.", "store_defers_mail")]
+    [InlineData("New connections are closed, because this process may open only 1024 files", "store_fails_logins store_defers_mail")]
+    [InlineData("The other node has mail that this one lacks: an operator must choose.", "standby_behind")]
+    [InlineData("Tls:Certificate (store-1) ends in 3 days", "store_certificate")]
+    [InlineData("Tls:Certificate (store-1) expired at 2020-01-01", "store_certificate")]
+    [InlineData("Mail is set aside: run mailproxy store repair. | No standby has all mail.", "store_warns standby_behind")]
+    public void An_older_store_is_understood_by_its_words(string output, string kinds) =>
+        Assert.Equal(kinds, Kinds(StoreWith([Warning(output)])));
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("The disk is full. [codes: of_a_newer_version]")]
+    [InlineData("text [codes: ]")]
+    [InlineData("text [codes: 1]")]
+    [InlineData("text [codes: disk_full")]
+    [InlineData("text [codes: disk_full disk_full]")]
+    public void What_is_not_understood_is_a_plain_warning(string output) =>
+        Assert.Equal("store_warns", Kinds(StoreWith([Warning(output)])));
+
+    [Fact]
+    public void Older_proxies_find_the_texts_first_and_operators_see_no_codes()
+    {
+        var output = CheckOutput.Write([new(StoreWarningCode.DiskFull, "One."), new(StoreWarningCode.NoStandby, "Two.")])!;
+        var store = StoreWith([Warning(output)]);
+        Assert.Equal("One. | Two. [codes: disk_full no_standby]", output);
+        Assert.Equal("check own warning: One. | Two.", store.StateDetail);
+        Assert.Equal(["One", "Two"], StoreFindings.Of(store, ProbeResults.None).Select(finding => finding.Detail));
+    }
+
+    [Fact]
+    public void A_long_text_with_bars_does_not_hide_the_next()
+    {
+        var text = "a | b" + new string('c', 5_000);
+        var output = CheckOutput.Write([new(StoreWarningCode.RoomUnknown, text), new(StoreWarningCode.NoStandby, "d")])!;
+        Assert.InRange(output.Length, 300, 4_096);
+        Assert.Equal("store_warns standby_behind", Kinds(StoreWith([Warning(output)])));
+    }
+
+    [Fact]
+    public void Another_check_does_not_hide_the_warning_of_the_store() => Assert.Equal(
+        "store_warns store_defers_mail", Kinds(StoreWith([Warning("high load"), Warning("text [codes: database_failed]")])));
+
+    [Theory]
+    [InlineData("disk_full", true)]
+    [InlineData("database_failed", false)]
+    public void Another_code_with_the_same_text_is_a_change(string code, bool isSame)
+    {
+        var before = StoreWith([Warning("text [codes: disk_full]")]);
+        var after = StoreWith([Warning($"text [codes: {code}]")]);
+        Assert.Equal(isSame, StoreCandidate.Same(before.Servers[0], after.Servers[0]));
+    }
+
+    [Theory]
+    [InlineData("TTL expired", "it no longer reports to Consul, so it has died or hangs")]
+    [InlineData("connection refused", "Consul says: check own critical: connection refused")]
+    public void A_critical_check_takes_the_store_or_one_of_its_servers_down(string output, string detail)
+    {
+        var check = Warning(output) with { Status = HealthStatus.Critical };
+        Assert.Equal([new("store_down", "store-1", detail, null)], StoreFindings.Of(StoreWith([check]), ProbeResults.None));
+        Assert.Equal("server_down", Kinds(StoreWith([check], [])));
+    }
+
+    [Theory]
+    [InlineData(StoreService.Imap, 0, "")]
+    [InlineData(StoreService.Imap, 1, "server_down")]
+    [InlineData(StoreService.Imap, 2, "store_down")]
+    [InlineData(StoreService.Lmtp, 1, "server_down")]
+    [InlineData(StoreService.Lmtp, 2, "store_defers_mail")]
+    [InlineData(StoreService.Pop3, 2, "store_fails_logins")]
+    public void A_service_is_critical_if_it_fails_at_both_servers(StoreService service, int failing, string kinds)
+    {
+        var store = StoreWith([], []);
+        var faults = store.Servers.Take(failing).ToDictionary(server => server.For(service)!, _ => new ProbeFault("refused", default));
+        Assert.Equal(kinds, Kinds(store, new(faults, null, null)));
+    }
+
+    private static HealthCheck Warning(string output) => new() { CheckId = "own", Status = HealthStatus.Warning, Output = output };
+
+    private static string Kinds(StoreNode store, ProbeResults? probes = null) =>
+        string.Join(' ', StoreFindings.Of(store, probes ?? ProbeResults.None).Select(finding => finding.Kind).Distinct());
+
+    private static StoreNode StoreWith(params HealthCheck[][] checksOfServers)
+    {
+        var problems = new HashSet<string>();
+        var ports = new Dictionary<string, string> { ["imap"] = "143", ["pop3"] = "110", ["lmtp"] = "24" };
+        var servers = checksOfServers.Select((checks, number) => new ServiceHealth
+        {
+            Service = new() { Id = "store-1", Address = $"server-{number}.invalid", Meta = ports },
+            Checks = checks,
+        });
+        return StoreMerge.Of([.. servers.Select(server => StoreInstanceReader.Read(server, null, problems)!)], new StoreHealth(), problems);
+    }
+}
