@@ -13,7 +13,7 @@ class Client:
     def __init__(self, user, port):
         self.user, self.port, self.usual_port = user, port, port    # both ports are indexes into Crowd.ports
         self.socket, self.phase, self.received = None, "", b""
-        self.served_at, self.cut_at = 0.0, 0.0
+        self.served_at = 0.0
 
 
 class Crowd:
@@ -22,8 +22,6 @@ class Crowd:
     def __init__(self, ports, users, burst=100):
         self.ports, self.clients = ports, [Client(user, number % len(ports)) for number, user in enumerate(users)]
         self.refusals = []      # answers to logins other than OK, with their time
-        self.cuts = []          # when sessions ended
-        self.waits = []         # seconds from each disconnect until the client was in IDLE again
         self.online = 0
         self._poll = selectors.EpollSelector()
         self._later = []        # (when, client)
@@ -128,19 +126,14 @@ class Crowd:
         elif client.phase == "select" and line.startswith(b"+ "):
             client.phase, client.served_at = "idle", time.monotonic()
             self.online += 1
-            if client.cut_at:
-                self.waits.append(client.served_at - client.cut_at)
-                client.cut_at = 0.0
         return True
 
     def _cut(self, client):
         now = time.monotonic()
         self._poll.unregister(client.socket)
         client.socket.close()
-        client.cut_at = client.cut_at or now
         if client.phase == "idle":
             self.online -= 1
-            self.cuts.append(now)
             self._connect(client)
         else:
             client.socket = None

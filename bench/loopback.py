@@ -42,6 +42,10 @@ def enter_own_network() -> None:
     if "OWN_NETWORK" not in os.environ:
         os.execvpe("unshare", ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh", sys.executable, os.path.abspath(sys.argv[0]), *sys.argv[1:]],
                    {**os.environ, "OWN_NETWORK": "1", "PATH": os.environ["PATH"] + ":/usr/sbin"})
+    raise_descriptor_limit()
+
+
+def raise_descriptor_limit() -> None:
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
 
 

@@ -1,4 +1,4 @@
-"""Helpers for server-death and server-drain: a Consul agent, proxies, and a store whose servers share its mailboxes."""
+"""Helpers for server-death and instructions-per-login: a Consul agent, proxies, and a store whose servers share its mailboxes."""
 
 import base64
 import hashlib
@@ -133,11 +133,6 @@ class Cluster:
         process, _ = self.nodes[name]
         process.kill()
         process.wait()
-
-    def operator(self, *words):
-        """Starts `mailproxy WORDS` with the first proxy's configuration."""
-        config = self._path(next(iter(self.nodes)) + ".json")
-        return subprocess.Popen(["dotnet", str(PROGRAM), *words, "--config", config], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
     def table(self):
         """Returns the table in Consul that assigns places (user hash buckets) to servers, or None if it does not exist yet."""

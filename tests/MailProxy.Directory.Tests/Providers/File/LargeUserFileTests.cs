@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.Directory.Tests.Providers.File;
 
-/// <summary>Checks the memory use for a large users file. tests/large-users-file measures a whole node with 285,000 users.</summary>
+/// <summary>Checks the memory use for a large users file. bench/large-users-file measures a whole node with 285,000 users.</summary>
 [Collection(nameof(LargeUserFileCollection))]
 public sealed class LargeUserFileTests
 {
