@@ -23,7 +23,7 @@ public abstract class MovingDovecots : DovecotCluster
 
     private protected abstract string Location { get; }
 
-    /// <summary>The script of the documentation, unchanged.</summary>
+    /// <summary>The script in deploy/, unchanged.</summary>
     internal string Script => Install("move-dovecot");
 
     /// <summary>A copy command that makes the new store a mirror of the old one.</summary>
@@ -83,7 +83,7 @@ public abstract class MovingDovecots : DovecotCluster
         if (!System.IO.Directory.Exists(Bin))
         {
             var doveadm = Programs.Find("doveadm");
-            Write(Bin, "move-dovecot", PageBlock.Read("moving-users.md", "Other stores")[0].Text);
+            Write(Bin, "move-dovecot", ShippedFile.Read("deploy", "move-dovecot"));
             Write(Bin, "mailproxy", $"#!/bin/sh\nexec {string.Join(' ', MailProxyProcess.Command.Select(ShellWord.Of))} \"$@\"\n");
             Write(Bin, "mirror", "#!/bin/sh\nexec ssh $2.example.org doveadm backup -u $1 ssh $3.example.org doveadm dsync-server -u $1\n");
             Write(Bin, "ssh", $$"""

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Package;
 
-/// <summary>Validates the files for each container platform against that platform's schema. tests/bare-debian builds the image.</summary>
+/// <summary>Validates the files for Kubernetes and Docker Compose against their schemas. tests/bare-debian builds the image.</summary>
 [Trait(Tier.Name, Tier.Servers)]
 public sealed class ContainerTests : IDisposable
 {
@@ -30,19 +30,16 @@ public sealed class ContainerTests : IDisposable
         Assert.Matches("(?s)preStart is unknown.*a valid proxy configuration", output);
     }
 
-    [Theory]
-    [InlineData("docker-compose", "compose.yaml", "docker-compose --file $1 config --quiet", "stop_grace_period")]
-    [InlineData("nomad", "mailproxy.nomad.hcl", "NOMAD_ADDR=unix://$PWD/none nomad job validate $1", "kill_timeout")]
-    public async Task The_platforms_own_program_accepts_the_file_and_finds_a_typing_error(string program, string file, string command, string word)
+    [Fact]
+    public async Task Docker_compose_accepts_its_file_and_finds_a_typing_error()
     {
-        ForeignProgram.Require(program);
-        var output = await _files.RunAsync($$"""
-            check() { {{command}}; }
-            check {{Shipped(file)}}
-            sed s/{{word}}/{{word}}x/ {{Shipped(file)}} > {{file}}
-            check {{file}} 2>&1 || echo refused
+        ForeignProgram.Require("docker-compose");
+        var output = await _files.RunAsync($"""
+            docker-compose --file {Shipped("compose.yaml")} config --quiet
+            sed s/stop_grace_period/stop_grace_periodx/ {Shipped("compose.yaml")} > compose.yaml
+            docker-compose --file compose.yaml config --quiet 2>&1 || echo refused
             """);
-        Assert.Matches($"(?s){word}x.*refused", output);
+        Assert.Matches("(?s)stop_grace_periodx.*refused", output);
     }
 
     private static string Shipped(string name) => ShippedFile.Path("deploy", "containers", name);
