@@ -12,7 +12,8 @@ namespace MailProxy.Hosting.Api;
 /// The API below <c>/api/v1</c>. Each route in <see cref="OperationTable"/> runs one operation and returns its answer as JSON. <c>POST /api/v1/commands</c>
 /// runs a command line and returns what it prints, for <c>mailproxy --api</c>.
 /// </summary>
-internal sealed class OperatorApi(NodeOperations operations)
+/// <param name="run">Runs an operation, as <see cref="NodeOperations.RunAsync"/> does.</param>
+internal sealed class OperatorApi(Func<Request, ApiCaller, CancellationToken, Task<Answer>> run)
 {
     public const string Root = "/api/v1";
 
@@ -44,22 +45,22 @@ internal sealed class OperatorApi(NodeOperations operations)
             },
             routes =>
             {
-                new OperatorApi(operations).Map(routes);
+                ConsoleSite.Map(routes);
+                new OperatorApi(operations.RunAsync).Map(routes);
                 routes.Lifetime.ApplicationStarted.Register(() => operations.Start(loggers.CreateLogger("MailProxy.Admin")));
                 routes.Lifetime.ApplicationStopping.Register(operations.Finish);
             },
             operations.EndAsync);
     }
 
-    private static void AddDocument(IServiceCollection services) => services.AddOpenApi(options => options.AddDocumentTransformer((document, _, _) =>
+    public static void AddDocument(IServiceCollection services) => services.AddOpenApi(options => options.AddDocumentTransformer((document, _, _) =>
     {
         ApiDocument.Describe(document);
         return Task.CompletedTask;
     }));
 
-    private void Map(WebApplication routes)
+    public void Map(WebApplication routes)
     {
-        ConsoleSite.Map(routes);
         routes.MapOpenApi($"{Root}/openapi.json");
         routes.MapPost($"{Root}/commands", RunCommandAsync);
         foreach (var operation in OperationTable.All)
@@ -140,7 +141,7 @@ internal sealed class OperatorApi(NodeOperations operations)
                     Remarks = printer.Remarks,
                     Input = sent.Input ?? "",
                 };
-                return printer.EndAsync(operations.RunAsync(request, caller, context.RequestAborted));
+                return printer.EndAsync(run(request, caller, context.RequestAborted));
             });
 
     private async Task AnswerAsync(HttpContext context, Operation operation, Request request)
@@ -156,7 +157,7 @@ internal sealed class OperatorApi(NodeOperations operations)
         try
         {
             var caller = new ApiCaller(Nameless, context.Connection.RemoteIpAddress, report => last = report, TextWriter.Null);
-            answer = await operations.RunAsync(request, caller, context.RequestAborted);
+            answer = await run(request, caller, context.RequestAborted);
         }
         catch (OperationException exception)
         {
