@@ -1,5 +1,4 @@
 using MailProxy.Proxy;
-using MailProxy.Store.Engine.Filters;
 
 namespace MailProxy.ForeignStores;
 

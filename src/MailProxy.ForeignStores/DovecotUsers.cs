@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using MailProxy.Store.Moves.Api;
 
 namespace MailProxy.ForeignStores;
 

@@ -1,15 +1,18 @@
 using System.Collections.Concurrent;
-using MailProxy.Store.Moves.Api;
 
 namespace MailProxy.ForeignStores;
 
 /// <summary>How operators' commands reach stores that are no reference stores: by the proxies' logins, and by doveadm.</summary>
 /// <param name="doveadmPassword">Reads the secret; null if the settings name none.</param>
-internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? doveadmPassword) : IForeignStores
+/// <param name="scriptProblem">Returns why a reference store cannot run a Sieve script, or null.</param>
+internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? doveadmPassword, Func<string, string?> scriptProblem)
+    : IForeignStores
 {
     // One request counts the mail of this many users. Dovecot may have to read each message of a user once.
     private const int UsersAtOnce = 20;
     private const int RequestsAtOnce = 4;
+
+    public Func<string, string?> ScriptProblem => scriptProblem;
 
     public IStoreMover MoverFor(MoveContext context, MoveSettings settings, TextWriter output) => new ForeignMover(this, context, settings, output);
 

@@ -1,5 +1,3 @@
-using MailProxy.Store.Engine;
-
 namespace MailProxy.ForeignStores;
 
 /// <summary>A user's mail at one store, as IMAP shows it, without the contents.</summary>

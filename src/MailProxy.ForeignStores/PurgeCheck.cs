@@ -1,6 +1,3 @@
-using MailProxy.Store.Engine.Filters;
-using MailProxy.Store.Moves.Export;
-
 namespace MailProxy.ForeignStores;
 
 /// <summary>Makes sure that the new store has what a purge would delete. Each method throws <see cref="MoveException"/> if it has not.</summary>

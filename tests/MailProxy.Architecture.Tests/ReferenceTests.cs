@@ -10,12 +10,13 @@ public sealed class ReferenceTests
         ["MailProxy.Protocols"] = [],
         ["MailProxy.Transport"] = [],
         ["MailProxy.Runtime"] = [],
+        ["MailProxy.MoveApi"] = [],
         ["MailProxy.Logging"] = ["MailProxy.Runtime"],
         ["MailProxy.Directory"] = ["MailProxy.Runtime"],
         ["MailProxy.Routing"] = ["MailProxy.Runtime"],
 
-        // To move a user to another store, this project looks up the user (Directory), changes the route (Routing), and calls the stores' move API (Store).
-        ["MailProxy.Moves"] = ["MailProxy.Directory", "MailProxy.Routing", "MailProxy.Store"],
+        // To move a user to another store, this project looks up the user (Directory), changes the route (Routing), and calls the stores' move API.
+        ["MailProxy.Moves"] = ["MailProxy.Directory", "MailProxy.Routing", "MailProxy.MoveApi", "MailProxy.Transport"],
         ["MailProxy.Dev"] = ["MailProxy.Runtime", "MailProxy.Routing"],
         ["MailProxy.Certificates"] = ["MailProxy.Runtime", "MailProxy.Http"],
         ["MailProxy.Proxy"] = ["MailProxy.Runtime", "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing"],
@@ -23,7 +24,7 @@ public sealed class ReferenceTests
         ["MailProxy.Operations"] = ["MailProxy.Runtime", "MailProxy.Http", "MailProxy.Moves", "MailProxy.Proxy"],
         ["MailProxy.ForeignStores"] = ["MailProxy.Moves", "MailProxy.Proxy"],
         ["MailProxy.WebConsole"] = ["MailProxy.Http", "MailProxy.Operations"],
-        ["MailProxy.Store"] = ["MailProxy.Runtime", "MailProxy.Protocols", "MailProxy.Transport"],
+        ["MailProxy.Store"] = ["MailProxy.Runtime", "MailProxy.MoveApi", "MailProxy.Protocols", "MailProxy.Transport"],
         ["MailProxy"] =
         [
             "MailProxy.Protocols", "MailProxy.Transport", "MailProxy.Directory", "MailProxy.Routing", "MailProxy.Proxy", "MailProxy.Http",

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Archive;
 using Microsoft.Extensions.Logging.Abstractions;

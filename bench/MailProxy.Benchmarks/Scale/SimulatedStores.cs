@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
+using MailProxy.MoveApi;
 using MailProxy.Moves;
 using MailProxy.Moves.Stores;
 using MailProxy.Routing.Catalog;
-using MailProxy.Store.Moves.Api;
 
 namespace MailProxy.Benchmarks.Scale;
 

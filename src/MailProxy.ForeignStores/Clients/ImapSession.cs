@@ -1,5 +1,4 @@
 using MailProxy.Protocols.Imap;
-using MailProxy.Store.Engine;
 using static MailProxy.ForeignStores.Clients.ImapClient;
 
 namespace MailProxy.ForeignStores.Clients;

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Collections.Immutable;
 using MailProxy.Protocols;
 using MailProxy.Protocols.Sieve;
-using MailProxy.Store.Engine.Filters;
 
 namespace MailProxy.ForeignStores.Clients;
 

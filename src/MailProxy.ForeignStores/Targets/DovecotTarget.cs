@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using MailProxy.Protocols.Imap;
-using MailProxy.Store.Engine.Filters;
 
 namespace MailProxy.ForeignStores.Targets;
 

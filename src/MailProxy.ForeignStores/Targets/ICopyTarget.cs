@@ -1,5 +1,3 @@
-using MailProxy.Store.Engine.Filters;
-
 namespace MailProxy.ForeignStores.Targets;
 
 /// <summary>The new store of one run of one move from another kind of store.</summary>

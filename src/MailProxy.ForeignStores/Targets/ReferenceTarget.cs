@@ -2,16 +2,14 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
-using MailProxy.Store.Engine;
-using MailProxy.Store.Engine.Filters;
-using MailProxy.Store.Moves.Api;
-using MailProxy.Store.Moves.Export;
 
 namespace MailProxy.ForeignStores.Targets;
 
 /// <summary>A reference store that gets a user's mail from this process, which reads it at any IMAP server.</summary>
 /// <param name="stores">Sends the steps that are the same as in a move between two reference stores.</param>
-internal sealed class ReferenceTarget(Account source, MoveRecord of, MoveContext context, StoreApiMover stores) : ICopyTarget
+/// <param name="scriptProblem">Returns why the store cannot run a Sieve script, or null.</param>
+internal sealed class ReferenceTarget(
+    Account source, MoveRecord of, MoveContext context, StoreApiMover stores, Func<string, string?> scriptProblem) : ICopyTarget
 {
     // One request brings at most this much, so that it ends within the time limit of the store's API.
     private const int BatchMessages = 256;
@@ -43,7 +41,7 @@ internal sealed class ReferenceTarget(Account source, MoveRecord of, MoveContext
             [
                 .. Forecast.OfNames(mail, "", '/', _ => false),
                 .. from script in scripts?.Texts ?? []
-                   let why = StoreLimits.ProblemOf(script.Value)
+                   let why = scriptProblem(script.Value)
                    where why is not null
                    select Forecast.OfScript(script.Key, of.To, why),
             ]);

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using MailProxy.Store.Engine;
 
 namespace MailProxy.ForeignStores.Targets;
 

@@ -70,14 +70,3 @@ public enum MailboxOutcome
     /// <summary>The mailbox cannot be deleted, because it is INBOX, or a \Noselect name with children (RFC 9051 6.3.5).</summary>
     NotPermitted,
 }
-
-/// <summary>Special uses of mailboxes (RFC 6154). A new user gets INBOX, Drafts, Sent, Junk, Trash and Archive.</summary>
-public enum SpecialUse
-{
-    None,
-    Archive,
-    Drafts,
-    Junk,
-    Sent,
-    Trash,
-}

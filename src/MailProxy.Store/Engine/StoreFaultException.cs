@@ -1,5 +1,3 @@
-using MailProxy.Store.Moves.Api;
-
 namespace MailProxy.Store.Engine;
 
 /// <summary>

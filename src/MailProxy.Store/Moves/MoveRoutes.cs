@@ -1,6 +1,5 @@
 using System.Numerics;
 using System.Text.Json.Serialization.Metadata;
-using MailProxy.Store.Moves.Api;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;

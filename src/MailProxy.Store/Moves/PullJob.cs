@@ -1,5 +1,3 @@
-using MailProxy.Store.Moves.Api;
-
 namespace MailProxy.Store.Moves;
 
 /// <summary>A running or finished pull, which copies a user's mail from another store.</summary>

@@ -74,7 +74,7 @@ internal sealed class PullSource(HttpClient http, Uri from, string user, string 
 
             return true;
         }
-        catch (Exception exception) when (exception is not DamagedContentException && ConnectionFaults.IsFailedRequest(exception, cancellationToken))
+        catch (Exception exception) when (exception is not DamagedContentException && RequestFaults.IsFailedRequest(exception, cancellationToken))
         {
             throw Failed(exception);
         }
@@ -96,7 +96,7 @@ internal sealed class PullSource(HttpClient http, Uri from, string user, string 
             await ThrowUnlessDoneAsync(response, cancellationToken);
             return await response.Content.ReadFromJsonAsync(type, cancellationToken);
         }
-        catch (Exception exception) when (ConnectionFaults.IsFailedRequest(exception, cancellationToken))
+        catch (Exception exception) when (RequestFaults.IsFailedRequest(exception, cancellationToken))
         {
             throw Failed(exception);
         }

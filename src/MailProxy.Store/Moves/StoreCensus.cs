@@ -1,5 +1,3 @@
-using MailProxy.Store.Moves.Api;
-
 namespace MailProxy.Store.Moves;
 
 /// <summary>Counts a store's users and octets. Counting reads every message's row, so its result is used for a hundred times as long as it took.</summary>

@@ -4,7 +4,7 @@ namespace MailProxy.Store.Sieve;
 internal sealed record SieveScript(IReadOnlyList<SieveNode> Commands, bool HasVariables)
 {
     /// <summary>The maximum size of a script in octets.</summary>
-    public const int MaxOctets = 64 * 1024;
+    public const int MaxOctets = UserScripts.MaxOctets;
 
     /// <summary>Returns null if the script is invalid.</summary>
     /// <param name="maySend">False to treat the commands <c>redirect</c> and <c>vacation</c> as errors.</param>

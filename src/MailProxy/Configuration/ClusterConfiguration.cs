@@ -2,6 +2,7 @@ using MailProxy.Dev;
 using MailProxy.ForeignStores;
 using MailProxy.ForeignStores.Clients;
 using MailProxy.Moves.Copying;
+using MailProxy.Store.Sieve;
 
 namespace MailProxy.Configuration;
 
@@ -58,8 +59,8 @@ internal static class ClusterConfiguration
         var copying = new CopyTools(
             DevBanner.IsOwnProgram ? [Environment.ProcessPath!] : [Environment.ProcessPath!, DevBanner.Library], Path.GetFullPath(file),
             logins.OpenReaderAsync);
-        return new StoreReach(
-            tls.ClientCertificate, tls.Authorities, copying, new ForeignStoreAccess(logins, secret.Length == 0 ? null : ReadSecret));
+        var foreign = new ForeignStoreAccess(logins, secret.Length == 0 ? null : ReadSecret, ScriptCheck.ProblemOf);
+        return new StoreReach(tls.ClientCertificate, tls.Authorities, copying, foreign);
 
         string ReadSecret() => PasswordFile.FindProblem(secret) is { } problem
             ? throw new MoveException($"Admin:DoveadmPasswordFile: {problem}.") : PasswordFile.Read(secret);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Transfer;
 

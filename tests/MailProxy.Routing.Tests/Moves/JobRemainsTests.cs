@@ -1,6 +1,6 @@
+using MailProxy.MoveApi;
 using MailProxy.Moves;
 using MailProxy.Moves.Jobs;
-using MailProxy.Store.Moves.Api;
 using Xunit;
 
 namespace MailProxy.Routing.Tests.Moves;

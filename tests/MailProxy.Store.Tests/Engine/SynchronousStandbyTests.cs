@@ -1,9 +1,9 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Postgres;
-using MailProxy.Store.Moves.Api;
 using MailProxy.Store.Pairs;
 using MailProxy.Store.Tests.Moves;
 using MailProxy.Store.Tests.Pairs;

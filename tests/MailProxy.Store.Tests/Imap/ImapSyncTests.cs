@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using MailProxy.MoveApi;
 using Xunit;
 
 namespace MailProxy.Store.Tests.Imap;

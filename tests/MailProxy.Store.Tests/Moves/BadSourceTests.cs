@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
-using MailProxy.Store.Moves.Api;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;
 

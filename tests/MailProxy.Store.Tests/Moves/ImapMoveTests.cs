@@ -1,7 +1,7 @@
 using MailKit.Net.Imap;
 using MailKit.Security;
+using MailProxy.MoveApi;
 using MailProxy.Store.Moves;
-using MailProxy.Store.Moves.Api;
 using MailProxy.Store.Tests.Imap;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;

@@ -1,6 +1,6 @@
+using MailProxy.MoveApi;
 using MailProxy.Store.Access;
 using MailProxy.Store.Lmtp;
-using MailProxy.Store.Moves.Api;
 using MailProxy.Store.Tests.Lmtp;
 using MailProxy.Store.Tests.Serving;
 using MailProxy.Testing;

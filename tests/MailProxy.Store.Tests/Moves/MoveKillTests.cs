@@ -1,8 +1,8 @@
 using System.Text;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Database;
 using MailProxy.Store.KillTarget;
-using MailProxy.Store.Moves.Api;
 using MailProxy.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;

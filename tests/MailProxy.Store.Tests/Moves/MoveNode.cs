@@ -1,9 +1,9 @@
 using System.Net;
+using MailProxy.MoveApi;
 using MailProxy.Store.Access;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Http;
 using MailProxy.Store.Moves;
-using MailProxy.Store.Moves.Api;
 using MailProxy.Store.Tests.Engine;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
-using MailProxy.Store.Moves.Api;
 using MailProxy.Store.Tests.Engine;
 using MailProxy.Testing;
 using Xunit;

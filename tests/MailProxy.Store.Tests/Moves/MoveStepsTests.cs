@@ -1,6 +1,6 @@
 using System.Net;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
-using MailProxy.Store.Moves.Api;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;

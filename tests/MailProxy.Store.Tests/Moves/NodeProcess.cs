@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using MailProxy.Store.Moves.Api;
+using MailProxy.MoveApi;
 using MailProxy.Testing;
 
 namespace MailProxy.Store.Tests.Moves;

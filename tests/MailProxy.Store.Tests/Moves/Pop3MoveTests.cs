@@ -1,6 +1,6 @@
+using MailProxy.MoveApi;
 using MailProxy.Store.Access;
 using MailProxy.Store.Moves;
-using MailProxy.Store.Moves.Api;
 using MailProxy.Store.Pop3;
 using MailProxy.Store.Tests.Pop3;
 using MailProxy.Store.Tests.Serving;

@@ -1,5 +1,5 @@
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
-using MailProxy.Store.Moves.Api;
 using MailProxy.Store.Tests.Engine;
 using MailProxy.Testing;
 using Xunit;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
-using MailProxy.Store.Moves.Api;
 using MailProxy.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;

@@ -1,6 +1,6 @@
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Moves;
-using MailProxy.Store.Moves.Api;
 using MailProxy.Testing;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using MailProxy.MoveApi;
 using MailProxy.Store.Access;
 using MailProxy.Store.Http;
 using MailProxy.Store.Moves;
-using MailProxy.Store.Moves.Api;
 using MailProxy.Store.Tests.Engine;
 using MailProxy.Store.Tests.Serving;
 using MailProxy.Transport.Tls;

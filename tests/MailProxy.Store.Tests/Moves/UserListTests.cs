@@ -1,5 +1,5 @@
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
-using MailProxy.Store.Moves.Api;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
-using MailProxy.Store.Moves.Api;
 using MailProxy.Store.Tests.Engine;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;

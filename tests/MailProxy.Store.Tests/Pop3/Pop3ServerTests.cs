@@ -1,3 +1,4 @@
+using MailProxy.MoveApi;
 using MailProxy.Store.Access;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Transfer;

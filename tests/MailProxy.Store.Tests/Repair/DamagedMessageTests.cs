@@ -1,9 +1,9 @@
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Contents;
 using MailProxy.Store.Engine.Copies;
 using MailProxy.Store.Engine.Database;
 using MailProxy.Store.Engine.Transfer;
-using MailProxy.Store.Moves.Api;
 using MailProxy.Store.Tests.Engine;
 using MailProxy.Store.Tests.Imap;
 using MailProxy.Store.Tests.Moves;

@@ -1,8 +1,8 @@
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Maildir;
 using MailProxy.Store.Engine.Repair;
 using MailProxy.Store.Engine.Transfer;
-using MailProxy.Store.Moves.Api;
 using MailProxy.Store.Tests.Engine;
 using MailProxy.Store.Tests.Moves;
 using MailProxy.Testing;

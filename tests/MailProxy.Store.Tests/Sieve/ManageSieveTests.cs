@@ -1,6 +1,6 @@
+using MailProxy.MoveApi;
 using MailProxy.Store.Access;
 using MailProxy.Store.ManageSieve;
-using MailProxy.Store.Moves.Api;
 using MailProxy.Store.Sieve;
 using MailProxy.Store.Tests.Engine;
 using MailProxy.Store.Tests.Moves;

@@ -1,6 +1,6 @@
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Database;
-using MailProxy.Store.Moves.Api;
 using MailProxy.Store.Tests.Moves;
 using Xunit;
 using static MailProxy.Store.Tests.Engine.TestStore;

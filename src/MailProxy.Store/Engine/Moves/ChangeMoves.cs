@@ -1,5 +1,4 @@
 using MailProxy.Store.Engine.Filters;
-using MailProxy.Store.Moves.Api;
 
 namespace MailProxy.Store.Engine.Moves;
 

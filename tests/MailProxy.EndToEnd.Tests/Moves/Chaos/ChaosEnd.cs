@@ -1,8 +1,8 @@
+using MailProxy.MoveApi;
 using MailProxy.Moves.Ledger;
 using MailProxy.Routing.Consul;
 using MailProxy.Routing.Rules;
 using MailProxy.Store.Moves;
-using MailProxy.Store.Moves.Api;
 
 namespace MailProxy.EndToEnd.Tests.Moves.Chaos;
 

@@ -1,7 +1,9 @@
-namespace MailProxy.Store.Engine.State;
+using System.Text;
+
+namespace MailProxy.MoveApi;
 
 /// <summary>Mailbox names in UTF-8, with <c>/</c> between levels. If the first level is INBOX, it may be written in upper or lower case.</summary>
-internal static class MailboxName
+public static class MailboxName
 {
     public const string Inbox = "INBOX";
 

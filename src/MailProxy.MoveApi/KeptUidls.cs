@@ -1,4 +1,4 @@
-namespace MailProxy.Store.Engine;
+namespace MailProxy.MoveApi;
 
 /// <summary>The POP3 ids (RFC 1939 7) that the messages of a user's INBOX had at another server.</summary>
 /// <param name="UidValidity">That of the INBOX. The ids do not apply to an INBOX with another.</param>

@@ -1,4 +1,4 @@
-namespace MailProxy.Store.Moves.Export;
+namespace MailProxy.MoveApi;
 
 /// <summary>
 /// The answer to <c>GET /moves/users/{user}/export/{mailbox}/uids</c>: all UIDs of a mailbox. The target store compares them with its copy, to find messages

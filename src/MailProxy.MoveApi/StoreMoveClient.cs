@@ -1,7 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json.Serialization.Metadata;
 
-namespace MailProxy.Store.Moves.Api;
+namespace MailProxy.MoveApi;
 
 /// <summary>
 /// A client for the move API of one store. The caller can safely repeat every request. A request that is refused or fails throws
@@ -126,7 +126,7 @@ public sealed class StoreMoveClient(HttpClient http)
                     ?? throw new StoreMoveException($"{http.BaseAddress} gave an empty answer.")
                 : throw new StoreMoveException(response.StatusCode, await ExplainAsync(response, cancellationToken));
         }
-        catch (Exception exception) when (ConnectionFaults.IsFailedRequest(exception, cancellationToken))
+        catch (Exception exception) when (RequestFaults.IsFailedRequest(exception, cancellationToken))
         {
             throw new StoreMoveException($"The request to the store at {http.BaseAddress} failed: {exception.Message}", exception);
         }

@@ -1,4 +1,4 @@
-namespace MailProxy.Store.Moves.Api;
+namespace MailProxy.MoveApi;
 
 /// <summary>Reads and writes the JSON of the stores' move API, without reflection.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true)]

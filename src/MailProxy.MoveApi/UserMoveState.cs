@@ -1,4 +1,4 @@
-namespace MailProxy.Store.Moves.Api;
+namespace MailProxy.MoveApi;
 
 /// <summary>The answer to <c>GET /moves/users/{user}</c> and to each step of a move.</summary>
 /// <param name="Store">The id of the store that answers.</param>
@@ -20,7 +20,7 @@ public sealed record UserMoveState(
     string? Hold,
     DateTimeOffset? LeaseEnds,
     FenceTarget? To,
-    StagedCopy? Staged,
+    StagedMail? Staged,
     string? ActivatedMove);
 
 /// <summary>Mail that was copied from another store, but is not served here yet.</summary>
@@ -28,7 +28,7 @@ public sealed record UserMoveState(
 /// <param name="From">The base address of the source store.</param>
 /// <param name="Hold">The id of the hold (a pause in serving the user) during which the copy was completed. The id is null if the copy is incomplete, or if the
 /// mail may have changed after it was copied.</param>
-public sealed record StagedCopy(string Move, string From, string? Hold);
+public sealed record StagedMail(string Move, string From, string? Hold);
 
 /// <summary>The states that a user can have at a store.</summary>
 public enum UserServing

@@ -1,4 +1,4 @@
-namespace MailProxy.Store.Moves.Api;
+namespace MailProxy.MoveApi;
 
 /// <summary>The answer to <c>POST</c> and <c>GET /moves/users/{user}/pull</c>: the progress of a pull, which copies a user's mail from another store.</summary>
 /// <param name="Phase">The state of the pull: none, running, done or failed.</param>

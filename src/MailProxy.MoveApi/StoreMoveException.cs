@@ -1,4 +1,6 @@
-namespace MailProxy.Store.Moves.Api;
+using System.Net;
+
+namespace MailProxy.MoveApi;
 
 /// <summary>Thrown if a store refused a step of a move, or did not answer. The exception's message is a sentence for the operator.</summary>
 public sealed class StoreMoveException : Exception

@@ -1,6 +1,4 @@
-using MailProxy.Store.Engine.Filters;
-
-namespace MailProxy.Store.Moves.Api;
+namespace MailProxy.MoveApi;
 
 /// <summary>
 /// The answer to <c>GET /moves/users/{user}/push/{mailbox}?move=&amp;uidValidity=</c>: what the copy of a mailbox has. The client chooses the mailbox's number.
