@@ -124,7 +124,7 @@ public sealed class StoreMoveClient(HttpClient http)
             return response.IsSuccessStatusCode
                 ? await response.Content.ReadFromJsonAsync((JsonTypeInfo<T>)MoveJson.Default.GetTypeInfo(typeof(T))!, cancellationToken)
                     ?? throw new StoreMoveException($"{http.BaseAddress} gave an empty answer.")
-                : throw new StoreMoveException(response.StatusCode, await ExplainAsync(response, cancellationToken));
+                : throw await ReadRefusalAsync(response, cancellationToken);
         }
         catch (Exception exception) when (RequestFaults.IsFailedRequest(exception, cancellationToken))
         {
@@ -132,27 +132,30 @@ public sealed class StoreMoveClient(HttpClient http)
         }
     }
 
-    private static async Task<string> ExplainAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    private static async Task<StoreMoveException> ReadRefusalAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         if (response.Content.Headers.ContentType?.MediaType == "application/problem+json"
             && await response.Content.ReadFromJsonAsync(MoveJson.Default.MoveProblem, cancellationToken) is { Detail.Length: > 0 } problem)
         {
-            return problem.Detail;
+            var code = problem.Code ?? RefusalCodes.OfOlderStore((int)response.StatusCode, problem.Detail);
+            return new(response.StatusCode, problem.Detail) { Code = code };
         }
 
-        return (int)response.StatusCode switch
+        var text = (int)response.StatusCode switch
         {
             403 => "The store does not trust our certificate: name it in the store's Access:TrustedClients.",
             404 => "The store has no move API: it is an older version, or another kind of store.",
             var status => $"The store answered {status}.",
         };
+        return new(response.StatusCode, text);
     }
 }
 
 /// <summary>A refusal as <c>application/problem+json</c> (RFC 9457).</summary>
 /// <param name="Title">The refusal in a few words.</param>
 /// <param name="Detail">A sentence that says what to do.</param>
-public sealed record MoveProblem(int Status, string Title, string Detail);
+/// <param name="Code">One of <see cref="RefusalCodes"/>. Null from an older store.</param>
+public sealed record MoveProblem(int Status, string Title, string Detail, string? Code = null);
 
 /// <summary>The answer to <c>PUT</c> and <c>DELETE /moves/newcomers</c>.</summary>
 /// <param name="Store">The id of the store that answers.</param>

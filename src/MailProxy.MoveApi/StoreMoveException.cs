@@ -29,9 +29,12 @@ public sealed class StoreMoveException : Exception
     /// <summary>The HTTP status, or null if the store did not answer. Without an answer, it is unknown whether the store has done the step.</summary>
     public HttpStatusCode? Status { get; }
 
+    /// <summary>One of <see cref="RefusalCodes"/>, or null if no move API has answered.</summary>
+    public string? Code { get; init; }
+
     /// <summary>True if the user's state or another move prevents the step, so that repeating the request does not help.</summary>
     public bool IsConflict => Status == HttpStatusCode.Conflict;
 
-    /// <summary>True if the store copies as many users as it may. Released versions tell this only by their text.</summary>
-    public bool IsBusy => Status == HttpStatusCode.ServiceUnavailable && Message.Contains("(Moves:MaxPulls)", StringComparison.Ordinal);
+    /// <summary>True if the store copies as many users as it may.</summary>
+    public bool IsBusy => Code == RefusalCodes.Busy;
 }

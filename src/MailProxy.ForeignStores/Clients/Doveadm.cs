@@ -19,7 +19,7 @@ internal sealed class Doveadm(HttpClient http, string store, string password, Ti
     {
         var user = (string?)parameters["user"];
         var answer = await RunAsync(command, parameters, stop);
-        return answer.Rows ?? throw new MoveException($"{store}: doveadm {command} ended with {answer.Exit}{await ErrorAsync(user, stop)}");
+        return answer.Rows ?? throw new MoveException($"{store}: doveadm {command} ended with {answer.Exit}{(await ErrorAsync(user, stop)).Text}");
     }
 
     public async Task<DoveadmAnswer> RunAsync(string command, JsonObject parameters, CancellationToken stop, bool isLong = false) =>
@@ -57,14 +57,21 @@ internal sealed class Doveadm(HttpClient http, string store, string password, Ti
         }
     }
 
-    /// <summary>Returns the first error of the last seconds that Dovecot has logged for a user, after a colon. Empty if there is none.</summary>
-    public async Task<string> ErrorAsync(string? user, CancellationToken stop, DateTimeOffset? since = null)
+    /// <summary>Returns the first errors of the last seconds that Dovecot has logged for a user.</summary>
+    public async Task<LoggedError> ErrorAsync(string? user, CancellationToken stop, DateTimeOffset? since = null)
     {
         var from = ((since ?? time.GetUtcNow().AddSeconds(-2)).ToUnixTimeSeconds() - 1).ToString(CultureInfo.InvariantCulture);
         var errors = (await RunAsync("logErrors", new() { ["since"] = from }, stop)).Rows as JsonArray ?? [];
         var ours = errors.Where(error => user is not null && $"{error?["prefix"]}".Contains($"({user})", StringComparison.Ordinal))
             .Select(error => $"{error!["text"]}").Distinct().Take(2).ToList();
-        return ours.Count == 0 ? "" : $": {PrintableText.Of(string.Join("; ", ours))}";
+        if (ours.Count == 0)
+        {
+            return LoggedError.None;
+        }
+
+        // Dovecot's exit code for a lock is that of every temporary failure. Only its log names the lock's file.
+        var isLocked = ours.Exists(text => text.Contains(".dovecot-sync.lock", StringComparison.Ordinal));
+        return new($": {PrintableText.Of(string.Join("; ", ours))}", isLocked);
     }
 
     private static DoveadmAnswer Read(JsonNode? answer) => answer is JsonArray and [JsonValue kind, { } value, ..] && kind.ToString() == "doveadmResponse"
@@ -75,3 +82,10 @@ internal sealed class Doveadm(HttpClient http, string store, string password, Ti
 
 /// <param name="Rows">Null if the command failed.</param>
 internal sealed record DoveadmAnswer(JsonNode? Rows, int Exit);
+
+/// <param name="Text">For the operator, after a colon. Empty if nothing was logged.</param>
+/// <param name="IsLocked">True if another <c>backup</c> of the user was running.</param>
+internal sealed record LoggedError(string Text, bool IsLocked)
+{
+    public static LoggedError None { get; } = new("", IsLocked: false);
+}

@@ -206,9 +206,8 @@ internal sealed class DovecotTarget(Account source, Account target, Doveadm dove
                 return;
             }
 
-            var error = exit == RunAgain ? ""
-                : await doveadm.ErrorAsync(target.Name, stop, since) + (atSource is null ? "" : await atSource.ErrorAsync(source.Name, stop, since));
-            if (error.Contains(".dovecot-sync.lock", StringComparison.Ordinal) && time.GetElapsedTime(began) < LongestWait)
+            var error = exit == RunAgain ? LoggedError.None : await ReadErrorAsync(since, stop);
+            if (error.IsLocked && time.GetElapsedTime(began) < LongestWait)
             {
                 await output.WriteAsync(hasWaited ? "" : $"Waiting until an earlier copy of {target.Name} has ended.\n");
                 (hasWaited, attempt) = (true, attempt - 1);
@@ -219,9 +218,21 @@ internal sealed class DovecotTarget(Account source, Account target, Doveadm dove
             }
             else if (attempt >= Attempts)
             {
-                throw new MoveException($"{target.Node.Id} could not copy: doveadm backup ended with {exit}{(error.Length > 0 ? error : ". See Dovecot's log")}");
+                throw new MoveException($"{target.Node.Id} could not copy: doveadm backup ended with {exit}{(error.Text.Length > 0 ? error.Text : ". See Dovecot's log")}");
             }
         }
+    }
+
+    private async Task<LoggedError> ReadErrorAsync(DateTimeOffset since, CancellationToken stop)
+    {
+        var here = await doveadm.ErrorAsync(target.Name, stop, since);
+        if (atSource is null)
+        {
+            return here;
+        }
+
+        var there = await atSource.ErrorAsync(source.Name, stop, since);
+        return new(here.Text + there.Text, here.IsLocked || there.IsLocked);
     }
 
     // Asking for the progress also reveals a server that has gone without closing the connection.

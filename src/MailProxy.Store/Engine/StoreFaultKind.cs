@@ -34,4 +34,7 @@ public enum StoreFaultKind
 
     /// <summary>The user logs in by POP3 too often. Clients get <c>-ERR [LOGIN-DELAY]</c>.</summary>
     TooEarly,
+
+    /// <summary>The store copies as many users from other stores as it may. Mail clients never get this error.</summary>
+    TooManyPulls,
 }

@@ -8,7 +8,7 @@ namespace MailProxy.Store.Moves;
 
 /// <summary>
 /// Answers requests below <c>/moves/</c>. Only trusted clients, such as the operator's command, may run the steps of a move. Trusted stores may send only the
-/// requests that copy a user's mail. Every refusal is <c>application/problem+json</c> with a sentence that says what to do.
+/// requests that copy a user's mail. Every refusal is <c>application/problem+json</c> with a code, and a sentence that says what to do.
 /// </summary>
 internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger logger)
 {
@@ -53,8 +53,11 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         routes.MapGet(User + "/export/{mailbox}/{uid}", Guard(exports.Content, isExport: true));
     }
 
-    internal static IResult Problem(int status, string title, string detail) =>
-        Results.Json(new MoveProblem(status, title, detail), MoveJson.Default.MoveProblem, "application/problem+json", status);
+    internal static IResult Problem(int status, string title, string detail, string? code = null)
+    {
+        var problem = new MoveProblem(status, title, detail, code ?? RefusalCodes.OfStatus(status));
+        return Results.Json(problem, MoveJson.Default.MoveProblem, "application/problem+json", status);
+    }
 
     /// <summary>Reads a number that has no sign. If the text is not such a number, returns the given default value.</summary>
     internal static T Number<T>(string? digits, T otherwise)
@@ -129,6 +132,7 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
             {
                 StoreFaultKind.MoveConflict => Problem(409, "Conflict", fault.Message),
                 StoreFaultKind.Limit => Problem(400, "Limit", fault.Message),
+                StoreFaultKind.TooManyPulls => Problem(503, "Temporary failure", fault.Message, RefusalCodes.Busy),
                 _ => Problem(503, "Temporary failure", fault.Message),
             };
         }

@@ -1,0 +1,40 @@
+namespace MailProxy.MoveApi;
+
+/// <summary>The values of <see cref="MoveProblem.Code"/>. They are texts, so that a newer store can send more.</summary>
+public static class RefusalCodes
+{
+    public const string BadRequest = "bad-request";
+    public const string NotTrusted = "not-trusted";
+
+    /// <summary>The mailbox or message does not exist any more.</summary>
+    public const string Gone = "gone";
+
+    /// <summary>The user's state or another move prevents the step.</summary>
+    public const string Conflict = "conflict";
+
+    /// <summary>The store copies as many users as <c>Moves:MaxPulls</c> allows.</summary>
+    public const string Busy = "busy";
+
+    public const string Failed = "failed";
+
+    /// <summary>Returns the code of a refusal that needs none of its own.</summary>
+    public static string OfStatus(int status) => status switch
+    {
+        400 => BadRequest,
+        403 => NotTrusted,
+        404 => Gone,
+        409 => Conflict,
+        _ => Failed,
+    };
+
+    /// <summary>Stores up to version 1.0.0 send no code. Only here are the words of a refusal read.</summary>
+    internal static string OfOlderStore(int status, string detail)
+    {
+        if (status == 503 && detail.Contains("(Moves:MaxPulls)", StringComparison.Ordinal))
+        {
+            return Busy;
+        }
+
+        return OfStatus(status);
+    }
+}
