@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace MailProxy.MoveApi;
 
 /// <summary>Reads and writes the JSON of the stores' move API, without reflection.</summary>

@@ -15,8 +15,13 @@ internal sealed class MoveContext(
     // The time limit for loading the routes. It is long enough for Consul to elect a new leader first.
     private static readonly TimeSpan LoadLimit = TimeSpan.FromSeconds(30);
 
-    // Routes are loaded anew even within a proxy. The proxy's own may be old, and a move from the wrong store would leave the user's mail behind.
+    // A proxy's router will not do. It keeps routes, homes and stores that Consul and the directory no longer have, and a
+    // move from the wrong store would leave the user's mail behind.
     private readonly RoutingService _routing = new(consul, NullLoggerFactory.Instance, time);
+    private bool _isStarted;
+
+    /// <summary>The routes of the proxy that runs the command, which spare loading them. Null in a terminal.</summary>
+    public RoutingService? ProxyRoutes { get; init; }
 
     public TimeProvider Time => time;
 
@@ -24,7 +29,7 @@ internal sealed class MoveContext(
 
     public RouteLedgers Routes { get; } = new(consul, time);
 
-    public StoreApiClients Clients { get; } = new(stores.ClientCertificate, stores.Authorities);
+    public StoreApiClients Clients { get; } = new(stores.ClientCertificate, stores.Authorities, stores.Network);
 
     public CopyTools Copying => stores.Copying;
 
@@ -49,7 +54,7 @@ internal sealed class MoveContext(
     /// <exception cref="MoveException">The routes could not be loaded from Consul.</exception>
     public async Task StartAsync(CancellationToken stop)
     {
-        _routing.Start();
+        StartRouting();
         await directory(stop);
         try
         {
@@ -123,6 +128,22 @@ internal sealed class MoveContext(
         await _routing.DisposeAsync();
     }
 
+    private void StartRouting()
+    {
+        if (_isStarted)
+        {
+            return;
+        }
+
+        _isStarted = true;
+        if (ProxyRoutes is not null)
+        {
+            _routing.Borrow(ProxyRoutes);
+        }
+
+        _routing.Start();
+    }
+
     // The address of a user who forwards mail and keeps a copy stands for other users too.
     private static LookupResult OwnerOf(string name, LookupResult found) =>
         found.Users.FirstOrDefault(user => user.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } owner ? found with { Users = [owner] } : found;
@@ -131,7 +152,11 @@ internal sealed class MoveContext(
 /// <summary>What a move needs to reach the stores.</summary>
 /// <param name="ClientCertificate">The certificate that MailProxy presents to the stores, or null if the settings name none.</param>
 /// <param name="Authorities">The certificate authorities to trust for the stores' certificates, or null to trust the system's list.</param>
-internal sealed record StoreReach(X509Certificate2? ClientCertificate, X509Certificate2Collection? Authorities, CopyTools Copying, IForeignStores Foreign);
+internal sealed record StoreReach(X509Certificate2? ClientCertificate, X509Certificate2Collection? Authorities, CopyTools Copying, IForeignStores Foreign)
+{
+    /// <summary>Carries the requests to the move API and to doveadm. Null for HTTPS over TCP.</summary>
+    public HttpMessageHandler? Network { get; init; }
+}
 
 /// <param name="Name">The operator's name, which is written into the locks and records of moves.</param>
 /// <param name="Notes">Receives the reason for a long wait.</param>

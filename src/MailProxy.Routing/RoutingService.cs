@@ -142,6 +142,18 @@ public sealed class RoutingService : IRoutingSource
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     public Task PingAsync(CancellationToken stop) => _loss.ReadAsync(default, stop);
 
+    /// <summary>
+    /// For a command that runs in a proxy: takes pins, domains and the stores' states from that proxy, as long as they are
+    /// what Consul has. Call this before <see cref="Start"/>.
+    /// </summary>
+    internal void Borrow(RoutingService proxy)
+    {
+        foreach (var feed in _feeds)
+        {
+            feed.Borrow(proxy._feeds.Single(other => other.Name == feed.Name));
+        }
+    }
+
     public void Start()
     {
         _lastGood?.Seed();

@@ -1,6 +1,7 @@
 using MailProxy.Proxy;
 using MailProxy.Proxy.Login.Connect;
 using MailProxy.Proxy.Login.StoreLogin;
+using MailProxy.Transport;
 using MailProxy.Transport.Portable;
 using MailProxy.Transport.Tls;
 
@@ -12,6 +13,9 @@ namespace MailProxy.ForeignStores.Clients;
 internal sealed class StoreLogins(
     StoreLegOptions options, StoreTlsIdentity tls, Func<MasterAccount?> master, Func<IStoreTokenSigner?> signer, TimeSpan patience, TimeProvider time)
 {
+    /// <summary>Opens the connections. Null for TCP.</summary>
+    public IMailTransport? Network { get; init; }
+
     /// <summary>True if the proxies pass on the user's own password or token, so that no command can log in.</summary>
     public bool NeedsUsersSecret(StoreNode store) => store.Login is { } login
         ? login is "password" or "bearer" : options.Login is StoreLoginMethod.Password or StoreLoginMethod.Bearer;
@@ -25,7 +29,7 @@ internal sealed class StoreLogins(
         {
             var tokens = signer();
             using var owned = tokens as IDisposable;
-            var login = new OperatorLogin(new PortableTransport(time), options, tls, master(), tokens);
+            var login = new OperatorLogin(Network ?? new PortableTransport(time), options, tls, master(), tokens);
             return new StoreWire(await login.LogInAsync(store, protocol, user, either.Token), time);
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)

@@ -6,7 +6,9 @@ namespace MailProxy.Moves.Stores;
 /// <summary>Sends requests to the stores' move API over HTTPS.</summary>
 /// <param name="certificate">The certificate that MailProxy presents to the stores, or null if the settings name none.</param>
 /// <param name="authorities">The certificate authorities to trust for the stores' certificates, or null to trust the system's list.</param>
-internal sealed class StoreApiClients(X509Certificate2? certificate, X509Certificate2Collection? authorities) : IDisposable
+/// <param name="network">Carries the requests, and belongs to the caller. Null for HTTPS over TCP.</param>
+internal sealed class StoreApiClients(
+    X509Certificate2? certificate, X509Certificate2Collection? authorities, HttpMessageHandler? network = null) : IDisposable
 {
     // The timeout for connecting, including the TLS handshake. It is long, because the old store may be slow: overload is a common reason for a move.
     private static readonly TimeSpan Connect = TimeSpan.FromSeconds(15);
@@ -64,6 +66,11 @@ internal sealed class StoreApiClients(X509Certificate2? certificate, X509Certifi
 
     private HttpClient Create(Uri address, TimeSpan patience)
     {
+        if (network is not null)
+        {
+            return new HttpClient(network, disposeHandler: false) { BaseAddress = address, Timeout = patience };
+        }
+
         var handler = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,

@@ -51,9 +51,10 @@ internal sealed class ClusterView(ConfigurationFile file, Func<ClusterSettings> 
     /// <summary>Connects to Consul and the stores, for an operation that changes routes.</summary>
     /// <exception cref="MoveException">The configuration has static routes, so no user can be moved.</exception>
     public MoveContext OpenMoves(string who, Moves.Jobs.JobRights? unattended = null) => Settings.Routing.Mode == RoutingMode.Consul
-        ? new MoveContext(Settings.Consul, DirectoryAsync, Settings.LoadStoreReach(), new MoveCaller(who, notes, unattended), TimeProvider.System)
+        ? new MoveContext(Settings.Consul, DirectoryAsync, Settings.LoadStoreReach(), new MoveCaller(who, notes, unattended), Time)
         {
-            PinTools = new(new Pins.AdminPinWitnesses(this), Settings.Homes.CreateWriter(Settings.Directory, TimeProvider.System), Settings.Homes.Settle),
+            PinTools = new(new Pins.AdminPinWitnesses(this), Settings.Homes.CreateWriter(Settings.Directory, Time), Settings.Homes.Settle),
+            ProxyRoutes = running?.Routing as RoutingService,
         }
         : throw new MoveException($"{file.Path}: Routing:Mode is static, so users cannot be moved. Moves need routes from Consul.");
 

@@ -16,7 +16,7 @@ internal static class JobOperations
     public static async Task<Ended> FollowAsync(OperationCall call, FollowJobRequest request)
     {
         using var ledger = Open(call);
-        for (JobAnswer? told = null; ; await Task.Delay(LookEvery, call.Stop))
+        for (JobAnswer? told = null; ; await Task.Delay(LookEvery, call.Cluster.Time, call.Stop))
         {
             var job = JobAnswer.Of(await FindAsync(ledger, request.Job, call.Stop));
             if (job != told)
@@ -56,7 +56,7 @@ internal static class JobOperations
                 await CloseAsync(call, handle);
             }
 
-            await Task.Delay(LookEvery, call.Stop);
+            await Task.Delay(LookEvery, call.Cluster.Time, call.Stop);
         }
     }
 
@@ -64,7 +64,7 @@ internal static class JobOperations
         handle.Job with { State = JobStates.Stopped, Last = $"Stopped by {call.Operator}.{await JobRecovery.SettleAsync(handle.Job, call)}" }, call.Stop);
 
     private static JobLedger Open(OperationCall call) => call.Cluster.Settings.Routing.Mode == RoutingMode.Consul
-        ? new(call.Cluster.Settings.Consul, TimeProvider.System)
+        ? new(call.Cluster.Settings.Consul, call.Cluster.Time)
         : throw new OperationException($"{call.Cluster.File.Path}: Routing:Mode is static, so there are no jobs. Jobs need Consul.");
 
     private static async Task<JobListing> FindAsync(JobLedger ledger, string id, CancellationToken stop) =>

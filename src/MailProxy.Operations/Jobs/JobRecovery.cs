@@ -84,10 +84,10 @@ internal static class JobRecovery
     {
         var request = RequestOf(job);
         var own = call with { Operator = job.Driver(), Unattended = RightsOf(request), Report = _ => { } };
-        await using var context = call.Cluster.OpenMoves(job.Driver());
+        await using var context = call.Cluster.OpenMoves(job.Driver(), own.Unattended);
         foreach (var move in (await JobRemains.ReadAsync(context, job, call.Stop)).Moves.Where(move => !onlyHeld || MoveMachine.IsHeld(move.Step)))
         {
-            await MoveOperations.MoveUserAsync(own, Again(request as MoveUserRequest, move.User, MoveMachine.MayUndo(move.Step)));
+            await MoveOperations.MoveOneOfManyAsync(own, context, Again(request as MoveUserRequest, move.User, MoveMachine.MayUndo(move.Step)));
         }
 
         return string.Concat((await JobRemains.ReadAsync(context, job, call.Stop)).Moves.Select(

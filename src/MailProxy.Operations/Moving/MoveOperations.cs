@@ -13,6 +13,20 @@ internal static class MoveOperations
         return RunAsync(call, report, context => MoveAsync(call, new UserMove(context, report.CopierOutput), request.ToMove(), report));
     }
 
+    /// <summary>The same for one of several moves, which share their routes and connections.</summary>
+    public static async Task MoveOneOfManyAsync(OperationCall call, MoveContext context, MoveUserRequest request)
+    {
+        var report = new MoveReport(OutputOf(call));
+        try
+        {
+            await MoveAsync(call, new UserMove(context, report.CopierOutput), request.ToMove(), report);
+        }
+        catch (Exception exception) when (IsRefusal(exception))
+        {
+            report.Problem(call.Cluster.Explain(exception.Message, exception));
+        }
+    }
+
     public static Task<Ended> DrainStoreAsync(OperationCall call, DrainStoreRequest request) => MoveManyAsync(call, (context, report) =>
         new StoreDrain(
             context, request.Store,
@@ -31,6 +45,9 @@ internal static class MoveOperations
         return MoveSlotsAsync(call, new SlotRequest(new Dictionary<string, int>(), [], (from, to, request.Store)), request.ToMove());
     }
 
+    private static bool IsRefusal(Exception exception) =>
+        exception is OperationException or CertificateFileException or ConsulException or MoveException;
+
     private static MoveOutput OutputOf(OperationCall call) => new((text, line) => call.Report(new MoveAnswer(line, text)), call.Remarks, call.Notes);
 
     private static Task<Ended> MoveSlotsAsync(OperationCall call, SlotRequest slots, BulkMoveRequest request) =>
@@ -38,7 +55,7 @@ internal static class MoveOperations
 
     private static async Task<Ended> MoveManyAsync(OperationCall call, Func<MoveContext, BulkMoveReport, Task<int>> run)
     {
-        var report = new BulkMoveReport(OutputOf(call), TimeProvider.System);
+        var report = new BulkMoveReport(OutputOf(call), call.Cluster.Time);
         try
         {
             return await RunAsync(call, report, context => run(context, report));
@@ -59,7 +76,7 @@ internal static class MoveOperations
             await using var context = call.Cluster.OpenMoves(call.Operator, call.Unattended);
             return new(await run(context) == 0);
         }
-        catch (Exception exception) when (exception is OperationException or CertificateFileException or ConsulException or MoveException)
+        catch (Exception exception) when (IsRefusal(exception))
         {
             report.Problem(call.Cluster.Explain(exception.Message, exception));
             return new(IsDone: false);
@@ -85,15 +102,15 @@ internal static class MoveOperations
         report.Problem(problem);
         if (call.Stop.IsCancellationRequested || request.Kind is not (MoveRequestKind.Begin or MoveRequestKind.DryRun))
         {
-            await ExplainAsync(move, request.User, report);
+            await ExplainAsync(move, request.User, report, call.Cluster.Time);
         }
 
         return 1;
     }
 
-    private static async Task ExplainAsync(UserMove move, string user, MoveReport report)
+    private static async Task ExplainAsync(UserMove move, string user, MoveReport report, TimeProvider time)
     {
-        using var limit = new CancellationTokenSource(ExplainLimit);
+        using var limit = new CancellationTokenSource(ExplainLimit, time);
         try
         {
             if (await move.ExplainAsync(user, limit.Token) is { } text)

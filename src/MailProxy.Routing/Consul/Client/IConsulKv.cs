@@ -15,6 +15,12 @@ public interface IConsulKv
     /// <summary>Lists the names of all keys below a prefix that ends with <c>/</c>.</summary>
     Task<ConsulAnswer<IReadOnlyList<string>>> KeysAsync(string prefix, ConsulQuery query, CancellationToken cancellationToken);
 
+    /// <summary>
+    /// Says whether a folder has keys, without sending them. The index is that of <see cref="ListAsync"/>, or a higher one
+    /// if the name of another key begins with the folder's.
+    /// </summary>
+    Task<ConsulAnswer<bool>> LookAtFolderAsync(string prefix, CancellationToken cancellationToken);
+
     /// <summary>Writes a key. After a temporary fault, the caller can safely try again.</summary>
     Task PutAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken);
 

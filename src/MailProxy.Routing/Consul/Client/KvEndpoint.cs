@@ -37,6 +37,14 @@ internal sealed class KvEndpoint(ConsulHttp http, TxnEndpoint txn) : IConsulKv
         return new ConsulAnswer<IReadOnlyList<string>>(found ?? [], reply.Index, found is not null, reply.KnownLeader) { IsFiltered = reply.IsFiltered };
     }
 
+    public async Task<ConsulAnswer<bool>> LookAtFolderAsync(string prefix, CancellationToken cancellationToken)
+    {
+        // Without the last slash, the separator folds all keys of the folder into one name.
+        var reply = await http.ReadAsync(Path(Folder(prefix)[..^1]), "keys&separator=/", default, cancellationToken);
+        var hasKeys = reply.RequireOrNotFound()?.Json(ConsulJson.Default.ListString).Contains(prefix) == true;
+        return new ConsulAnswer<bool>(hasKeys, reply.Index, hasKeys, reply.KnownLeader) { IsFiltered = reply.IsFiltered };
+    }
+
     public async Task PutAsync(string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken)
     {
         if (!await WriteAsync(new TxnKvOperation { Verb = "set", Key = key }, "", value, cancellationToken))

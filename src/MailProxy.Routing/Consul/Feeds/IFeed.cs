@@ -17,6 +17,12 @@ internal interface IFeed
     /// </summary>
     void Seed(RoutingSnapshot saved);
 
+    /// <summary>Uses what the same feed of a proxy reads, while that is current. Call this before <see cref="RunAsync"/>.</summary>
+    void Borrow(IFeed lender)
+    {
+        // Only a folder is worth it. To ask whether the slots or the catalog have changed is to read them.
+    }
+
     /// <summary>Adds this feed's part to the given routes, from the values saved on disk. Call this only if the routes do not have that part yet.</summary>
     RoutingView FillIn(RoutingView view);
 

@@ -19,6 +19,8 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
     private readonly DisappearanceGuard _guard;
     private readonly FolderReader<T> _reader;
     private readonly BlockingWatch<IReadOnlyList<KvPair>> _watch;
+    private readonly SharedFolder<T> _shared;
+    private SharedFolder<T>? _borrowed;
     private FolderContent<T> _known = FolderContent<T>.Empty;
     private (int Count, ulong Newest)? _taken;
     private bool _loaded;
@@ -30,6 +32,7 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
         _context = context;
         _folder = $"{context.Prefix}/{map.Folder}/";
         _guard = new DisappearanceGuard(map.Name, context.Consul.Kv, context.Loss, context.Time, context.Logger);
+        _shared = new SharedFolder<T>(_folder, context.Loss, context.Time);
         _reader = new FolderReader<T>(map, _folder, context.Logger);
         _watch = new BlockingWatch<IReadOnlyList<KvPair>>(this, context.Watch, context.Time, context.Random, context.Logger);
     }
@@ -76,7 +79,20 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
         saved.Unreadable[_map.Name] = content.Unreadable.ToDictionary();
     }
 
-    public Task RunAsync(CancellationToken cancellationToken) => _watch.RunAsync(cancellationToken);
+    public void Borrow(IFeed lender) => _borrowed = ((KvMapFeed<T>)lender)._shared;
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        if (_borrowed is not null)
+        {
+            await _borrowed.FollowAsync(_context.Consul.Kv, next => Publish(next, _known.Differences(next)), cancellationToken);
+        }
+
+        await _watch.RunAsync(cancellationToken);
+        _shared.Withdraw();
+    }
+
+    public void FellBehind() => _shared.Withdraw();
 
     public Task<ConsulAnswer<IReadOnlyList<KvPair>>> ReadAsync(ConsulQuery query, CancellationToken cancellationToken) =>
         _context.Consul.Kv.ListAsync(_folder, query, cancellationToken);
@@ -114,6 +130,8 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
             return WatchVerdict.Doubted;
         }
 
+        // Shared first, so that a proxy that is ready has something to offer.
+        Share(next, answer.Index);
         Publish(next, changed);
         var content = (answer.Value.Count, Newest: nothingLeft ? 0 : answer.Value.Max(pair => pair.ModifyIndex));
         if (content != _taken)
@@ -135,6 +153,19 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
             .. known.Values.Where(entry => !present.Contains(entry.Key) || IsOverwritten(entry.Key, known, read))
                 .Select(entry => new LostKey(_folder + entry.Key, Encoding.UTF8.GetBytes(_map.Write(entry.Value)))),
         ];
+    }
+
+    private void Share(FolderContent<T> content, ulong index)
+    {
+        var mayHaveOldValues = _map.KeepsLastGood && _reader.Problems.Any();
+        if (mayHaveOldValues)
+        {
+            _shared.Withdraw();
+        }
+        else
+        {
+            _shared.Offer(content, index);
+        }
     }
 
     // True if a command has deleted the last pins, after all that this proxy knows were written.

@@ -67,6 +67,10 @@ internal sealed class RouteLoss(IConsulKv kv, ConsulKeys keys, Func<IReadOnlyLis
         }
     }
 
+    /// <summary>True if Consul still has the mark that it had when the routes were read. Changes nothing.</summary>
+    public async Task<bool> IsSameConsulAsync(IConsulKv asking, CancellationToken stop) =>
+        MarkOf((await asking.GetAsync(keys.Origin, default, stop)).Value) == Mark;
+
     /// <summary>Gives the lost routes up. Returns false if there are none.</summary>
     public bool Accept()
     {

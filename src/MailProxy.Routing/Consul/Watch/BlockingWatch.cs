@@ -49,6 +49,11 @@ internal sealed class BlockingWatch<T>(IWatchSource<T> source, WatchOptions opti
                 verdict = await source.TakeAsync(answer, cancellationToken);
             }
 
+            if (verdict == WatchVerdict.Doubted)
+            {
+                source.FellBehind();
+            }
+
             _index = verdict == WatchVerdict.Doubted ? 0 : Next(asked, answer.Index, time.GetElapsedTime(started));
             _backoff.Reset();
             if (Status.Succeeded() is { } outage)
@@ -60,6 +65,7 @@ internal sealed class BlockingWatch<T>(IWatchSource<T> source, WatchOptions opti
         }
         catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
+            source.FellBehind();
             return Fail(e);
         }
     }

@@ -14,4 +14,10 @@ internal interface IWatchSource<T>
 
     /// <summary>Uses an answer of Consul. The answer may have the same data as the last answer.</summary>
     ValueTask<WatchVerdict> TakeAsync(ConsulAnswer<T> answer, CancellationToken cancellationToken);
+
+    /// <summary>Called after a query that failed, or whose answer was not believed.</summary>
+    void FellBehind()
+    {
+        // Most sources just keep what they have.
+    }
 }

@@ -105,7 +105,10 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
     }
 
     private ClusterView Open(TextWriter notes) =>
-        new(new ConfigurationFile(file, IsNamed: true), () => ClusterConfiguration.Of(running(), file), parts with { Rooms = _rooms }, notes);
+        new(new ConfigurationFile(file, IsNamed: true), () => ClusterConfiguration.Of(running(), file), parts with { Rooms = _rooms }, notes)
+        {
+            Time = time,
+        };
 }
 
 /// <summary>A client of the admin API or of the web console. <see cref="OperationCall"/> explains the writers.</summary>
