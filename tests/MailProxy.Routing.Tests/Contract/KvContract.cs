@@ -38,6 +38,34 @@ public sealed class KvContract(ConsulTargets targets) : IClassFixture<ConsulTarg
     }
 
     [Theory, MemberData(nameof(Targets))]
+    public async Task A_look_at_a_folder_gives_the_index_of_its_list(ConsulTarget target)
+    {
+        using var consul = targets.Client(target);
+        var prefix = ConsulTargets.NewPrefix();
+        var folder = prefix + "users/";
+        Assert.False((await consul.Kv.LookAtFolderAsync(folder, None)).Value);
+        Func<Task>[] changes =
+        [
+            () => consul.Kv.PutAsync(folder + "a", "one"u8.ToArray(), None),
+            () => consul.Kv.PutAsync(folder + "b", "one"u8.ToArray(), None),
+            () => consul.Kv.PutAsync(folder + "b", "two"u8.ToArray(), None),
+            () => consul.Kv.DeleteAsync(folder + "a", None),
+        ];
+        var indexes = new HashSet<ulong>();
+        foreach (var change in changes)
+        {
+            await change();
+            var listed = await consul.Kv.ListAsync(folder, default, None);
+            await consul.Kv.PutAsync(prefix + "other", Guid.NewGuid().ToByteArray(), None);
+
+            var look = await consul.Kv.LookAtFolderAsync(folder, None);
+
+            Assert.Equal((true, listed.Index), (look.Value, look.Index));
+            Assert.True(indexes.Add(look.Index));
+        }
+    }
+
+    [Theory, MemberData(nameof(Targets))]
     public async Task A_missing_key_and_an_empty_prefix_are_404_with_an_index_and_without_a_body(ConsulTarget target)
     {
         var prefix = ConsulTargets.NewPrefix();

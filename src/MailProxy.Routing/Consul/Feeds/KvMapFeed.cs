@@ -32,7 +32,7 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
         _context = context;
         _folder = $"{context.Prefix}/{map.Folder}/";
         _guard = new DisappearanceGuard(map.Name, context.Consul.Kv, context.Loss, context.Time, context.Logger);
-        _shared = new SharedFolder<T>(_folder, context.Loss, context.Time);
+        _shared = new SharedFolder<T>(_folder, context.Loss);
         _reader = new FolderReader<T>(map, _folder, context.Logger);
         _watch = new BlockingWatch<IReadOnlyList<KvPair>>(this, context.Watch, context.Time, context.Random, context.Logger);
     }
@@ -85,7 +85,8 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
     {
         if (_borrowed is not null)
         {
-            await _borrowed.FollowAsync(_context.Consul.Kv, next => Publish(next, _known.Differences(next)), cancellationToken);
+            await _borrowed.FollowAsync(
+                _context.Consul.Kv, _context.Time, next => Publish(next, _known.Differences(next)), cancellationToken);
         }
 
         await _watch.RunAsync(cancellationToken);

@@ -5,7 +5,7 @@ namespace MailProxy.Routing.Consul.Feeds;
 /// when it must. A move must not, so only an answer of Consul that the proxy has taken as it came is offered here.
 /// </summary>
 /// <param name="folder">The name of the folder, with a slash at the end.</param>
-internal sealed class SharedFolder<T>(string folder, RouteLoss? loss, TimeProvider time)
+internal sealed class SharedFolder<T>(string folder, RouteLoss? loss)
     where T : notnull
 {
     // A watch that works sees each change within this time.
@@ -24,11 +24,11 @@ internal sealed class SharedFolder<T>(string folder, RouteLoss? loss, TimeProvid
     /// soon as the proxy's content is not known to be current. The caller must then read the folder itself.
     /// </summary>
     /// <param name="kv">Has the caller's token.</param>
-    public async Task FollowAsync(IConsulKv kv, Action<FolderContent<T>> take, CancellationToken stop)
+    public async Task FollowAsync(IConsulKv kv, TimeProvider time, Action<FolderContent<T>> take, CancellationToken stop)
     {
         try
         {
-            var edition = await ConfirmAsync(kv, stop);
+            var edition = await ConfirmAsync(kv, time, stop);
             while (edition?.Content is { } content)
             {
                 take(content);
@@ -43,7 +43,7 @@ internal sealed class SharedFolder<T>(string folder, RouteLoss? loss, TimeProvid
         }
     }
 
-    private async Task<Edition?> ConfirmAsync(IConsulKv kv, CancellationToken stop)
+    private async Task<Edition?> ConfirmAsync(IConsulKv kv, TimeProvider time, CancellationToken stop)
     {
         var edition = _latest;
         if (edition.Content is null)
