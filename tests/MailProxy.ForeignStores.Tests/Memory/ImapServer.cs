@@ -1,0 +1,215 @@
+using MailProxy.Protocols.Imap;
+
+namespace MailProxy.ForeignStores.Tests.Memory;
+
+/// <summary>The part of IMAP that movers use. As at a Dovecot, the INBOX is always listed, and the first look creates it.</summary>
+internal sealed class ImapServer(MemoryStore store) : LineServer(store)
+{
+    private const string Done = "OK Done.";
+    private const string Missing = "NO [NONEXISTENT] No such folder.";
+
+    private SelectedFolder? _selected;
+
+    protected override string Greeting => "* OK [CAPABILITY IMAP4rev1 SASL-IR AUTH=PLAIN] ready";
+
+    private string Capabilities => $"CAPABILITY IMAP4rev1 ID NAMESPACE UIDPLUS{(Store.HasModSeqs ? " CONDSTORE" : "")}";
+
+    protected override string Describe(string line) => line.Split(' ', 2)[^1];
+
+    protected override void Run(string command)
+    {
+        if (_selected is { IsGone: true })
+        {
+            throw new IOException("The selected folder was deleted");
+        }
+
+        var parts = command.Split(' ', 2);
+        Say($"{parts[0]} {Answer(WordsOf(parts[^1]))}");
+    }
+
+    private string Answer(string[] words) => words switch
+    {
+        ["AUTHENTICATE", "PLAIN", var response] => TryLogIn(response) ? $"OK [{Capabilities}] Hello." : "NO [UNAVAILABLE] Not now.",
+        ["LOGOUT"] => LogOut(),
+        _ when User.Length == 0 => "BAD Log in first.",
+        ["CAPABILITY"] => Tell(Capabilities),
+        ["ID", "NIL"] => Tell(Store is MemoryDovecot ? "ID (\"name\" \"Dovecot\")" : "ID NIL"),
+        ["NAMESPACE"] => Tell($"NAMESPACE ((\"{Store.Prefix}\" \"{Store.Separator}\")) NIL NIL"),
+        ["LIST", "", "*"] => List(),
+        ["LSUB", "", "*"] => ListSubscribed(),
+        ["STATUS", var name, ['(', .. var items, ')']] => Status(name, items),
+        ["SELECT", var name] => Select(name, isReadOnly: false),
+        ["EXAMINE", var name] => Select(name, isReadOnly: true),
+        ["CREATE", var name] => Create(name),
+        ["DELETE", var name] => Delete(name),
+        ["APPEND", var name, ['(', .. var flags, ')'], var date, var content] => Append(name, flags, date, content),
+        _ when _selected is null => "BAD Unknown command, or no folder is selected.",
+        ["UID", _, var uids, ..] when !SelectedFolder.IsUidSet(uids) => "BAD Invalid UIDs.",
+        ["UID", "FETCH", var uids, ['(', .. var items, ')']] => _selected.Fetch(uids, items.Split(' '), Say),
+        ["UID", "STORE", var uids, "+FLAGS.SILENT", ['(', .. var flags, ')']] => _selected.AddFlags(uids, flags),
+        ["UID", "EXPUNGE", var uids] => _selected.Expunge(uids),
+        ["CLOSE"] => Close(_selected),
+        _ => "BAD Unknown command.",
+    };
+
+    private string Tell(string data)
+    {
+        Say($"* {data}");
+        return Done;
+    }
+
+    private string NameOf(string path) =>
+        path == "INBOX" ? path : Literal(Store.Prefix + ImapModifiedUtf7.Encode(path.Replace('/', Store.Separator)));
+
+    private string? PathOf(string name)
+    {
+        if (name == "INBOX")
+        {
+            Store.Open(User, name);
+            return name;
+        }
+
+        if (!name.StartsWith(Store.Prefix, StringComparison.Ordinal)
+            || !ImapModifiedUtf7.TryDecode(Encoding.Latin1.GetBytes(name[Store.Prefix.Length..]), out var path))
+        {
+            return null;
+        }
+
+        return path.Replace(Store.Separator, '/');
+    }
+
+    private string? Find(string name) => PathOf(name) is { } path && Store.Disk.Has(User, path) ? path : null;
+
+    private string List()
+    {
+        var folders = Store.Disk[User].Folders;
+        var paths = folders.Keys.Union(["INBOX"]).ToList();
+        foreach (var parent in paths.SelectMany(MailboxName.Parents).Except(paths))
+        {
+            Tell($"LIST (\\Noselect) \"{Store.Separator}\" {NameOf(parent)}");
+        }
+
+        foreach (var path in paths)
+        {
+            var use = folders.GetValueOrDefault(path) is { Use: not SpecialUse.None } folder ? $"\\{folder.Use}" : "";
+            Tell($"LIST ({use}) \"{Store.Separator}\" {NameOf(path)}");
+        }
+
+        return Done;
+    }
+
+    private string ListSubscribed()
+    {
+        foreach (var path in Store.Disk[User].Subscriptions)
+        {
+            Tell($"LSUB () \"{Store.Separator}\" {NameOf(path)}");
+        }
+
+        return Done;
+    }
+
+    private string Status(string name, string items)
+    {
+        if (Find(name) is not { } path)
+        {
+            return Missing;
+        }
+
+        var folder = Store.Disk[User, path];
+        var values = Array.ConvertAll(items.Split(' '), item => item switch
+        {
+            "MESSAGES" => $"{item} {folder.Messages.Count}",
+            "UIDVALIDITY" => $"{item} {folder.UidValidity}",
+            "UIDNEXT" => $"{item} {folder.UidNext}",
+            "HIGHESTMODSEQ" when Store.HasModSeqs => $"{item} {folder.HighestModSeq}",
+            "X-GUID" when Store is MemoryDovecot => $"{item} {folder.Id:x32}",
+            _ => "",
+        });
+        return values.Contains("") ? "BAD Unknown item." : Tell($"STATUS {NameOf(path)} ({string.Join(' ', values)})");
+    }
+
+    private string Select(string name, bool isReadOnly)
+    {
+        _selected = null;
+        if (Find(name) is not { } path)
+        {
+            return Missing;
+        }
+
+        _selected = new(Store, User, path, isReadOnly);
+        var folder = Store.Disk[User, path];
+        Tell($"{folder.Messages.Count} EXISTS");
+        Tell($"OK [UIDVALIDITY {folder.UidValidity}] Valid.");
+        return Tell($"OK [UIDNEXT {folder.UidNext}] Next.");
+    }
+
+    private string Create(string name)
+    {
+        if (PathOf(name) is not { } path)
+        {
+            return "NO [CANNOT] Invalid name.";
+        }
+
+        if (Store.Disk.Has(User, path))
+        {
+            return "NO [ALREADYEXISTS] The folder exists.";
+        }
+
+        // Dovecot creates the INBOX with the first other folder.
+        Store.Open(User, "INBOX");
+        Store.Open(User, path);
+        return Done;
+    }
+
+    private string Delete(string name)
+    {
+        if (Find(name) is not { } path)
+        {
+            return Missing;
+        }
+
+        if (path == "INBOX")
+        {
+            return "NO The INBOX cannot be deleted.";
+        }
+
+        Store.Disk.Delete(User, path);
+        return Done;
+    }
+
+    private string Append(string name, string flags, string date, string content)
+    {
+        var reader = new ImapArgumentReader(Encoding.Latin1.GetBytes($"\"{date}\""));
+        if (!ImapDate.TryReadDateTime(ref reader, out var time) || flags.Contains(@"\Recent", StringComparison.Ordinal))
+        {
+            return "BAD Invalid date or flags.";
+        }
+
+        if (Find(name) is not { } path)
+        {
+            return "NO [TRYCREATE] No such folder.";
+        }
+
+        if (content.Length == 0)
+        {
+            return "NO The message is empty.";
+        }
+
+        var message = new StoredMessage(Store.Network.NextNumber(), content, StoredMessage.Sorted(flags), time);
+        Store.Disk[User, path] = Store.Disk[User, path].Append(message);
+        return Done;
+    }
+
+    // RFC 9051 6.4.1: CLOSE expunges all messages with \Deleted, whoever has flagged them.
+    private string Close(SelectedFolder selected)
+    {
+        _selected = null;
+        return selected.Expunge("1:*");
+    }
+
+    private string LogOut()
+    {
+        HasEnded = true;
+        return Tell("BYE Bye.");
+    }
+}

@@ -1,0 +1,232 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace MailProxy.ForeignStores.Tests.Memory;
+
+/// <summary>A Dovecot 2.3 with doveadm's HTTP API, and a static userdb.</summary>
+internal sealed class MemoryDovecot : MemoryStore
+{
+    private const int HttpPort = 2480;
+    private const int DsyncPort = 2425;
+    private const int NotPossible = 65;
+    private const int NotFound = 68;
+
+    private static readonly Dictionary<string, string[]> Parameters = new()
+    {
+        ["backup"] = ["user", "reverseSync", "lockTimeout", "destination", "excludeMailbox", "fullSync", "timeout"],
+        ["expunge"] = ["user", "query"],
+        ["fsDelete"] = ["fsDriver", "fsArgs", "path"],
+        ["fsIter"] = ["fsDriver", "fsArgs", "path"],
+        ["fsIterDirs"] = ["fsDriver", "fsArgs", "path"],
+        ["kick"] = ["mask"],
+        ["logErrors"] = ["since"],
+        ["mailboxPath"] = ["user", "type", "mailbox"],
+        ["mailboxStatus"] = ["user", "field", "totalSum", "mailboxMask"],
+        ["mailboxUpdate"] = ["user", "mailbox", "minNextUid", "minHighestModseq"],
+        ["purge"] = ["user"],
+        ["user"] = ["userMask", "field"],
+    };
+
+    private static readonly string[] InboxFiles = ["dovecot-uidlist", "dovecot.index.log", "dovecot.index.cache", "maildirfolder"];
+
+    private readonly List<(long Time, string User, string Text)> _errors = [];
+
+    public MemoryDovecot(MemoryNetwork network, string id)
+        : base(network, id)
+    {
+        Meta["doveadm"] = $"{HttpPort}";
+        Meta["dsync"] = $"{DsyncPort}";
+    }
+
+    public override bool HasModSeqs => true;
+
+    /// <summary>False for mdbox.</summary>
+    public bool IsMaildir { get; init; }
+
+    /// <summary>The setting <c>imapc_host</c>.</summary>
+    public MemoryStore? ImapcHost { get; set; }
+
+    public string DoveadmPassword { get; set; } = Password;
+
+    /// <summary>This many of the next backups find the user locked by another.</summary>
+    public int LockedBackups { get; set; }
+
+    public override string Describe(HttpRequestMessage request, byte[] body) => $"doveadm {JsonNode.Parse(body)![0]![0]}";
+
+    public override HttpResponseMessage Answer(HttpRequestMessage request, byte[] body)
+    {
+        if (request.Method != HttpMethod.Post || request.RequestUri is not { Scheme: "https", Port: HttpPort, AbsolutePath: "/doveadm/v1" })
+        {
+            return base.Answer(request, body);
+        }
+
+        if (request.Headers.Authorization?.Parameter != Convert.ToBase64String(Encoding.UTF8.GetBytes($"doveadm:{DoveadmPassword}")))
+        {
+            return new(HttpStatusCode.Unauthorized);
+        }
+
+        var answers = new JsonArray();
+        foreach (var command in JsonNode.Parse(body)!.AsArray())
+        {
+            var answer = Run($"{command![0]}", command[1]!.AsObject());
+            answer.Add(command[2]!.DeepClone());
+            answers.Add((JsonNode)answer);
+        }
+
+        return new(HttpStatusCode.OK) { Content = new StringContent(answers.ToJsonString()) };
+    }
+
+    private static JsonArray Rows(params IEnumerable<object> rows) => new("doveadmResponse", JsonSerializer.SerializeToNode(rows));
+
+    private static JsonArray Error(int exit, string type = "exitCode") => new("error", new JsonObject { ["type"] = type, ["exitCode"] = exit });
+
+    private static string[] Texts(JsonNode? list) => list is null ? [] : [.. list.AsArray().Select(item => $"{item}")];
+
+    private static long Number(JsonNode? text) => long.Parse($"{text ?? "0"}", CultureInfo.InvariantCulture);
+
+    private static JsonArray Home(string user) =>
+        new("doveadmResponse", new JsonObject { [user] = new JsonObject { ["home"] = $"/home/{user}" } });
+
+    private JsonArray Run(string command, JsonObject given)
+    {
+        if (!Parameters.TryGetValue(command, out var known))
+        {
+            return Error(0, "unknownMethod");
+        }
+
+        var user = $"{given["user"]}";
+        if (given.Any(parameter => !known.Contains(parameter.Key)) || (known[0] == "user" && user.Length == 0))
+        {
+            return Error(0, "invalidRequest");
+        }
+
+        return command switch
+        {
+            "backup" when (bool?)given["reverseSync"] == true => BackUp(user, given),
+            "expunge" when Texts(given["query"]) is ["mailbox", var folder, "all"] => ExpungeAll(user, folder),
+            "fsDelete" => DeleteFiles(Texts(given["path"])),
+            "fsIter" when $"{given["path"]}".Split('/') is ["", "home", var owner, "mail", .. var rest] => ListFiles(owner, rest),
+            "fsIterDirs" when $"{given["path"]}" == "/home/" => Rows(Disk.Users.Keys.Select(path => new { path })),
+            "kick" when Texts(given["mask"]) is [var name] => Kick(name),
+            "logErrors" => ListErrors(Number(given["since"])),
+            "mailboxPath" => Rows(Texts(given["mailbox"]).Select(folder => new { path = PathOf(user, folder) })),
+            "mailboxStatus" when (bool?)given["totalSum"] == true && Texts(given["mailboxMask"]) is ["*"] => Weigh(user),
+            "mailboxUpdate" => Update(user, given),
+            "purge" => Rows(),
+            "user" when Texts(given["userMask"]) is [var name] => name == "*" ? Error(NotPossible) : Home(name),
+            _ => throw new NotSupportedException($"The Dovecot in memory has no model of {command} {given.ToJsonString()}."),
+        };
+    }
+
+    private JsonArray BackUp(string user, JsonObject given)
+    {
+        if (LockedBackups > 0)
+        {
+            LockedBackups--;
+            return Fail(user, DovecotBackup.TemporaryFailure, $"Couldn't lock /home/{user}/.dovecot-sync.lock");
+        }
+
+        var destination = Texts(given["destination"]).Single().Split(':');
+        var source = destination switch
+        {
+            ["tcps", var host, var port] when port == $"{DsyncPort}" => Network.Reach(host) as MemoryDovecot,
+            ["imapc", ""] => ImapcHost,
+            _ => null,
+        };
+        if (source is null || !source.Admit(user))
+        {
+            return Fail(user, DovecotBackup.TemporaryFailure, "The source cannot be reached");
+        }
+
+        var backup = new DovecotBackup(source, this, user, isNative: destination[0] == "tcps");
+
+        // Dovecot 2.3 takes "fullSync": false for true.
+        var exit = backup.Run(given.ContainsKey("fullSync"), Texts(given["excludeMailbox"]));
+        return exit == 0 ? Rows() : Fail(user, exit, "A folder was not copied");
+    }
+
+    private JsonArray Fail(string user, int exit, string text)
+    {
+        _errors.Add((Network.Time.GetUtcNow().ToUnixTimeSeconds(), user, text));
+        return Error(exit);
+    }
+
+    private JsonArray ListErrors(long since) =>
+        Rows(_errors.Where(error => error.Time >= since).Select(error => new { prefix = $"doveadm({error.User})", text = error.Text }));
+
+    // The user has no sessions of their own here, and Dovecot calls that an error.
+    private JsonArray Kick(string user)
+    {
+        EndSessions(user);
+        return Error(NotFound);
+    }
+
+    // Unlike IMAP's STATUS, this creates no INBOX, only the home.
+    private JsonArray Weigh(string user)
+    {
+        Disk.Users = Disk.Users.SetItem(user, Disk[user]);
+        var all = Disk[user].Folders.Values.SelectMany(folder => folder.Messages.Values).ToList();
+        return Rows(new { messages = $"{all.Count}", vsize = $"{all.Sum(message => message.Content.Length)}" });
+    }
+
+    private JsonArray Update(string user, JsonObject given)
+    {
+        var name = $"{given["mailbox"]}";
+        var path = name == "INBOX" ? name : name[Prefix.Length..].Replace(Separator, '/');
+        if (!Disk.Has(user, path))
+        {
+            return Error(NotFound);
+        }
+
+        var folder = Disk[user, path];
+        Disk[user, path] = folder with
+        {
+            UidNext = Math.Max(folder.UidNext, (uint)Number(given["minNextUid"])),
+            HighestModSeq = Math.Max(folder.HighestModSeq, (ulong)Number(given["minHighestModseq"])),
+        };
+        return Rows();
+    }
+
+    private JsonArray ExpungeAll(string user, string name)
+    {
+        if (Disk[user].Folders.TryGetValue(name, out var folder))
+        {
+            Disk[user, name] = folder.Expunge(folder.Messages.Keys);
+        }
+
+        return Rows();
+    }
+
+    private string PathOf(string user, string folder) => (IsMaildir, folder) switch
+    {
+        (false, _) => $"/home/{user}/mail/mailboxes/{folder}/dbox-Mails",
+        (true, "INBOX") => $"/home/{user}/mail",
+        _ => $"/home/{user}/mail/.{folder}",
+    };
+
+    private JsonArray ListFiles(string user, string[] below) =>
+        IsMaildir && below is [""] && Disk.Has(user, "INBOX") ? Rows(InboxFiles.Select(path => new { path })) : Rows();
+
+    // Without its list of UIDs and its index, the INBOX is a new folder with the messages whose files are still there.
+    private JsonArray DeleteFiles(string[] paths)
+    {
+        var user = paths[0].Split('/')[2];
+        var names = Array.ConvertAll(paths, path => Path.GetRelativePath(PathOf(user, "INBOX"), path));
+        if (!IsMaildir || !Disk.Has(user, "INBOX") || names.Except(InboxFiles).Any())
+        {
+            return Error(NotFound);
+        }
+
+        if (names.Contains("dovecot-uidlist") && names.Contains("dovecot.index.log"))
+        {
+            var messages = Disk[user, "INBOX"].Messages.Values;
+            Disk.Delete(user, "INBOX");
+            foreach (var message in messages)
+            {
+                Disk[user, "INBOX"] = Open(user, "INBOX").Append(message);
+            }
+        }
+
+        return Rows();
+    }
+}

@@ -1,0 +1,131 @@
+using MailProxy.Store.Sieve;
+
+namespace MailProxy.ForeignStores.Tests.Memory;
+
+/// <summary>
+/// A plain server for IMAP, POP3 and ManageSieve, without mod-sequences. It refuses each command that it does not model,
+/// so a mover that sends a new one fails until that is added here.
+/// </summary>
+internal class MemoryStore
+{
+    public const string Password = "secret";
+    public const int ImapPort = 143;
+    public const int Pop3Port = 110;
+    public const int SievePort = 4190;
+
+    private readonly Dictionary<string, int> _kicks = [];
+    private int _restarts;
+
+    public MemoryStore(MemoryNetwork network, string id)
+    {
+        Network = network;
+        Id = id;
+        Address = network.Add(this);
+    }
+
+    public MemoryNetwork Network { get; }
+
+    public string Id { get; }
+
+    public string Address { get; }
+
+    /// <summary>Two stores may be given the same.</summary>
+    public MemoryDisk Disk { get; set; } = new();
+
+    public bool IsDown { get; set; }
+
+    /// <summary>The prefix of the user's own folders, such as <c>INBOX.</c>.</summary>
+    public string Prefix { get; set; } = "";
+
+    public char Separator { get; set; } = '/';
+
+    /// <summary>Makes a POP3 id of UIDVALIDITY and UID.</summary>
+    public Func<uint, uint, string> UidlFormat { get; set; } = (validity, uid) => $"{uid:x8}{validity:x8}";
+
+    public Func<string, string?> ScriptProblem { get; set; } = ScriptCheck.ProblemOf;
+
+    /// <summary>The bodies of the messages that are listed, but cannot be read.</summary>
+    public HashSet<string> Damaged { get; } = [];
+
+    /// <summary>The store's registration in Consul.</summary>
+    public Dictionary<string, string> Meta { get; } = new()
+    {
+        ["imap"] = $"{ImapPort}",
+        ["pop3"] = $"{Pop3Port}",
+        ["sieve"] = $"{SievePort}",
+        ["tls"] = "none",
+        ["login"] = "master",
+    };
+
+    public virtual bool HasModSeqs => false;
+
+    public static string ContentOf(string body) => $"Message-ID: <{body}@example.org>\r\n\r\n{body}\r\n";
+
+    public ImmutableSortedDictionary<string, StoredUser> Snapshot() => Disk.Users;
+
+    public void PutBack(ImmutableSortedDictionary<string, StoredUser> snapshot)
+    {
+        Disk.Users = snapshot;
+        Restart();
+    }
+
+    public virtual void Restart() => _restarts++;
+
+    public void EndSessions(string user) => _kicks[user] = _kicks.GetValueOrDefault(user) + 1;
+
+    /// <summary>A session ends when this number changes.</summary>
+    public int EraOf(string user) => _restarts + _kicks.GetValueOrDefault(user);
+
+    /// <summary>Returns false if the store refuses the user's logins and mail.</summary>
+    public virtual bool Admit(string user) => !IsDown;
+
+    public virtual string UidlOf(string user, uint validity, uint uid) => UidlFormat(validity, uid);
+
+    /// <summary>Returns a folder, and creates it if it is missing.</summary>
+    public StoredFolder Open(string user, string folder)
+    {
+        if (!Disk.Has(user, folder))
+        {
+            Disk[user, folder] = new(Network.NextNumber(), Network.NextNumber());
+        }
+
+        return Disk[user, folder];
+    }
+
+    /// <summary>Returns false if the store refuses the message.</summary>
+    public bool Deliver(string user, string body, string folder = "INBOX")
+    {
+        var message = new StoredMessage(Network.NextNumber(), ContentOf(body), "", Network.Time.GetUtcNow());
+        return Change(user, folder, stored => stored.Append(message));
+    }
+
+    public bool Expunge(string user, uint uid, string folder = "INBOX") => Change(user, folder, stored => stored.Expunge([uid]));
+
+    public bool Flag(string user, uint uid, string flags, string folder = "INBOX") =>
+        Change(user, folder, stored => stored.AddFlags(uid, flags));
+
+    /// <summary>The bodies of a folder's messages on the disk, separated by blanks.</summary>
+    public string Bodies(string user, string folder = "INBOX") =>
+        Disk.Has(user, folder) ? string.Join(' ', Disk[user, folder].Messages.Values.Select(message => message.Body)) : "";
+
+    /// <summary>Names a request for <see cref="MemoryNetwork.Requests"/>.</summary>
+    public virtual string Describe(HttpRequestMessage request, byte[] body) => $"{request.Method}";
+
+    public virtual HttpResponseMessage Answer(HttpRequestMessage request, byte[] body) =>
+        throw new HttpRequestException("Connection refused");
+
+    private bool Change(string user, string folder, Func<StoredFolder, StoredFolder> change)
+    {
+        lock (Network.Gate)
+        {
+            if (!Admit(user))
+            {
+                return false;
+            }
+
+            Open(user, "INBOX");
+            Disk[user, folder] = change(Open(user, folder));
+            return true;
+        }
+    }
+}

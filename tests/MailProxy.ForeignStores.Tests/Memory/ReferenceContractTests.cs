@@ -1,0 +1,142 @@
+using System.Text.Json;
+
+namespace MailProxy.ForeignStores.Tests.Memory;
+
+/// <summary>Sends the same requests to two real reference stores and to two in memory, and compares all answers.</summary>
+public sealed class ReferenceContractTests
+{
+    private static readonly string[] Pulled = ["deliver", "pull", "deliver", "hold", "pull", "fence", "activate", "purge"];
+    private static readonly string[] Pushed = ["deliver", "push", "list", "hold", "end", "fence", "activate", "deliver"];
+    private static readonly string[] All = [.. Pulled.Union(Pushed), "release", "unfence", "drop", "flag", "low-end", "no-lease"];
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task The_store_in_memory_answers_as_the_real_one_does(int seed)
+    {
+        using var network = new MemoryNetwork(TimeProvider.System);
+        await using var first = await RealReferenceStore.StartAsync("first", TimeProvider.System);
+        await using var second = await RealReferenceStore.StartAsync("second", TimeProvider.System);
+        Side[] real = [Of(first), Of(second)];
+        Side[] memory = [Of(new MemoryReferenceStore(network, "first")), Of(new MemoryReferenceStore(network, "second"))];
+        var random = new Random(seed);
+        foreach (var user in Enumerable.Range(0, 5).Select(number => $"user{number}@example.org"))
+        {
+            var history = "";
+            foreach (var (step, from, move) in Order(random))
+            {
+                history += $" {step}/{from}/{move}";
+                var expected = await PlayAsync(step, user, move, real[from], real[1 - from]);
+                var actual = await PlayAsync(step, user, move, memory[from], memory[1 - from]);
+                Assert.True(expected == actual, $"After{history}\nreal:   {expected}\nmemory: {actual}");
+            }
+        }
+    }
+
+    // A move there and one back, with wrong steps in between. Steps that are all random would seldom get past the hold.
+    private static IEnumerable<(string Step, int From, string Move)> Order(Random random)
+    {
+        for (var from = 0; from < 2; from++)
+        {
+            foreach (var step in random.Next(2) == 0 ? Pulled : Pushed)
+            {
+                yield return (step, from, $"m{from}");
+                while (random.Next(5) < 2)
+                {
+                    yield return (All[random.Next(All.Length)], random.Next(4) == 0 ? 1 - from : from, $"m{random.Next(2)}");
+                }
+            }
+        }
+    }
+
+    private static Side Of(RealReferenceStore store) => new(new(store.Http), store.Address, user => store.DeliverAsync(user, "a"));
+
+    private static Side Of(MemoryReferenceStore store)
+    {
+        var address = $"https://{store.Address}:{MemoryReferenceStore.HttpPort}";
+        var http = new HttpClient(store.Network, disposeHandler: false) { BaseAddress = new(address) };
+        return new(new(http), address, user => Task.FromResult(store.Deliver(user, "a")));
+    }
+
+    private static async Task<string> PlayAsync(string step, string user, string move, Side from, Side to)
+    {
+        string answer;
+        try
+        {
+            answer = await SendAsync(step, user, move, from, to) switch
+            {
+                PullProgress pull => $"{pull.Phase} {pull.Hold is null}",
+                PushedMailbox copy => JsonSerializer.Serialize(copy, MoveJson.Default.PushedMailbox),
+                false => "refused",
+                _ => "done",
+            };
+        }
+        catch (StoreMoveException refusal)
+        {
+            answer = $"{refusal.Status} {refusal.Code}";
+        }
+
+        return $"{answer} | {await LookAsync(from.Client, user, move)} | {await LookAsync(to.Client, user, move)}";
+    }
+
+    private static async Task<object> SendAsync(string step, string user, string move, Side from, Side to)
+    {
+        const ulong Inbox = 1UL << 40;
+        var hold = (await from.Client.GetAsync(user, Stop)).Hold;
+        var copiedIn = (await to.Client.GetAsync(user, Stop)).Staged?.Hold ?? "none";
+        PushEnd End(uint next) => new(hold, [new("INBOX", 0, Inbox, 7, next, 9)], ["INBOX"], new Dictionary<ulong, uint[]>(), null, null);
+        return step switch
+        {
+            "deliver" => await from.DeliverAsync(user),
+            "hold" => await from.Client.HoldAsync(user, new(move, 600), Stop),
+            "no-lease" => await from.Client.HoldAsync(user, new(move, 0), Stop),
+            "release" => await from.Client.ReleaseAsync(user, move, Stop),
+            "fence" => await from.Client.FenceAsync(user, new(move, copiedIn, new("other", "localhost", 143, null, null)), Stop),
+            "unfence" => await from.Client.UnfenceAsync(user, move, Stop),
+            "purge" => await from.Client.PurgeLeftBehindAsync(user, move, Stop),
+            "pull" => await PullAsync(to.Client, user, new(move, from.Address)),
+            "list" => await to.Client.ListPushedAsync(user, move, Inbox, 7, Stop),
+            "push" => await to.Client.PushAsync(user, move, Inbox, 7, Body([0, 0, 0, 3, .. "a\r\n"u8], ""), Stop),
+            "flag" => await to.Client.PushAsync(user, move, Inbox, 7, Body([255, 255, 255, 255], @"\Seen"), Stop),
+            "end" => await to.Client.EndPushAsync(user, move, End(5), Stop),
+            "low-end" => await to.Client.EndPushAsync(user, move, End(3), Stop),
+            "activate" => await to.Client.ActivateAsync(user, new(move, hold ?? "none"), Stop),
+            _ => await to.Client.DropStagedAsync(user, move, Stop),
+        };
+    }
+
+    private static ByteArrayContent Body(byte[] content, string flags)
+    {
+        var record = JsonSerializer.SerializeToUtf8Bytes(new(3, 4, flags, DateTimeOffset.UnixEpoch), MoveJson.Default.PushedMessage);
+        return new([.. content, 0, 0, 0, (byte)record.Length, .. record]);
+    }
+
+    private static async Task<PullProgress> PullAsync(StoreMoveClient client, string user, PullRequest request)
+    {
+        var pull = await client.PullAsync(user, request, Stop);
+        while (pull.Phase == PullPhase.Running)
+        {
+            pull = await client.GetPullAsync(user, request.Move, 30, Stop);
+        }
+
+        return pull;
+    }
+
+    // Leaves out ids, which differ.
+    private static async Task<string> LookAsync(StoreMoveClient client, string user, string move)
+    {
+        var state = await client.GetAsync(user, Stop);
+        var head = await client.HeadAsync(user, move, Stop);
+        var names = head.Names.Select(name => $"{name.Name}:{name.SpecialUse}:{name.UidNext}:{name.HighestModSeq}").Order();
+        var inbox = head.Names.FirstOrDefault(name => name.Name == "INBOX");
+        var uids = inbox is null ? [] : (await client.UidsAsync(user, move, inbox.Mailbox, Stop)).Ranges;
+        var listed = (await client.ListUsersAsync("", 1_000, withSizes: true, Stop)).Users.FirstOrDefault(one => one.User == user);
+        return $"{state.Serving} {state.HasMail} {state.Move} staged:{state.Staged?.Move}:{state.Staged?.Hold is null} {state.ActivatedMove} "
+            + $"{head.Hold is null} {string.Join(',', names)} {head.Subscriptions.Count} {string.Join(',', uids)} {listed}";
+    }
+
+    private sealed record Side(StoreMoveClient Client, string Address, Func<string, Task<bool>> DeliverAsync);
+}
