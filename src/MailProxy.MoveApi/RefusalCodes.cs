@@ -27,7 +27,7 @@ public static class RefusalCodes
         _ => Failed,
     };
 
-    /// <summary>Stores up to version 1.0.0 send no code. Only here are the words of a refusal read.</summary>
+    /// <summary>Stores up to commit e2ebe377 send no code. Only here are the words of a refusal read.</summary>
     internal static string OfOlderStore(int status, string detail)
     {
         if (status == 503 && detail.Contains("(Moves:MaxPulls)", StringComparison.Ordinal))

@@ -1,7 +1,7 @@
 namespace MailProxy.Operations.Cluster;
 
 /// <summary>
-/// Finds the codes for what nodes of version 1.0 say, which send only texts. No other class may search the words of a
+/// Finds the codes for what nodes up to commit e2ebe377 say, which send only texts. No other class may search the words of a
 /// node. These phrases are released, so they do not follow when a message is reworded.
 /// </summary>
 internal static class OlderPhrases

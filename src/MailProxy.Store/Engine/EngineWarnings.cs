@@ -1,6 +1,6 @@
 namespace MailProxy.Store.Engine;
 
-/// <summary>Why an engine refuses mail. Proxies of version 1.0 know these warnings only by their words.</summary>
+/// <summary>Why an engine refuses mail. Proxies up to commit e2ebe377 know these warnings only by their words.</summary>
 internal static class EngineWarnings
 {
     public static StoreWarning DatabaseFailed { get; } = new(

@@ -312,7 +312,7 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
             // A later pass is short, and its user may be on hold. It must not wait for the first passes of other commands.
             if (_jobs.Values.Count(other => !other.IsOver) >= options.MaxPulls * (present?.Move == move ? 2 : 1))
             {
-                // Commands up to version 1.0.0 wait only if they find "(Moves:MaxPulls)" in this text.
+                // Commands up to commit e2ebe377 wait only if they find "(Moves:MaxPulls)" in this text.
                 throw new StoreFaultException(
                     StoreFaultKind.TooManyPulls, $"{options.MaxPulls} users are being pulled already (Moves:MaxPulls): try again later.");
             }

@@ -2,12 +2,11 @@ using System.Diagnostics;
 using System.Text.Json;
 using MailProxy.Directory.Providers.File;
 using MailProxy.Directory.Tests.Providers.File;
-using MailProxy.Testing;
 using Xunit;
 
 namespace MailProxy.Directory.Tests.Scale;
 
-[Trait(Tier.Name, Tier.Slow)]
+[Trait(Testing.Tier.Name, Testing.Tier.Slow)]
 public sealed class FileScaleTests
 {
     [Fact]
