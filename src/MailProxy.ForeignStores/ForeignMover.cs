@@ -292,8 +292,10 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
             var user = await context.FindUserAsync(move.User, stop);
             var source = access.AccountOf(context.ServerOf(move.From, move.User, move.FromServer), user.Login?.Name ?? user.Name);
             var target = TargetAccount(move, source);
-            _sides = new(source, move.ToKind == StoreKind.Reference ? new ReferenceTarget(source, move, context, _stores, access.ScriptProblem) : new DovecotTarget(
-                source, target, access.DoveadmOf(context, target.Node), access.TryDoveadm(context, source.Node), move.Epoch > 1, output, context.Time));
+            _sides = new(source, move.ToKind == StoreKind.Reference
+                ? new ReferenceTarget(source, move, context, _stores, access.ScriptProblem)
+                : new DovecotTarget(
+                    source, target, access.DoveadmOf(context, target.Node), access.TryDoveadm(context, source.Node), move.Epoch > 1, output, context.Time));
         }
 
         return _sides;

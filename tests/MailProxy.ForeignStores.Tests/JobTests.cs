@@ -42,13 +42,13 @@ public sealed class JobTests
         await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
         await DieAsync(rig, Move, Alice);
         await rig.StartNodeAsync();
-        using var loads = new RouteLoads();
+        rig.ConsulLine.TakeLoads();
 
         var job = await TakeUpAsync(rig);
 
         Assert.Equal((JobStates.Done, "node-2"), (job?.State, job?.Node));
         Assert.Equal(("new", "a b"), (await rig.WhereAsync(), rig.New.Bodies(Alice)));
-        Assert.Equal((0, 0), loads.Count);
+        Assert.Equal((0, 0), rig.ConsulLine.TakeLoads());
     }
 
     [Fact]
@@ -93,12 +93,12 @@ public sealed class JobTests
         }
 
         rig.Clock.Skips = TimeSpan.FromMilliseconds(500);
-        using var loads = new RouteLoads();
+        rig.ConsulLine.TakeLoads();
 
         await rig.DoAsync(new StopJobRequest { Job = job.Id });
 
         Assert.Equal(["old", "old", "old"], await Task.WhenAll(users.Select(rig.WhereAsync)));
-        Assert.Equal((expected, expected), loads.Count);
+        Assert.Equal((expected, expected), rig.ConsulLine.TakeLoads());
     }
 
     [Theory]
@@ -112,13 +112,13 @@ public sealed class JobTests
             await rig.StartNodeAsync();
         }
 
-        using var loads = new RouteLoads();
+        rig.ConsulLine.TakeLoads();
 
         await rig.DoAsync(Move);
         await rig.DoAsync(Move with { Store = "old" });
         await rig.DoAsync(new HoldUserRequest { User = Alice });
 
-        Assert.Equal((expected, expected), loads.Count);
+        Assert.Equal((expected, expected), rig.ConsulLine.TakeLoads());
     }
 
     private static JobRecord JobOf(MoveRig rig, Request request)

@@ -33,7 +33,8 @@ internal sealed class MoveRig : IAsyncDisposable
     {
         _agent = agent;
         Clock = clock;
-        Consul = new() { Address = agent.Address };
+        ConsulLine = new(agent);
+        Consul = new() { Address = agent.Address, Network = ConsulLine };
         _client = new(Consul, TimeProvider.System);
         _ledger = new(Consul, TimeProvider.System);
         Network = new(clock);
@@ -50,6 +51,8 @@ internal sealed class MoveRig : IAsyncDisposable
     }
 
     public MoveClock Clock { get; }
+
+    public ConsulLine ConsulLine { get; }
 
     public ConsulOptions Consul { get; }
 
@@ -88,7 +91,7 @@ internal sealed class MoveRig : IAsyncDisposable
 
     public async Task StartNodeAsync()
     {
-        Node = new(Consul, NullLoggerFactory.Instance, TimeProvider.System);
+        Node = new(new() { Address = _agent.Address, Network = new ConsulLine(_agent) }, NullLoggerFactory.Instance, TimeProvider.System);
         Node.Start();
         await Node.ReadyAsync(default);
     }

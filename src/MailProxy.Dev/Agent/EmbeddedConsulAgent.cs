@@ -49,6 +49,9 @@ public sealed class EmbeddedConsulAgent : IAsyncDisposable
 
     public string Address => $"http://{Endpoint}";
 
+    /// <summary>Answers requests, also those that come without a socket.</summary>
+    internal AgentDispatcher Requests { get; private init; } = null!;
+
     /// <exception cref="IOException">The port is in use (with an inner AddressInUseException), or the data file cannot be read.</exception>
     public static async Task<EmbeddedConsulAgent> StartAsync(
         EmbeddedAgentOptions options, ILogger logger, TimeProvider time, CancellationToken cancellationToken)
@@ -58,7 +61,8 @@ public sealed class EmbeddedConsulAgent : IAsyncDisposable
         initial = initial with { Catalog = initial.Catalog with { Checks = NodeHealth(options.NodeName).Checks, LastIndex = initial.Index } };
         var state = new AgentState(initial, file, time, Random.Shared);
         var loops = new CheckLoops(state, new CheckProbe(time), time, logger);
-        var web = Build(options, Dispatcher(options, state, loops, time, logger));
+        var dispatcher = Dispatcher(options, state, loops, time, logger);
+        var web = Build(options, dispatcher);
         try
         {
             await web.StartAsync(cancellationToken);
@@ -71,7 +75,7 @@ public sealed class EmbeddedConsulAgent : IAsyncDisposable
             throw;
         }
 
-        var agent = new EmbeddedConsulAgent(web, state, loops, file, time);
+        var agent = new EmbeddedConsulAgent(web, state, loops, file, time) { Requests = dispatcher };
         logger.LogInformation(
             "The embedded Consul agent listens on {Address}; {Keys} keys, kept in {File}", agent.Address, initial.Kv.Entries.Count, options.DataFile ?? "memory only");
         return agent;

@@ -79,6 +79,9 @@ public sealed class ConsulOptions
     [Range(typeof(TimeSpan), "00:00:01", "00:02:00")]
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
+    // No setting. It carries the requests to an agent in this process, and must outlast being disposed. Null for sockets.
+    internal HttpMessageHandler? Network { get; init; }
+
     /// <summary>Returns the same settings with the token from another file.</summary>
     public ConsulOptions WithTokenFile(string file)
     {

@@ -7,7 +7,7 @@ public sealed class ConsulClient : IConsulClient
     /// <summary>Creates a client for the Consul agent whose address is in the options or in Consul's environment variables.</summary>
     /// <exception cref="ConsulException">The address of Consul is not valid, or the CA file cannot be used.</exception>
     public ConsulClient(ConsulOptions options, TimeProvider time)
-        : this(ConsulEnvironment.Apply(options, Environment.GetEnvironmentVariable), null, time)
+        : this(ConsulEnvironment.Apply(options, Environment.GetEnvironmentVariable), options.Network, time)
     {
     }
 
