@@ -3,8 +3,8 @@ namespace MailProxy.Testing;
 /// <summary>Finds the programs that tests run.</summary>
 public static class Programs
 {
-    // The quick run may use these: what the README asks for, and what each Unix has.
-    private static readonly string[] Everywhere = ["dotnet", "bash", "python3", "sh", "env", "cat", "cp", "mkfifo"];
+    // The quick run may use these: what the README asks for, and the shell that each Unix has.
+    private static readonly string[] Everywhere = ["dotnet", "bash", "python3", "sh"];
 
     public static bool Has(string name) => Find(name) is not null;
 
@@ -25,7 +25,7 @@ public static class Programs
     }
 
     /// <summary>Makes a forgotten trait fail on a machine that happens to have the program, too.</summary>
-    public static void RefuseInQuickRun(string name)
+    private static void RefuseInQuickRun(string name)
     {
         if (Tier.IsQuickRun && !Everywhere.Contains(Path.GetFileName(name)))
         {

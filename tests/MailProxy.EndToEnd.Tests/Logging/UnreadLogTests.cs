@@ -11,20 +11,30 @@ namespace MailProxy.EndToEnd.Tests.Logging;
 
 /// <summary>A node whose standard output is a blocked pipe, a closed pipe, or a file on a full disk.</summary>
 [Trait(Tier.Name, Tier.Slow)]
-public sealed class UnreadLogTests : IDisposable
+public sealed class UnreadLogTests : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     private readonly TempDirectory _folder = new();
+    private Process? _node;
 
-    public void Dispose() => _folder.Dispose();
+    public async ValueTask DisposeAsync()
+    {
+        if (_node is not null)
+        {
+            await _node.KillTreeAsync();
+            _node.Dispose();
+        }
+
+        _folder.Dispose();
+    }
 
     [Fact]
     public async Task Mail_goes_on_though_nobody_reads_the_log_and_a_signal_ends_the_node()
     {
         await using var store = new GreetingStore { Answers = true };
         var port = HeldPort.Take();
-        using var node = await StartAsync(store.Port, port, "exec \"$@\"");
+        var node = await StartAsync(store.Port, port, "exec \"$@\"");
 
         // A pipe holds 64 kB. The log lines of about 250 sessions fill it at the default log level. At Debug, far fewer sessions fill it.
         for (var login = 0; login < 300; login++)
@@ -45,7 +55,7 @@ public sealed class UnreadLogTests : IDisposable
         Assert.SkipUnless(OperatingSystem.IsLinux(), "/dev/full is Linux's");
         await using var store = new GreetingStore { Answers = true };
         var port = HeldPort.Take();
-        using var node = await StartAsync(store.Port, port, command);
+        var node = await StartAsync(store.Port, port, command);
         Assert.StartsWith("a OK", await LogInAsync(port), StringComparison.Ordinal);
         Signals.Send(node.Id, Signals.Terminate);
         await node.WaitForExitAsync().WaitAsync(Patience);
@@ -79,12 +89,12 @@ public sealed class UnreadLogTests : IDisposable
                 "--config", configuration, "--set", $"Listeners:0:Port={port}", "--set", "Log:Level=debug", "--set", "Rehearsal=00:00:00",
             ])
         { RedirectStandardOutput = true };
-        var node = Process.Start(start)!;
+        _node = Process.Start(start)!;
 
         // The log is not read, so poll the port to find out when the node listens.
         (await ForeignProgram.RunAsync(
             "bash", ["-c", "until (exec 3<>/dev/tcp/127.0.0.1/$0) 2>/dev/null; do sleep 0.1; done", port.ToString(CultureInfo.InvariantCulture)])).Expect(0);
-        return node;
+        return _node;
     }
 
     private static async Task<string?> LogInAsync(int port)
