@@ -1,3 +1,5 @@
+using MailProxy.Runtime;
+
 namespace MailProxy.MoveApi;
 
 /// <summary>The values of <see cref="MoveProblem.Code"/>. They are texts, so that a newer store can send more.</summary>
@@ -27,10 +29,10 @@ public static class RefusalCodes
         _ => Failed,
     };
 
-    /// <summary>Stores up to commit e2ebe377 send no code. Only here are the words of a refusal read.</summary>
+    /// <summary>Stores up to commit e2ebe377 send no code.</summary>
     internal static string OfOlderStore(int status, string detail)
     {
-        if (status == 503 && detail.Contains("(Moves:MaxPulls)", StringComparison.Ordinal))
+        if (status == 503 && OlderPhrases.IsStoreBusy(detail))
         {
             return Busy;
         }

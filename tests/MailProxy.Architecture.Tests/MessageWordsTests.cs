@@ -12,8 +12,7 @@ public sealed partial class MessageWordsTests
     // The files that turn words into a code, and whose words they read.
     private static readonly Dictionary<string, string> Edges = new()
     {
-        ["src/MailProxy.Operations/Cluster/OlderPhrases.cs"] = "nodes up to commit e2ebe377",
-        ["src/MailProxy.MoveApi/RefusalCodes.cs"] = "the move API of stores up to commit e2ebe377",
+        ["src/MailProxy.Runtime/OlderPhrases.cs"] = "nodes up to commit e2ebe377",
         ["src/MailProxy.Routing/Consul/ConsulFaults.cs"] = "Consul",
         ["src/MailProxy.Store/Engine/Database/LibRocksDb.cs"] = "RocksDB",
         ["src/MailProxy.Directory/Providers/Ldap/BindJudge.cs"] = "LDAP servers",

@@ -37,7 +37,7 @@ internal static class RefusalDiagnosis
             .OrderByDescending(login => places.Contains(AddressOf(login.Client))).ThenByDescending(login => login.Last).FirstOrDefault();
 
         // If somebody guesses passwords of several users from one address, the address itself is blocked. To end this block, the command must name the address.
-        var address = OlderPhrases.CodeOf(last) == AdminCodes.AddressBlocked ? $" --client {last.Client.Split('/')[0]}" : "";
+        var address = ProxyCodes.Of(last) == AdminCodes.AddressBlocked ? $" --client {last.Client.Split('/')[0]}" : "";
         var unblock = $"mailproxy user unblock {user}{address}{config}";
         if (wrong is null)
         {

@@ -6,7 +6,7 @@ internal static class RefusalReason
     /// <summary>Returns the cause in two forms: a value that scripts can read, and the beginning of a sentence for the operator.</summary>
     public static (WhyCause Cause, string Text) Of(AdminRefused login) => login.Reason switch
     {
-        "bad_credentials" when OlderPhrases.CodeOf(login) == AdminCodes.NotAllowed => (WhyCause.Refused, $"The login is {login.Detail}"),
+        "bad_credentials" when ProxyCodes.Of(login) == AdminCodes.NotAllowed => (WhyCause.Refused, $"The login is {login.Detail}"),
         "bad_credentials" => (WhyCause.WrongPassword, "Wrong password"),
         "credentials_expired" => (WhyCause.Expired, $"The password has expired ({login.Detail})"),
         "throttled" => (WhyCause.WrongPassword, "Too many wrong passwords, but logins are no longer limited"),
@@ -22,7 +22,7 @@ internal static class RefusalReason
         // These causes were just checked and do not exist any more, so the texts say that the problem is over.
         "user_disabled" => (WhyCause.Refused, $"The account was disabled, and is not any more ({login.Detail})"),
         "store_tls_failed" => (
-            OlderPhrases.CodeOf(login) == AdminCodes.StoreCertificate ? WhyCause.StoreCertificate : WhyCause.StoreDown,
+            ProxyCodes.Of(login) == AdminCodes.StoreCertificate ? WhyCause.StoreCertificate : WhyCause.StoreDown,
             $"TLS with the store failed, and works again ({login.Detail})"),
         "store_unreachable" or "store_timeout" => (WhyCause.StoreDown, $"The store did not answer, and does again ({login.Detail})"),
         "directory_unavailable" => (WhyCause.DirectoryAway, $"The directory did not answer, and does again ({login.Detail})"),
