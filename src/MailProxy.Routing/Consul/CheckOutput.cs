@@ -41,6 +41,8 @@ internal static class CheckOutput
         return texts.Zip(codes, (text, code) => new StoreWarning(Codes.GetValueOrDefault(code, StoreWarningCode.Other), text));
     }
 
+    public static bool HasCodes(string output) => Split(output).Codes.Length > 0;
+
     public static string WithoutCodes(string output) => Split(output).Texts;
 
     private static (string Texts, string[] Codes) Split(string output)

@@ -104,7 +104,7 @@ internal static class StoreInstanceReader
         if (critical is null)
         {
             var weights = instance.Service.Weights;
-            var warning = instance.Checks.FirstOrDefault(c => c.Status == HealthStatus.Warning);
+            var warning = instance.Checks.FirstOrDefault(Warns);
             var detail = IsSilent(instance) ? SilentAgent : warning is null ? "" : TextOf(warning);
             return (false, Math.Max(0, warning is null ? weights.Passing : weights.Warning), detail);
         }
@@ -114,6 +114,10 @@ internal static class StoreInstanceReader
             ? $"in maintenance: {PrintableText.Of(critical.Notes)}"
             : TextOf(critical));
     }
+
+    // A store's check passes for a moment when its warnings change: see ServiceRegistration.
+    private static bool Warns(HealthCheck check) =>
+        check.Status == HealthStatus.Warning || (check.Output is { Length: > 0 } && CheckOutput.HasCodes(check.Output));
 
     private static HealthCheck? CriticalOf(ServiceHealth instance) =>
         instance.Checks.FirstOrDefault(c => c.Status is not (HealthStatus.Passing or HealthStatus.Warning) && !IsOfAgent(c));
@@ -132,7 +136,7 @@ internal static class StoreInstanceReader
         }
 
         // All checks count, so that a warning about the machine does not hide the store's own.
-        var warnings = instance.Checks.Where(check => check.Status == HealthStatus.Warning).SelectMany(WarningsOf);
+        var warnings = instance.Checks.Where(Warns).SelectMany(WarningsOf);
         return new([.. warnings], HasStoppedReporting: false);
     }
 

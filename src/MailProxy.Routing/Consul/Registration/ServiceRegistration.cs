@@ -22,6 +22,9 @@ internal sealed class ServiceRegistration(
     private bool _mustDeregister;
     private long _lastVerified;
     private string? _failure;
+
+    // Null if unknown: after a failed report, and at the start, when the check may have an earlier process's warning.
+    private StoreWarningCode?[]? _reportedCodes;
     private int _disposed;
 
     public void Start()
@@ -88,9 +91,7 @@ internal sealed class ServiceRegistration(
 
             if (timing.Heartbeat is not null)
             {
-                var trouble = timing.Trouble?.Invoke();
-                await consul.Agent.UpdateCheckAsync(
-                    "service:" + service.Id, new CheckUpdate(trouble is null ? HealthStatus.Passing : HealthStatus.Warning, trouble ?? ""), _loop.Token);
+                await ReportAsync();
             }
 
             if (_checksLeft > 0)
@@ -106,6 +107,27 @@ internal sealed class ServiceRegistration(
         {
             return Failed(e);
         }
+    }
+
+    private async Task ReportAsync()
+    {
+        var check = "service:" + service.Id;
+        var warnings = timing.Warnings();
+        var output = CheckOutput.Write(warnings) ?? "";
+        var codes = warnings.Select(warning => warning.Code).ToArray();
+        var mayReplaceOthers = _reportedCodes is null || (_reportedCodes.Length > 0 && !_reportedCodes.SequenceEqual(codes));
+        _reportedCodes = null;
+
+        // An agent holds a new output back for minutes unless the status changes too (check_update_interval).
+        // Proxies read the codes whatever the status is, so they see no gap between the two reports.
+        if (warnings.Count > 0 && mayReplaceOthers)
+        {
+            await consul.Agent.UpdateCheckAsync(check, new CheckUpdate(HealthStatus.Passing, output), _loop.Token);
+        }
+
+        var status = warnings.Count == 0 ? HealthStatus.Passing : HealthStatus.Warning;
+        await consul.Agent.UpdateCheckAsync(check, new CheckUpdate(status, output), _loop.Token);
+        _reportedCodes = codes;
     }
 
     private async Task RegisterAsync()
@@ -192,8 +214,8 @@ internal sealed class ServiceRegistration(
 /// <param name="Heartbeat">The time between two reports to the TTL check, or null if the service has no such check.</param>
 internal sealed record RegistrationTiming(TimeSpan? Heartbeat)
 {
-    /// <summary>Returns the problem that the TTL check reports as a warning, or null if there is no problem.</summary>
-    public Func<string?>? Trouble { get; init; }
+    /// <summary>Returns the problems that the TTL check reports as a warning.</summary>
+    public Func<IReadOnlyList<StoreWarning>> Warnings { get; init; } = () => [];
 
     /// <summary>The time between two checks of the registration, which the agent may have lost.</summary>
     public TimeSpan Verify { get; init; } = TimeSpan.FromMinutes(1);

@@ -26,7 +26,7 @@ public sealed class StoreRegistration : IAsyncDisposable
         IConsulClient consul, string serviceName, StoreRegistrationOptions options, IGreetingProbe probe, ILoggerFactory loggers, TimeProvider time,
         Random random)
     {
-        var timing = new RegistrationTiming(options.Ttl / 3) { Trouble = () => CheckOutput.Write(options.Warnings()) };
+        var timing = new RegistrationTiming(options.Ttl / 3) { Warnings = options.Warnings };
         var logger = loggers.CreateLogger("MailProxy.Routing.Registration");
         _registration = new ServiceRegistration(
             consul, Definition(serviceName, options), timing, new DuplicateStoreFinder(consul, serviceName, options, probe), time, random, logger);
