@@ -38,6 +38,12 @@ internal sealed class MailProxyProcess : WatchedProcess
             start.Environment["MAILPROXY__Rehearsal"] = "00:00:00";
         }
 
+        // These commands wait for a proxy as long as for a probe, by default 5 s. A starved proxy's first answer takes longer.
+        if (arguments is ["proxies" or "sessions" or "certificates" or "logins" or "mail" or "senders", ..])
+        {
+            start.Environment["MAILPROXY__Stores__Health__ProbeTimeout"] = "00:00:30";
+        }
+
         // The tests use only their own CAs. Reading the system's list of CAs would take a tenth of a second.
         start.Environment["SSL_CERT_FILE"] = "/dev/null";
         start.Environment["SSL_CERT_DIR"] = "/nonexistent";
