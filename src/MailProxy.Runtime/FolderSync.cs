@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace MailProxy.Runtime;
 
 /// <summary>Writes a folder's entries to disk (fsync), which .NET does not offer. Windows does not need this, because NTFS journals renames.</summary>
-internal static class FolderSync
+public static class FolderSync
 {
     private const int ReadOnly = 0;
 

@@ -1,3 +1,4 @@
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Disk;
 using MailProxy.Store.Mime;

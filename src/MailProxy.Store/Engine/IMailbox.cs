@@ -95,18 +95,6 @@ public readonly record struct MessageEntry(
 /// <param name="Draft">The content, which must be complete.</param>
 public sealed record NewMessage(IMessageDraft Draft, MessageFlags Flags, IReadOnlyList<string> Keywords, DateTimeOffset InternalDate);
 
-/// <summary>System flags (RFC 9051 2.3.2).</summary>
-[Flags]
-public enum MessageFlags
-{
-    None = 0,
-    Seen = 1,
-    Answered = 2,
-    Flagged = 4,
-    Deleted = 8,
-    Draft = 16,
-}
-
 /// <summary>The three forms of the STORE command (RFC 9051 6.4.6).</summary>
 public enum FlagChange
 {

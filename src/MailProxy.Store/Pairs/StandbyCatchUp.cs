@@ -138,7 +138,7 @@ internal sealed class StandbyCatchUp(StoreParts parts, StandbyFeed feed, PairWir
 
     private void NameDamaged()
     {
-        foreach (var message in _damaged.Count == 0 ? [] : new StoreVerify(parts, records: false).Messages(_damaged).OfType<Engine.Transfer.DamagedItem>())
+        foreach (var message in _damaged.Count == 0 ? [] : new StoreVerify(parts, records: false).Messages(_damaged).OfType<DamagedItem>())
         {
             parts.Logger.LogError(
                 "The standby has not got a damaged message. To put it back from a backup, run mailproxy store repair BACKUP. {Message}", message);

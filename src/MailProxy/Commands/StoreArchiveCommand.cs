@@ -1,3 +1,4 @@
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine.Transfer;
 
 namespace MailProxy.Commands;

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine.Repair;
 using MailProxy.Store.Engine.Transfer;
 

@@ -1,4 +1,5 @@
 using MailProxy.Directory.Editing;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Transfer;
 using MailProxy.Store.Mime;

@@ -3,6 +3,7 @@ using System.Text.Json;
 using MailProxy.Commands;
 using MailProxy.Dev.Agent;
 using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Transfer;
 using MailProxy.Store.Mime;

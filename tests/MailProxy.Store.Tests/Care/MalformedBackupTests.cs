@@ -1,5 +1,6 @@
 using System.Formats.Tar;
 using System.Text;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine.Transfer;
 using Xunit;
 

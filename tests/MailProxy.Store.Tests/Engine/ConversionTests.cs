@@ -1,5 +1,6 @@
 using System.Formats.Tar;
 using System.IO.Compression;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Copies;
 using MailProxy.Store.Engine.Database;

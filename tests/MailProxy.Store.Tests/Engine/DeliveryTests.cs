@@ -1,3 +1,4 @@
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Blobs;
 using MailProxy.Store.Engine.Disk;

@@ -1,3 +1,4 @@
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Testing;
 using Microsoft.Extensions.Time.Testing;

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Text;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine.Maildir;
 using MailProxy.Store.Engine.Transfer;
 using MailProxy.Testing;

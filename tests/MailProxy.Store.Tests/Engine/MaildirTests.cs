@@ -153,17 +153,17 @@ public sealed class MaildirTests() : EngineTests(EngineKind.Maildir)
     {
         var name = new string('a', 300);
         Assert.NotEqual(MaildirNames.OfMailbox(name), MaildirNames.OfMailbox(MaildirNames.OfMailbox(name)[1..]));
-        Assert.NotEqual(MaildirNames.OfUser(name), MaildirNames.OfUser(MaildirNames.OfUser(name)));
+        Assert.NotEqual(FileNames.OfUser(name), FileNames.OfUser(FileNames.OfUser(name)));
     }
 
     [Fact]
     public void Any_name_gives_one_folder_below_its_parent() => Gen.String[Gen.OneOf(Gen.Char["./\\%&-2e5cü€ "], Gen.Char.AlphaNumeric), 1, 300].Sample(
         name =>
         {
-            Assert.Equal(name, MaildirNames.Undotted(MaildirNames.Dotted(name)));
-            Assert.DoesNotMatch(@"/|^\.", MaildirNames.OfUser(name));
+            Assert.Equal(name, MaildirNames.Undotted(FileNames.Dotted(name)));
+            Assert.DoesNotMatch(@"/|^\.", FileNames.OfUser(name));
             Assert.All(
-                [MaildirNames.OfUser(name), MaildirNames.OfMailbox(name)], folder => Assert.InRange(System.Text.Encoding.UTF8.GetByteCount(folder), 1, 255));
+                [FileNames.OfUser(name), MaildirNames.OfMailbox(name)], folder => Assert.InRange(System.Text.Encoding.UTF8.GetByteCount(folder), 1, 255));
             Assert.DoesNotContain('/', MaildirNames.OfMailbox(name));
         },
         seed: "0000000000M1", iter: 2_000);

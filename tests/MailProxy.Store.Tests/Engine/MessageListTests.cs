@@ -1,3 +1,4 @@
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Database;
 using MailProxy.Store.Engine.State;

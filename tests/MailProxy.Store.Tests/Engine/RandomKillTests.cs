@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Archive;
 using MailProxy.Store.Engine.Blobs;

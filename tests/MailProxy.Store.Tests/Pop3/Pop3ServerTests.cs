@@ -69,7 +69,7 @@ public sealed class Pop3ServerTests : Pop3ServerFixture
         await using var inbox = await Store.MailboxAsync(TestStore.Alice);
         var left = Assert.Single(inbox.Snapshot.Messages);
         Assert.Equal(Second, await TestStore.ContentAsync(inbox, left.Uid));
-        Assert.Equal(MailProxy.Store.Engine.MessageFlags.Seen, left.Flags);
+        Assert.Equal(MailProxy.MoveApi.MessageFlags.Seen, left.Flags);
     }
 
     [Fact]

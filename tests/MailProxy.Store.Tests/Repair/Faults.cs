@@ -1,4 +1,5 @@
 using System.Text;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Repair;
 using MailProxy.Store.Engine.Transfer;

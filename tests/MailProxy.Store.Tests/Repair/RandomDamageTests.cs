@@ -1,4 +1,5 @@
 using System.Globalization;
+using MailProxy.MoveApi;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Contents;
 using MailProxy.Store.Engine.Transfer;

@@ -61,7 +61,7 @@ internal sealed class ArchiveBucket : IDisposable
         var (digest, md5) = await ReadDigestsAsync(content, entry.Size, stop);
         var name = string.Create(
             CultureInfo.InvariantCulture,
-            $"{MaildirNames.OfUser(entry.User)}/{DateTimeOffset.FromUnixTimeMilliseconds(entry.Time):yyyy/MM/dd/HHmmss.fff}-{entry.Link:x}-{digest}.eml");
+            $"{FileNames.OfUser(entry.User)}/{DateTimeOffset.FromUnixTimeMilliseconds(entry.Time):yyyy/MM/dd/HHmmss.fff}-{entry.Link:x}-{digest}.eml");
         content.Position = 0;
 
         // A bucket with Object Lock refuses an upload without Content-MD5 (S3 API reference, PutObject).

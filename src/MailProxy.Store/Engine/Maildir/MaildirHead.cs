@@ -47,8 +47,8 @@ internal sealed record MaildirHead(
     /// <summary>Returns the files in a user's folder that list the subscriptions.</summary>
     public static IEnumerable<(string Name, byte[] Content)> FilesFor(IReadOnlyCollection<string> subscriptions) =>
     [
-        ("subscriptions", Lines(subscriptions.Select(MaildirNames.Dotted))),
-        ("courierimapsubscribed", Lines(subscriptions.Select(name => name == MailboxName.Inbox ? name : "INBOX." + MaildirNames.Dotted(name)))),
+        ("subscriptions", Lines(subscriptions.Select(FileNames.Dotted))),
+        ("courierimapsubscribed", Lines(subscriptions.Select(name => name == MailboxName.Inbox ? name : "INBOX." + FileNames.Dotted(name)))),
     ];
 
     private static byte[] Lines(IEnumerable<string> lines) => Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line + "\n")));

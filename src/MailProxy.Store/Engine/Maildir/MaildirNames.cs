@@ -8,31 +8,16 @@ internal static class MaildirNames
 
     private const string Host = ".mailproxy,S=";
 
-    // A longer name is shortened, to stay below the 255 octets that file systems allow.
-    private const int MaxOctets = 240;
-
     // The letters are in ASCII order, as Maildir requires.
     private static readonly (char Letter, MessageFlags Flag)[] Letters =
         [('D', MessageFlags.Draft), ('F', MessageFlags.Flagged), ('R', MessageFlags.Answered), ('S', MessageFlags.Seen), ('T', MessageFlags.Deleted)];
 
-    /// <summary>Returns the name of a user's folder. Special characters are escaped to prevent path traversal.</summary>
-    public static string OfUser(string user)
-    {
-        var name = user.Replace("%", "%25", StringComparison.Ordinal).Replace("/", "%2F", StringComparison.Ordinal)
-            .Replace("\\", "%5C", StringComparison.Ordinal);
-        return Shorten(name.StartsWith('.') ? "%2E" + name[1..] : name);
-    }
-
     /// <summary>
     /// Returns the name of a mailbox's folder below the user's folder. For INBOX the result is empty, because INBOX is stored in the user's folder itself.
     /// </summary>
-    public static string OfMailbox(string mailbox) => mailbox == MailboxName.Inbox ? "" : Shorten("." + Dotted(mailbox));
+    public static string OfMailbox(string mailbox) => mailbox == MailboxName.Inbox ? "" : FileNames.Shorten("." + FileNames.Dotted(mailbox));
 
-    /// <summary>Returns a mailbox's name with dots between its levels. A dot within a level is escaped as in Dovecot's plugin listescape.</summary>
-    public static string Dotted(string mailbox) =>
-        ImapModifiedUtf7.Encode(mailbox).Replace("\\", "\\5c", StringComparison.Ordinal).Replace(".", "\\2e", StringComparison.Ordinal).Replace('/', '.');
-
-    /// <summary>The reverse of <see cref="Dotted"/>.</summary>
+    /// <summary>The reverse of <see cref="FileNames.Dotted"/>.</summary>
     public static string Undotted(string name) => Unescaped(name.Replace('.', '/'));
 
     /// <summary>Decodes a name as Dovecot keeps it. Its plugin listescape also escapes a tilde at the start.</summary>
@@ -70,12 +55,4 @@ internal static class MaildirNames
             Letters.Where(one => letters.Contains(one.Letter, StringComparison.Ordinal)).Aggregate(MessageFlags.None, (flags, one) => flags | one.Flag),
             [.. letters.Where(char.IsAsciiLetterLower).Select(letter => keywords.ElementAtOrDefault(letter - 'a')).OfType<string>()]);
     }
-
-    /// <summary>
-    /// If a name is too long for a file system, truncates it and appends <c>\-</c> and a hash. The result cannot collide with an unshortened name, because
-    /// backslashes in names are escaped.
-    /// </summary>
-    public static string Shorten(string name) => Encoding.UTF8.GetByteCount(name) <= MaxOctets
-        ? name
-        : string.Concat(name.EnumerateRunes().Take(48)) + "\\-" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, 16);
 }

@@ -9,7 +9,7 @@ internal sealed class UserMaildir(StoreParts parts, UserState user, bool isSuspe
     private static readonly string[] Subfolders = ["cur", "new", "tmp"];
 
     private readonly DiskFiles _files = parts.Folders.Files;
-    private readonly string _root = Path.Combine(parts.Folders.Maildirs, MaildirNames.OfUser(user.Name));
+    private readonly string _root = Path.Combine(parts.Folders.Maildirs, FileNames.OfUser(user.Name));
 
     /// <summary>Returns false, and changes nothing, if another program has made the Maildir.</summary>
     public bool TryUpdate()
@@ -47,7 +47,7 @@ internal sealed class UserMaildir(StoreParts parts, UserState user, bool isSuspe
     /// <summary>Removes a message's file from the Maildir, so that the next update of its mailbox makes the file again.</summary>
     public static void Unlink(StoreFolders folders, string user, string mailbox, MessageEntry message, uint uidValidity)
     {
-        var folder = Path.Combine(folders.Maildirs, MaildirNames.OfUser(user), MaildirNames.OfMailbox(mailbox), "cur");
+        var folder = Path.Combine(folders.Maildirs, FileNames.OfUser(user), MaildirNames.OfMailbox(mailbox), "cur");
         Array.ForEach(Directory.Exists(folder) ? Directory.GetFiles(folder, MaildirNames.BaseOf(message, uidValidity) + ":*") : [], folders.Files.Remove);
     }
 

@@ -1,4 +1,4 @@
-namespace MailProxy.Store.Engine.Transfer;
+namespace MailProxy.MoveApi;
 
 /// <summary>The progress of a conversion, an import or a backup. Another thread may read the numbers to show progress.</summary>
 public sealed class TransferCounts

@@ -1,6 +1,6 @@
 using System.Formats.Tar;
 
-namespace MailProxy.Store.Engine.Transfer;
+namespace MailProxy.MoveApi;
 
 /// <summary>
 /// Finds the entries of a PAX tar file, also behind a damaged header, where <see cref="TarReader"/> gives up. A message can contain what looks like tar

@@ -1,8 +1,7 @@
 using System.Formats.Tar;
 using System.Runtime.CompilerServices;
-using MailProxy.Store.Engine.Maildir;
 
-namespace MailProxy.Store.Engine.Transfer;
+namespace MailProxy.MoveApi;
 
 /// <summary>
 /// Reads and writes mail as a tar file, which is the format of backups. Each item is a tar entry, whose PAX comment contains the item as JSON. A message is a
@@ -84,7 +83,7 @@ public static class MailTar
     }
 
     // A mailbox's folder never begins with a dot, so it cannot collide with the file ".scripts".
-    internal static string FolderOf(MailboxItem mailbox) => $"{MaildirNames.OfUser(mailbox.User)}/{MaildirNames.Shorten(MaildirNames.Dotted(mailbox.Name))}";
+    internal static string FolderOf(MailboxItem mailbox) => $"{FileNames.OfUser(mailbox.User)}/{FileNames.Shorten(FileNames.Dotted(mailbox.Name))}";
 
     private static PaxTarEntry EntryOf(MailItem item, string folder, string mark = "")
     {
@@ -92,12 +91,12 @@ public static class MailTar
         {
             MessageItem message => (string.Create(CultureInfo.InvariantCulture, $"{folder}/{message.Uid}.eml"), message.InternalDate),
             ArchivedItem archived => ($"{folder}/{archived.Id}.eml", archived.Time),
-            ScriptsItem scripts => ($"{MaildirNames.OfUser(scripts.User)}/.scripts", DateTimeOffset.UnixEpoch),
+            ScriptsItem scripts => ($"{FileNames.OfUser(scripts.User)}/.scripts", DateTimeOffset.UnixEpoch),
             EndItem => ("end", DateTimeOffset.UnixEpoch),
             MailboxItem or SubscriptionsItem => (folder + (item is MailboxItem ? "/mailbox" : "/subscriptions"), DateTimeOffset.UnixEpoch),
             _ => ("note", DateTimeOffset.UnixEpoch),
         };
-        var json = JsonSerializer.Serialize(item, TransferJson.Default.MailItem);
+        var json = JsonSerializer.Serialize(item, MailItemJson.Default.MailItem);
         return new(TarEntryType.RegularFile, name, [KeyValuePair.Create(Comment, json)])
         {
             UserName = DigestOf(json),
@@ -115,7 +114,7 @@ public static class MailTar
     {
         try
         {
-            return JsonSerializer.Deserialize(json, TransferJson.Default.MailItem) is { } item && item.IsWhole() ? item : null;
+            return JsonSerializer.Deserialize(json, MailItemJson.Default.MailItem) is { } item && item.IsWhole() ? item : null;
         }
         catch (Exception error) when (error is JsonException or NotSupportedException)
         {

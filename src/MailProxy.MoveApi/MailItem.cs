@@ -1,6 +1,4 @@
-using MailProxy.Store.Engine.Filters;
-
-namespace MailProxy.Store.Engine.Transfer;
+namespace MailProxy.MoveApi;
 
 /// <summary>An item in an export or import of mail. Each mailbox is followed by its messages, in the order of their UIDs.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "item")]
