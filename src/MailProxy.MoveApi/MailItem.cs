@@ -72,7 +72,11 @@ public sealed record MessageItem(uint Uid, MessageFlags Flags, IReadOnlyList<str
 
 public sealed record SubscriptionsItem(string User, IReadOnlyList<string> Names) : MailItem;
 
-public sealed record ScriptsItem(string User, UserScripts Scripts) : MailItem;
+public sealed record ScriptsItem(string User, UserScripts Scripts) : MailItem
+{
+    /// <summary>The exact octets of the scripts that are not UTF-8, by name. Only set-aside mail of other stores has this.</summary>
+    public IReadOnlyDictionary<string, byte[]>? Octets { get; init; }
+}
 
 /// <summary>A message of the archive.</summary>
 /// <param name="Id">The message's id, which is unique in this store's archive.</param>

@@ -11,7 +11,12 @@ public sealed record PushedMailbox(uint UidNext, ulong HighestModSeq, IReadOnlyL
 /// </summary>
 /// <param name="Flags">As in IMAP, separated by blanks.</param>
 public sealed record PushedMessage(
-    uint Uid, ulong ModSeq, string Flags, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DateTimeOffset? InternalDate = null);
+    uint Uid, ulong ModSeq, string Flags, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DateTimeOffset? InternalDate = null)
+{
+    /// <summary>The <see cref="MailDigest"/>, in a list that was asked for with <c>digests=true</c>. Stores up to commit e2ebe377 send none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public UInt128? Digest { get; init; }
+}
 
 /// <summary>The body of <c>POST /moves/users/{user}/push</c>, which ends a pass.</summary>
 /// <param name="Hold">Any id if the copy is complete, which the activation must name again. Otherwise null.</param>

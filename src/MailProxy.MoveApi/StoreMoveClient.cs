@@ -97,6 +97,10 @@ public sealed class StoreMoveClient(HttpClient http)
     public Task<PushedMailbox> ListPushedAsync(string user, string move, ulong mailbox, uint uidValidity, CancellationToken cancellationToken) =>
         SendAsync<PushedMailbox>(HttpMethod.Get, PushPath(user, move, mailbox, uidValidity), null, cancellationToken);
 
+    /// <summary>The same with each message's digest, for which the store reads the whole mailbox.</summary>
+    public Task<PushedMailbox> DigestPushedAsync(string user, string move, ulong mailbox, uint uidValidity, CancellationToken stop) =>
+        SendAsync<PushedMailbox>(HttpMethod.Get, PushPath(user, move, mailbox, uidValidity) + "&digests=true", null, stop);
+
     /// <param name="messages">In the form that <see cref="PushedMessage"/> describes.</param>
     public Task<UserMoveState> PushAsync(string user, string move, ulong mailbox, uint uidValidity, HttpContent messages, CancellationToken stop) =>
         SendAsync<UserMoveState>(HttpMethod.Post, PushPath(user, move, mailbox, uidValidity), messages, stop);

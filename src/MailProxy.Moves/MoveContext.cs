@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.Directory;
 using MailProxy.Moves.Copying;
+using MailProxy.Moves.OldCopies;
 using MailProxy.Routing;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -34,6 +35,8 @@ internal sealed class MoveContext(
     public CopyTools Copying => stores.Copying;
 
     public IForeignStores Foreign => stores.Foreign;
+
+    public DeletingSettings Deleting => stores.Deleting;
 
     public string Operator => caller.Name;
 
@@ -156,6 +159,8 @@ internal sealed record StoreReach(X509Certificate2? ClientCertificate, X509Certi
 {
     /// <summary>Carries the requests to the move API and to doveadm. Null for HTTPS over TCP.</summary>
     public HttpMessageHandler? Network { get; init; }
+
+    public DeletingSettings Deleting { get; init; } = new("", TimeSpan.FromSeconds(90));
 }
 
 /// <param name="Name">The operator's name, which is written into the locks and records of moves.</param>

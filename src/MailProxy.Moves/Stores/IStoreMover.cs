@@ -1,3 +1,5 @@
+using MailProxy.Moves.OldCopies;
+
 namespace MailProxy.Moves.Stores;
 
 /// <summary>
@@ -6,6 +8,11 @@ namespace MailProxy.Moves.Stores;
 /// </summary>
 internal interface IStoreMover
 {
+    /// <summary>Is called once the command has the move's lock. A mover that deletes mail checks the lock before each deletion.</summary>
+    void UseLock(LockCheck requireLock)
+    {
+    }
+
     /// <summary>Checks that both stores answer and that the user can be moved. Changes nothing.</summary>
     Task CheckAsync(MoveRecord move, CancellationToken cancellationToken);
 

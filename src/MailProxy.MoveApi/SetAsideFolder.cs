@@ -1,0 +1,162 @@
+using MailProxy.Runtime;
+
+namespace MailProxy.MoveApi;
+
+/// <summary>
+/// A folder with the mail that moves have set aside. <c>NAME.tar</c> has the format of a backup, and <c>NAME.json</c> describes it.
+/// Only their owner can read them. Each method throws <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/>.
+/// </summary>
+/// <param name="floor">The octets that must stay free on the folder's disk.</param>
+public sealed class SetAsideFolder(string folder, long floor, TimeProvider time)
+{
+    public static readonly TimeSpan Keep = TimeSpan.FromDays(30);
+
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private const string Draft = ".incomplete";
+    private const int MaxNamePart = 80;
+
+    public string Folder { get; } = Path.GetFullPath(folder);
+
+    /// <summary>Writes a file, which is durable when this returns. Returns null if the items have no message and no script.</summary>
+    /// <param name="isDeletedByUser">True if the file ends after <see cref="Keep"/>.</param>
+    public async Task<SetAsideFile?> WriteAsync(
+        string user, string store, bool isDeletedByUser, IAsyncEnumerable<MailItem> items, CancellationToken stop)
+    {
+        var now = time.GetUtcNow();
+        var chance = RandomNumberGenerator.GetHexString(6, lowercase: true);
+        var name = string.Create(CultureInfo.InvariantCulture, $"{Plain(user)}_{Plain(store)}_{now:yyyyMMdd-HHmmss}-{chance}.tar");
+        var path = Path.Combine(Folder, name);
+        var file = At(path, new(user, store, now, isDeletedByUser ? now + Keep : null));
+        MakeFolder(Folder);
+        try
+        {
+            await using (var output = Create(path + Draft))
+            {
+                await MailTar.WriteAsync(items.Select(item => Count(item, file)), output, new(), stop);
+                output.Flush(flushToDisk: true);
+            }
+
+            if (file is { Messages: 0, Scripts: 0 })
+            {
+                return null;
+            }
+
+            Describe(file);
+            File.Move(path + Draft, path);
+            FolderSync.Flush(Folder);
+            return file;
+        }
+        finally
+        {
+            File.Delete(path + Draft);
+        }
+    }
+
+    /// <summary>Lists the files, oldest first.</summary>
+    public IReadOnlyList<SetAsideFile> List()
+    {
+        try
+        {
+            return [.. Directory.GetFiles(Folder, "*.tar").Select(Read).OrderBy(file => file.Time)];
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return [];
+        }
+    }
+
+    public void NoteRestored(SetAsideFile file) => Describe(file with { Restored = time.GetUtcNow() });
+
+    /// <summary>Deletes the files whose time has ended, and returns them.</summary>
+    public IReadOnlyList<SetAsideFile> DeleteEnded()
+    {
+        var ended = List().Where(file => file.Ends <= time.GetUtcNow()).ToList();
+        foreach (var file in ended)
+        {
+            File.Delete(file.Path);
+            File.Delete(DescriptionOf(file.Path));
+        }
+
+        return ended;
+    }
+
+    private static string Plain(string text) =>
+        string.Concat(text.TrimStart('.', '-').Take(MaxNamePart).Select(one => char.IsAsciiLetterOrDigit(one) || one is '@' or '.' ? one : '-'));
+
+    private static string DescriptionOf(string path) => Path.ChangeExtension(path, ".json");
+
+    private static SetAsideFile At(string path, SetAsideFile file) =>
+        file with { Name = Path.GetFileName(path), Machine = Environment.MachineName, Path = path };
+
+    private static SetAsideFile Read(string path)
+    {
+        try
+        {
+            var file = JsonSerializer.Deserialize(File.ReadAllBytes(DescriptionOf(path)), MailItemJson.Default.SetAsideFile);
+            return At(path, file is { User: not null, Store: not null } ? file : throw new JsonException());
+        }
+        catch (Exception exception) when (exception is JsonException or FileNotFoundException)
+        {
+            // A file without its description never ends. Its name is only a hint: each item in it names its user.
+            var parts = Path.GetFileName(path).Split('_');
+            return At(path, new(parts[0], parts.ElementAtOrDefault(1) ?? "", File.GetLastWriteTimeUtc(path), null));
+        }
+    }
+
+    private static void Describe(SetAsideFile file)
+    {
+        var path = DescriptionOf(file.Path);
+        using (var output = Create(path + Draft))
+        {
+            JsonSerializer.Serialize(output, file, MailItemJson.Default.SetAsideFile);
+            output.Flush(flushToDisk: true);
+        }
+
+        File.Move(path + Draft, path, overwrite: true);
+    }
+
+    private static FileStream Create(string path)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, BufferSize = 64 * 1024 };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = OwnerOnly;
+        }
+
+        return new(path, options);
+    }
+
+    private static void MakeFolder(string path)
+    {
+        if (Directory.Exists(path) || Path.GetDirectoryName(path) is not { } parent)
+        {
+            return;
+        }
+
+        MakeFolder(parent);
+        if (OperatingSystem.IsWindows())
+        {
+            Directory.CreateDirectory(path);
+        }
+        else
+        {
+            Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute);
+        }
+
+        FolderSync.Flush(parent);
+    }
+
+    private MailItem Count(MailItem item, SetAsideFile file)
+    {
+        var octets = item.Content?.Length ?? 0;
+        if (new DriveInfo(Folder).AvailableFreeSpace - octets < floor)
+        {
+            throw new IOException($"the disk of {Folder} would have less than {floor / (1024 * 1024)} MiB free");
+        }
+
+        file.Octets += octets;
+        file.Messages += item is MessageItem ? 1 : 0;
+        file.Scripts += item is ScriptsItem scripts ? scripts.Scripts.Texts.Count : 0;
+        return item;
+    }
+}

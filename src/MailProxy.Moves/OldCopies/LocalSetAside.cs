@@ -1,0 +1,38 @@
+namespace MailProxy.Moves.OldCopies;
+
+/// <summary>Sets mail aside on the machine that runs the command.</summary>
+internal sealed class LocalSetAside(MoveContext context)
+{
+    private const long Floor = 256 * 1024 * 1024;
+
+    /// <summary>Returns a sentence without a full stop that names machine and path.</summary>
+    public static string Describe(SetAsideFile file) =>
+        $"{file.Messages} messages and {file.Scripts} scripts of {file.User} at {file.Store} are set aside in {file.Machine}:{file.Path}, "
+        + (file.Ends is { } ends ? $"until {ends:yyyy-MM-dd}" : "until you decide");
+
+    /// <inheritdoc cref="SetAsideFolder.WriteAsync"/>
+    /// <exception cref="MoveException">The file was not written.</exception>
+    public async Task<SetAsideFile?> WriteAsync(
+        string user, string store, bool isDeletedByUser, IAsyncEnumerable<MailItem> items, CancellationToken stop)
+    {
+        if (context.Deleting.SetAsideFolder.Length == 0)
+        {
+            throw new MoveException("mail must be set aside first. Name a folder for it in Admin:SetAsideFolder");
+        }
+
+        try
+        {
+            var folder = new SetAsideFolder(context.Deleting.SetAsideFolder, Floor, context.Time);
+            return await folder.WriteAsync(user, store, isDeletedByUser, items, stop);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            throw new MoveException(
+                $"mail could not be set aside: {exception.Message.TrimEnd('.')}. Mend that, or name another Admin:SetAsideFolder", exception);
+        }
+    }
+}
+
+/// <param name="SetAsideFolder">Empty if there is none.</param>
+/// <param name="NfsCacheTime">How long it may take until one server sees what another has written to the same disk.</param>
+internal sealed record DeletingSettings(string SetAsideFolder, TimeSpan NfsCacheTime);
