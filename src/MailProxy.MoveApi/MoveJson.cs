@@ -19,4 +19,10 @@ namespace MailProxy.MoveApi;
 [JsonSerializable(typeof(StoreTotals))]
 [JsonSerializable(typeof(ExportHead))]
 [JsonSerializable(typeof(ExportUids))]
+[JsonSerializable(typeof(DeletionRequest))]
+[JsonSerializable(typeof(DeletionResult))]
+[JsonSerializable(typeof(KeptCopies))]
+[JsonSerializable(typeof(DigestPage))]
+[JsonSerializable(typeof(ListedPage))]
+[JsonSerializable(typeof(SetAsideFile[]))]
 public sealed partial class MoveJson : JsonSerializerContext;

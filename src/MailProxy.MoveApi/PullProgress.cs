@@ -29,7 +29,12 @@ public sealed record PullProgress(
     long Removed,
     double Seconds,
     string? Error,
-    IReadOnlyList<string>? Damaged = null);
+    IReadOnlyList<string>? Damaged = null)
+{
+    /// <summary>The files that this pull has set aside, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SetAsideFile>? SetAside { get; init; }
+}
 
 public enum PullPhase
 {

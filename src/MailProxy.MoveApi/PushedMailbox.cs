@@ -28,4 +28,5 @@ public sealed record PushEnd(
 /// <summary>The answer to <c>GET /moves/room</c>.</summary>
 /// <param name="Octets">The size of the mail of the users whom the store serves.</param>
 /// <param name="FreeOctets">What the store can take before it refuses new mail. Null if the mail is in PostgreSQL.</param>
-public sealed record StoreTotals(long Users, long Octets, long? FreeOctets);
+/// <param name="OldOctets">The size of the old copies. Null from a store up to commit e2ebe377.</param>
+public sealed record StoreTotals(long Users, long Octets, long? FreeOctets, long? OldOctets = null);

@@ -17,6 +17,9 @@ public static class RefusalCodes
     /// <summary>The store copies as many users as <c>Moves:MaxPulls</c> allows.</summary>
     public const string Busy = "busy";
 
+    /// <summary>The live mailbox does not continue the old copy, and lacks some of its mail.</summary>
+    public const string Parted = "parted";
+
     public const string Failed = "failed";
 
     /// <summary>Returns the code of a refusal that needs none of its own.</summary>

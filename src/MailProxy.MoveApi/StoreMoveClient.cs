@@ -1,4 +1,6 @@
+using System.Net;
 using System.Net.Http.Json;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 
 namespace MailProxy.MoveApi;
@@ -12,6 +14,10 @@ namespace MailProxy.MoveApi;
 public sealed class StoreMoveClient(HttpClient http)
 {
     private const string Newcomers = "/moves/newcomers";
+    private const string SetAside = "/moves/set-aside";
+
+    // The time limit for one item of a stream of mail.
+    private static readonly TimeSpan Stall = TimeSpan.FromMinutes(10);
 
     /// <summary>Returns the user's state at this store: served, held (paused during a move) or moved away.</summary>
     public Task<UserMoveState> GetAsync(string user, CancellationToken cancellationToken) =>
@@ -61,7 +67,15 @@ public sealed class StoreMoveClient(HttpClient http)
     public Task<UserMoveState> DropStagedAsync(string user, string move, CancellationToken cancellationToken) =>
         SendAsync<UserMoveState>(HttpMethod.Delete, Path(user, "/staged", move), null, cancellationToken);
 
+    /// <summary>The same with proof of what the source has.</summary>
+    public Task<DeletionResult> DropStagedAsync(string user, DeletionRequest request, CancellationToken stop) =>
+        SendAsync<DeletionResult>(HttpMethod.Post, Path(user, "/staged"), request, stop);
+
     /// <summary>Deletes the old mail of a user who has moved away. The store continues to refuse the user.</summary>
+    public Task<DeletionResult> PurgeLeftBehindAsync(string user, DeletionRequest request, CancellationToken stop) =>
+        SendAsync<DeletionResult>(HttpMethod.Post, Path(user, "/left-behind"), request, stop);
+
+    /// <summary>The same without proof, so all is set aside. Stores up to commit e2ebe377 just delete it.</summary>
     public Task<UserMoveState> PurgeLeftBehindAsync(string user, string move, CancellationToken cancellationToken) =>
         SendAsync<UserMoveState>(HttpMethod.Delete, Path(user, "/left-behind", move), null, cancellationToken);
 
@@ -110,6 +124,100 @@ public sealed class StoreMoveClient(HttpClient http)
 
     public Task<StoreTotals> TotalsAsync(CancellationToken cancellationToken) => SendAsync<StoreTotals>(HttpMethod.Get, "/moves/room", null, cancellationToken);
 
+    /// <summary>Compares the old copy with the staged one and sets aside what that lacks, so that the activation is short.</summary>
+    public Task<DeletionResult> PrepareAsync(string user, string move, CancellationToken stop) =>
+        SendAsync<DeletionResult>(HttpMethod.Post, Path(user, "/prepare", move), null, stop);
+
+    /// <summary>Returns null for a store up to commit e2ebe377.</summary>
+    public Task<KeptCopies?> CopiesAsync(string user, CancellationToken stop) => GetIfKnownAsync<KeptCopies>(Path(user, "/copies"), stop);
+
+    /// <inheritdoc cref="CopiesAsync"/>
+    public Task<StoreUserPage?> ListLeftBehindAsync(string after, CancellationToken stop) =>
+        GetIfKnownAsync<StoreUserPage>($"/moves/left-behind?after={Uri.EscapeDataString(after)}", stop);
+
+    /// <inheritdoc cref="CopiesAsync"/>
+    public Task<SetAsideFile[]?> ListSetAsideAsync(CancellationToken stop) => GetIfKnownAsync<SetAsideFile[]>(SetAside, stop);
+
+    public IAsyncEnumerable<MailItem> ReadSetAsideAsync(string name, CancellationToken stop) =>
+        ReadItemsAsync($"{SetAside}/{Uri.EscapeDataString(name)}", stop);
+
+    public Task<SetAsideFile> NoteRestoredAsync(string name, CancellationToken stop) =>
+        SendAsync<SetAsideFile>(HttpMethod.Put, $"{SetAside}/{Uri.EscapeDataString(name)}/restored", null, stop);
+
+    /// <summary>Reads the live mail or the old copy, and then what only a staged copy has.</summary>
+    public IAsyncEnumerable<MailItem> ReadMailAsync(string user, CancellationToken stop) => ReadItemsAsync(Path(user, "/mail"), stop);
+
+    internal Task<DigestPage> DigestsAsync(string user, ulong mailbox, uint after, CancellationToken stop) =>
+        SendAsync<DigestPage>(HttpMethod.Get, Path(user, $"/export/{mailbox}/digests?after={after}"), null, stop);
+
+    internal Task<ListedPage> ListMessagesAsync(string user, ulong mailbox, uint after, CancellationToken stop) =>
+        SendAsync<ListedPage>(HttpMethod.Get, Path(user, $"/export/{mailbox}?after={after}"), null, stop);
+
+    /// <summary>Returns null if the message is gone or damaged.</summary>
+    internal async Task<byte[]?> ContentAsync(string user, ulong mailbox, uint uid, CancellationToken stop)
+    {
+        using var response = await AwaitAsync(http.GetAsync(Path(user, $"/export/{mailbox}/{uid}"), stop), stop);
+        if (response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.UnprocessableEntity)
+        {
+            return null;
+        }
+
+        if (!response.IsSuccessStatusCode)
+        {
+            throw await AwaitAsync(ReadRefusalAsync(response, stop), stop);
+        }
+
+        return await response.Content.ReadAsByteArrayAsync(stop);
+    }
+
+    private async Task<T?> GetIfKnownAsync<T>(string path, CancellationToken stop)
+        where T : class
+    {
+        try
+        {
+            return await SendAsync<T>(HttpMethod.Get, path, null, stop);
+        }
+        catch (StoreMoveException refusal) when (refusal.Status == HttpStatusCode.NotFound)
+        {
+            return null;
+        }
+    }
+
+    private async IAsyncEnumerable<MailItem> ReadItemsAsync(string path, [EnumeratorCancellation] CancellationToken stop)
+    {
+        using var response = await AwaitAsync(http.GetAsync(path, HttpCompletionOption.ResponseHeadersRead, stop), stop);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(Stall);
+        if (!response.IsSuccessStatusCode)
+        {
+            throw await AwaitAsync(ReadRefusalAsync(response, limit.Token), stop);
+        }
+
+        await using var body = await response.Content.ReadAsStreamAsync(stop);
+        await using var items = MailTar.ReadAsync(body, null, Array.MaxLength, limit.Token).GetAsyncEnumerator(limit.Token);
+        while (await AwaitAsync(items.MoveNextAsync().AsTask(), stop))
+        {
+            limit.CancelAfter(Timeout.InfiniteTimeSpan);
+            yield return items.Current;
+            limit.CancelAfter(Stall);
+        }
+    }
+
+    private async Task<T> AwaitAsync<T>(Task<T> request, CancellationToken stop)
+    {
+        try
+        {
+            return await request;
+        }
+        catch (Exception exception) when (RequestFaults.IsFailedRequest(exception, stop))
+        {
+            throw Failed(exception);
+        }
+    }
+
+    private StoreMoveException Failed(Exception exception) =>
+        new($"The request to the store at {http.BaseAddress} failed: {exception.Message}", exception);
+
     private static string PushPath(string user, string move, ulong mailbox, uint uidValidity) =>
         Path(user, string.Create(CultureInfo.InvariantCulture, $"/push/{mailbox}"), move) + string.Create(CultureInfo.InvariantCulture, $"&uidValidity={uidValidity}");
 
@@ -132,7 +240,7 @@ public sealed class StoreMoveClient(HttpClient http)
         }
         catch (Exception exception) when (RequestFaults.IsFailedRequest(exception, cancellationToken))
         {
-            throw new StoreMoveException($"The request to the store at {http.BaseAddress} failed: {exception.Message}", exception);
+            throw Failed(exception);
         }
     }
 
@@ -180,7 +288,8 @@ public sealed record PullRequest(string Move, string From, bool SkipDamaged = fa
 /// <summary>The body of <c>PUT /moves/users/{user}/fence</c>, which makes the source store refuse the user.</summary>
 /// <param name="Hold">The id of the hold (a pause in serving the user) during which the copy was completed. If this hold has expired, the store refuses the
 /// request, and the mail must be copied again.</param>
-public sealed record FenceRequest(string Move, string Hold, FenceTarget To);
+/// <param name="HasGaps">True if the move may have left out damaged messages.</param>
+public sealed record FenceRequest(string Move, string Hold, FenceTarget To, bool HasGaps = false);
 
 /// <summary>The store to which a user has moved, and to which clients are referred.</summary>
 /// <param name="ImapPort">The store's IMAP port, or null. Without a port, IMAP clients get a temporary failure and no referral.</param>

@@ -21,14 +21,20 @@ public sealed record UserMoveState(
     DateTimeOffset? LeaseEnds,
     FenceTarget? To,
     StagedMail? Staged,
-    string? ActivatedMove);
+    string? ActivatedMove)
+{
+    /// <summary>The files that this step has set aside, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SetAsideFile>? SetAside { get; init; }
+}
 
 /// <summary>Mail that was copied from another store, but is not served here yet.</summary>
 /// <param name="Move">The id of the move for which the mail is copied.</param>
 /// <param name="From">The base address of the source store.</param>
 /// <param name="Hold">The id of the hold (a pause in serving the user) during which the copy was completed. The id is null if the copy is incomplete, or if the
 /// mail may have changed after it was copied.</param>
-public sealed record StagedMail(string Move, string From, string? Hold);
+/// <param name="HasGaps">True if a pull has left out damaged messages.</param>
+public sealed record StagedMail(string Move, string From, string? Hold, bool HasGaps = false);
 
 /// <summary>The states that a user can have at a store.</summary>
 public enum UserServing

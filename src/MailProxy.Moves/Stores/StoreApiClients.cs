@@ -1,5 +1,7 @@
 using System.Net.Security;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
+using MailProxy.Moves.OldCopies;
 
 namespace MailProxy.Moves.Stores;
 
@@ -16,18 +18,51 @@ internal sealed class StoreApiClients(
     // The timeout for a request. A request to put a user on hold takes the longest, because the store waits until the user's last session has ended.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
+    private static readonly TimeSpan LongPatience = TimeSpan.FromHours(12);
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(5);
+
     private readonly Dictionary<(Uri, TimeSpan), HttpClient> _clients = [];
 
     /// <exception cref="MoveException">The store refused, or did not answer.</exception>
-    public async Task<T> AskAsync<T>(StoreNode node, Func<StoreMoveClient, Task<T>> ask)
+    public Task<T> AskAsync<T>(StoreNode node, Func<StoreMoveClient, Task<T>> ask) => AskAsync(node, Patience, ask);
+
+    /// <summary>
+    /// Sends a request for which the store may read all of a user's mail. It is given up as soon as the store stops
+    /// answering other requests, or the lock is lost.
+    /// </summary>
+    public async Task<T> AskLongAsync<T>(
+        StoreNode node, string user, LockCheck? requireLock, Func<StoreMoveClient, CancellationToken, Task<T>> ask,
+        CancellationToken stop)
     {
+        requireLock ??= _ => Task.CompletedTask;
+        await requireLock(stop);
+        using var giveUp = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var asking = AskAsync(node, LongPatience, client => ask(client, giveUp.Token));
         try
         {
-            return await ask(new StoreMoveClient(For(BaseOf(node), Patience)));
+            while (await Task.WhenAny(asking, Task.Delay(WatchInterval, giveUp.Token)) != asking)
+            {
+                await requireLock(stop);
+                await AskAsync(node, client => client.GetAsync(user, stop));
+            }
+
+            return await asking;
         }
-        catch (StoreMoveException exception)
+        finally
         {
-            throw new MoveException($"{node.Id}: {exception.Message}", exception);
+            await giveUp.CancelAsync();
+            await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <exception cref="MoveException">The store refused, or did not send all items.</exception>
+    public async IAsyncEnumerable<MailItem> ReadAsync(
+        StoreNode node, Func<StoreMoveClient, IAsyncEnumerable<MailItem>> read, [EnumeratorCancellation] CancellationToken stop)
+    {
+        await using var items = read(new(For(BaseOf(node), Patience))).GetAsyncEnumerator(stop);
+        while (await AskAsync(node, _ => items.MoveNextAsync().AsTask()))
+        {
+            yield return items.Current;
         }
     }
 
@@ -50,6 +85,18 @@ internal sealed class StoreApiClients(
     /// The header "Connection: close" would do the same, but Dovecot 2.3 then withholds some answers.
     /// </summary>
     public HttpClient ForDoveadm(Uri address) => For(address, Timeout.InfiniteTimeSpan);
+
+    private async Task<T> AskAsync<T>(StoreNode node, TimeSpan patience, Func<StoreMoveClient, Task<T>> ask)
+    {
+        try
+        {
+            return await ask(new StoreMoveClient(For(BaseOf(node), patience)));
+        }
+        catch (StoreMoveException exception)
+        {
+            throw new MoveException($"{node.Id}: {exception.Message}", exception);
+        }
+    }
 
     private HttpClient For(Uri address, TimeSpan patience)
     {

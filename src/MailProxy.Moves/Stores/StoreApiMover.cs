@@ -12,6 +12,9 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
     /// <summary>The clock by which a copy waits while other commands use all of the new store's <c>Moves:MaxPulls</c>. Null to fail instead.</summary>
     public TimeProvider? WaitsBy { get; init; }
 
+    /// <summary>Reads the mail at an old store that is no reference store.</summary>
+    public Func<MoveRecord, CancellationToken, Task<LiveMail>>? ReadSource { get; init; }
+
     public static string HasLiveMail(MoveRecord move) =>
         $"{move.To} has live mail of {move.User} already, which the move would replace. It may have been delivered there while a pin or slot named that store. Move or delete it first.";
 
