@@ -10,6 +10,7 @@ using MailProxy.Store.Moves;
 using MailProxy.Testing;
 using MimeKit;
 using Xunit;
+using MessageFlags = MailKit.MessageFlags;
 
 namespace MailProxy.EndToEnd.Tests.Operations;
 
