@@ -11,6 +11,12 @@ public static class Xorcpt
 {
     public const string Name = "XORCPT";
 
+    /// <summary>
+    /// A store that offers <c>XORCPT EACH</c> takes one RCPT for each address of a user, stores the message once, and
+    /// gives these RCPTs the same answer. If it offers <see cref="Xrepeat"/>, it takes that command's parameters.
+    /// </summary>
+    public const string Each = "EACH";
+
     private const string Type = "rfc822;";
 
     /// <summary>Returns the value of ORCPT for an address. Returns null if the value would be invalid, for example too long.</summary>

@@ -4,7 +4,7 @@ namespace MailProxy.Proxy.Relay;
 /// The delivery of a message to one mailbox at a store. The mailbox gets only one copy, even if several recipients of the message lead to it.
 /// </summary>
 /// <param name="mailbox">The mailbox, as the command RCPT names it at the store.</param>
-/// <param name="recipient">The first recipient that leads to the mailbox. The store gets the DSN parameters of this recipient.</param>
+/// <param name="recipient">The recipient whose address and DSN parameters the store gets, until <see cref="Choose"/> finds a better one.</param>
 /// <param name="isSmarthost">True if the message goes to the smarthost, and not to one of our own stores.</param>
 internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipient, bool isSmarthost)
 {
@@ -35,7 +35,10 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     public SmtpReply? Said { get; private set; }
 
     /// <summary>True when the client got the reply 250 for a recipient that leads to this mailbox.</summary>
-    public bool IsAccepted { get; set; }
+    public bool IsAccepted => Recipients.Count > 0;
+
+    /// <summary>The accepted recipients that lead to this mailbox.</summary>
+    public List<Recipient> Recipients { get; } = [];
 
     /// <summary>
     /// The name of the mailbox's group (see <see cref="PartialDeliveries.GroupOf"/>). Groups prevent duplicates. If a message reaches only some recipients, the
@@ -69,20 +72,48 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     public void Settle(RelayReply verdict, DeliveryOutcome outcome) => (Verdict, Outcome) = (verdict, outcome);
 
     /// <summary>Returns the RCPT command for a store, with only those parameters that the store supports.</summary>
-    public string ToCommand(LmtpConnection connection)
+    public string ToCommand(LmtpConnection connection) => ToCommand(connection, recipient);
+
+    /// <summary>Chooses among the accepted recipients. Returns true if that changes the RCPT command.</summary>
+    public bool Choose(StoreTransaction store)
+    {
+        var best = store.TakesEachAddress ? Recipients.FirstOrDefault() : Recipients.MinBy(Distance);
+        if (best is null || best == recipient)
+        {
+            return false;
+        }
+
+        var sent = ToCommand(store.Connection);
+        recipient = best;
+        return ToCommand(store.Connection) != sent;
+    }
+
+    /// <summary>Returns an RCPT command for each other address that leads to the mailbox.</summary>
+    public IEnumerable<string> FurtherCommands(LmtpConnection connection) =>
+        Recipients.Count < 2 ? [] : Recipients.Select(other => ToCommand(connection, other)).Except([ToCommand(connection)]);
+
+    /// <summary>Returns the address that a reference store gets as ORCPT, or an empty text if it gets none.</summary>
+    public string OriginalOf(Recipient named) => IsOwn(named) || Xorcpt.ValueOf(named.Address) is null ? "" : named.Address;
+
+    private bool IsOwn(Recipient named) => named.Address.Equals(mailbox, StringComparison.OrdinalIgnoreCase);
+
+    // A script is least likely to discard mail for the user's own address, and most likely for a large group.
+    private int Distance(Recipient named) => IsOwn(named) ? 0 : named.Deliveries.Count;
+
+    private string ToCommand(LmtpConnection connection, Recipient named)
     {
         var hasDsn = connection.Offers!.Has("DSN");
-        var notify = hasDsn && recipient.Notify is { } when ? $" NOTIFY={when}" : "";
-        var original = ((hasDsn ? recipient.OriginalRecipient : null) ?? AddressForFilters(connection)) is { } who ? $" ORCPT={who}" : "";
+        var notify = hasDsn && named.Notify is { } when ? $" NOTIFY={when}" : "";
+        var original = ((hasDsn ? named.OriginalRecipient : null) ?? AddressForFilters(connection, named)) is { } who ? $" ORCPT={who}" : "";
         return $"RCPT TO:<{mailbox}>{notify}{original}\r\n";
     }
 
     // Sieve's test "envelope" and its vacation need the alias or subaddress that the sender used. Dovecot takes ORCPT without offering DSN, but refuses the
     // recipient if it cannot parse the address. So other stores than ours get only addresses of the plainest form.
-    private string? AddressForFilters(LmtpConnection connection)
+    private string? AddressForFilters(LmtpConnection connection, Recipient named)
     {
-        var (address, offers) = (recipient.Address, connection.Offers!);
-        var isWanted = !isSmarthost && !address.Equals(mailbox, StringComparison.OrdinalIgnoreCase)
+        var (address, offers) = (named.Address, connection.Offers!);
+        var isWanted = !isSmarthost && !IsOwn(named)
             && (offers.Has(Xorcpt.Name) || ((offers.Has("DSN") || connection.IsDovecot) && MailboxText.IsPlain(address)));
         return isWanted ? Xorcpt.ValueOf(address) : null;
     }

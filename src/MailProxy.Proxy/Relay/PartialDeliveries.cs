@@ -16,52 +16,86 @@ internal sealed class PartialDeliveries(TimeProvider time)
     private readonly Lock _gate = new();
 
     // An entry with an empty digest means that the sender must send to this recipient separately.
-    private readonly Dictionary<(string Sender, string Mailbox), List<(string Digest, DateTimeOffset At)>> _entries = [];
+    private readonly Dictionary<(string Sender, string Mailbox), List<Entry>> _entries = [];
     private volatile int _count;
     private DateTimeOffset _sweptAt;
 
     /// <summary>True if nothing is remembered, which is the usual case.</summary>
     public bool IsEmpty => _count == 0;
 
-    /// <summary>Records that these mailboxes have a message that its sender will repeat.</summary>
+    /// <summary>Records that these copies of a message are stored, and that its sender will repeat it.</summary>
     /// <param name="digest">The digest of the sender's address and the message.</param>
-    /// <param name="mailboxes">The addresses of the mailboxes, as the proxy sends them to the stores in RCPT.</param>
-    public void Remember(string sender, byte[] digest, IEnumerable<string> mailboxes) => Add(sender, Convert.ToHexString(digest), mailboxes);
+    public void Remember(string sender, byte[] digest, IEnumerable<AddressedCopy> copies) =>
+        Add(sender, Convert.ToHexString(digest), copies, time.GetUtcNow());
+
+    /// <summary>
+    /// Uses up the entries of all these copies, so that no parallel message is dropped for them too. Returns when each
+    /// was stored. If one is not remembered, returns null and changes nothing.
+    /// </summary>
+    public Dictionary<AddressedCopy, DateTimeOffset>? TryTake(string sender, byte[] digest, IEnumerable<AddressedCopy> copies)
+    {
+        var wanted = Convert.ToHexString(digest);
+        Dictionary<AddressedCopy, DateTimeOffset> taken = [];
+        lock (_gate)
+        {
+            foreach (var copy in copies)
+            {
+                if (Of(sender, copy.Mailbox).Find(entry => entry.Is(wanted, copy)) is not { } found)
+                {
+                    return null;
+                }
+
+                taken[copy] = found.At;
+            }
+
+            Remove(sender, wanted, taken.Keys);
+        }
+
+        return taken;
+    }
+
+    /// <summary>Undoes <see cref="TryTake"/>, because the sender is put off again. The entry keeps its old time.</summary>
+    public void GiveBack(string sender, byte[] digest, AddressedCopy copy, DateTimeOffset storedAt) =>
+        Add(sender, Convert.ToHexString(digest), [copy], storedAt);
 
     /// <summary>Records that these mailboxes refused a message permanently, while other mailboxes accepted it.</summary>
-    public void Separate(string sender, IEnumerable<string> mailboxes) => Add(sender, "", mailboxes);
+    public void Separate(string sender, IEnumerable<string> mailboxes) => Add(sender, "", WithoutAddress(mailboxes), time.GetUtcNow());
 
     /// <summary>
     /// Forgets that these mailboxes have the message. Call this when the sender has got a final answer. If the same content comes later, it is a new message
     /// and must be delivered.
     /// </summary>
-    public void Forget(string sender, byte[] digest, IEnumerable<string> mailboxes) => Remove(sender, Convert.ToHexString(digest), mailboxes);
+    public void Forget(string sender, byte[] digest, IEnumerable<AddressedCopy> copies) => Remove(sender, Convert.ToHexString(digest), copies);
 
     /// <summary>
     /// Undoes <see cref="Separate"/>. Call this when the sender has got the final answer for these mailboxes. These mailboxes can then share a transaction with
     /// other mailboxes again.
     /// </summary>
-    public void Join(string sender, IEnumerable<string> mailboxes) => Remove(sender, "", mailboxes);
+    public void Join(string sender, IEnumerable<string> mailboxes) => Remove(sender, "", WithoutAddress(mailboxes));
 
     /// <summary>True when the sender must send to this mailbox in separate transactions.</summary>
     public bool IsSeparate(string sender, string mailbox) => Of(sender, mailbox).Exists(static entry => entry.Digest.Length == 0);
-
-    public bool Has(string sender, byte[] digest, string mailbox)
-    {
-        var wanted = Convert.ToHexString(digest);
-        return Of(sender, mailbox).Exists(entry => entry.Digest == wanted);
-    }
 
     /// <summary>
     /// Returns the name of the mailbox's group. Two mailboxes are in the same group if they already have the same messages from this sender. The name is empty
     /// if no message is remembered for the mailbox. Each group gets its own transaction with the store. When the sender repeats a message, the proxy can
     /// therefore skip a whole group that already has it.
     /// </summary>
-    public string GroupOf(string sender, string mailbox) =>
-        IsEmpty ? "" : string.Join(
-            ' ', Of(sender, mailbox).Select(static entry => entry.Digest).Where(static digest => digest.Length > 0).Order(StringComparer.Ordinal));
+    public string GroupOf(string sender, string mailbox, string address)
+    {
+        if (IsEmpty)
+        {
+            return "";
+        }
 
-    private List<(string Digest, DateTimeOffset At)> Of(string sender, string mailbox)
+        var digests = Of(sender, mailbox).Where(entry => entry.Address == address).Select(static entry => entry.Digest);
+        return string.Join(' ', digests.Order(StringComparer.Ordinal));
+    }
+
+    private static IEnumerable<AddressedCopy> WithoutAddress(IEnumerable<string> mailboxes) =>
+        mailboxes.Select(static mailbox => new AddressedCopy(mailbox, ""));
+
+    private List<Entry> Of(string sender, string mailbox)
     {
         if (IsEmpty)
         {
@@ -74,31 +108,31 @@ internal sealed class PartialDeliveries(TimeProvider time)
         }
     }
 
-    private void Add(string sender, string digest, IEnumerable<string> mailboxes)
+    private void Add(string sender, string digest, IEnumerable<AddressedCopy> copies, DateTimeOffset at)
     {
         var now = time.GetUtcNow();
         lock (_gate)
         {
             Sweep(now);
-            foreach (var mailbox in mailboxes)
+            foreach (var copy in copies)
             {
-                if (!_entries.TryGetValue((sender, mailbox), out var entries))
+                if (!_entries.TryGetValue((sender, copy.Mailbox), out var entries))
                 {
                     entries = [];
                 }
 
-                _count -= entries.RemoveAll(entry => entry.Digest == digest);
+                _count -= entries.RemoveAll(entry => entry.Is(digest, copy));
                 if (_count < MostEntries)
                 {
-                    entries.Add((digest, now));
+                    entries.Add(new(digest, copy.Address, at));
                     _count++;
-                    _entries[(sender, mailbox)] = entries;
+                    _entries[(sender, copy.Mailbox)] = entries;
                 }
             }
         }
     }
 
-    private void Remove(string sender, string digest, IEnumerable<string> mailboxes)
+    private void Remove(string sender, string digest, IEnumerable<AddressedCopy> copies)
     {
         if (IsEmpty)
         {
@@ -107,21 +141,21 @@ internal sealed class PartialDeliveries(TimeProvider time)
 
         lock (_gate)
         {
-            foreach (var mailbox in mailboxes)
+            foreach (var copy in copies)
             {
-                if (_entries.TryGetValue((sender, mailbox), out var entries))
+                if (_entries.TryGetValue((sender, copy.Mailbox), out var entries))
                 {
-                    _count -= entries.RemoveAll(entry => entry.Digest == digest);
+                    _count -= entries.RemoveAll(entry => entry.Is(digest, copy));
                     if (entries.Count == 0)
                     {
-                        _entries.Remove((sender, mailbox));
+                        _entries.Remove((sender, copy.Mailbox));
                     }
                 }
             }
         }
     }
 
-    private bool IsFresh((string Digest, DateTimeOffset At) entry) => time.GetUtcNow() - entry.At < Window;
+    private bool IsFresh(Entry entry) => time.GetUtcNow() - entry.At < Window;
 
     // Removes old entries, at most once an hour.
     private void Sweep(DateTimeOffset now)
@@ -141,4 +175,13 @@ internal sealed class PartialDeliveries(TimeProvider time)
             }
         }
     }
+
+    private sealed record Entry(string Digest, string Address, DateTimeOffset At)
+    {
+        public bool Is(string digest, AddressedCopy copy) => Digest == digest && Address == copy.Address;
+    }
 }
+
+/// <param name="Mailbox">The mailbox, as the proxy names it to the store in RCPT.</param>
+/// <param name="Address">The recipient that leads to the mailbox, as the client named it.</param>
+internal readonly record struct AddressedCopy(string Mailbox, string Address);

@@ -37,7 +37,7 @@ internal sealed class Recipient(string address)
     public void Accept()
     {
         State = RecipientState.Accepted;
-        Deliveries.ForEach(static delivery => delivery.IsAccepted = true);
+        Deliveries.ForEach(delivery => delivery.Recipients.Add(this));
     }
 }
 

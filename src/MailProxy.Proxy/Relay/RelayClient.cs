@@ -107,7 +107,7 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
         }
 
         session.EndedBy = isClosed ? "client closed" : "quit";
-        if (!await EndAsync("221 2.0.0 Bye.\r\n"))
+        if (!await ProbeAsync("221 2.0.0 Bye.\r\n"))
         {
             await message.UnreadAsync(isOpen: false);
         }
@@ -118,12 +118,27 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
     /// <summary>Writes the last reply, which is sent when the connection ends.</summary>
     public void WriteLast(string reply) => wire.Write(reply);
 
-    // Returns false if the client had already left.
-    private async ValueTask<bool> EndAsync(string reply)
+    // Sends a last reply. Returns false if the client had reset the connection, as it does when an answer stays unread.
+    private async ValueTask<bool> ProbeAsync(string reply)
+    {
+        if (session.Connection is not IHalfCloseFeature socket)
+        {
+            // This must be a single write. A client that has read all and closed answers it with a reset, so a second
+            // write, such as TLS's close_notify, would fail too.
+            return await IsSentAsync(wire.SendAsync(reply, CancellationToken.None));
+        }
+
+        // The Linux transport reports the result only of a last write. That also fails if the client has read all, and has
+        // closed without close_notify. So with TLS a second sign is needed.
+        var mayHaveRead = session.IsPrivate && !_closedBeforeAnswer && socket.MayListen;
+        return await IsSentAsync(wire.EndAsync(reply)) || mayHaveRead;
+    }
+
+    private async ValueTask<bool> IsSentAsync(ValueTask<bool> sending)
     {
         try
         {
-            return await wire.EndAsync(reply).AsTask().WaitAsync(settings.Limits.Goodbye, time);
+            return await sending.AsTask().WaitAsync(settings.Limits.Goodbye, time);
         }
         catch (TimeoutException)
         {

@@ -194,6 +194,7 @@ internal sealed class RelayMessage : IDisposable
         _stores = served.Count == 0 ? _stores : [.. _stores.Except(served)];
         if (!await SendEndAsync())
         {
+            _repeats.GiveBackAll();
             return Answer(MessageVerdict.ForAll(recipients, MessageVerdict.TryAgain));
         }
 
@@ -213,7 +214,12 @@ internal sealed class RelayMessage : IDisposable
 
     /// <summary>Call this if the client left before it read the answer to its message.</summary>
     /// <param name="isOpen">True if the connections to the stores are still open.</param>
-    public ValueTask UnreadAsync(bool isOpen) => _repeats.UnreadAsync(isOpen);
+    public ValueTask UnreadAsync(bool isOpen)
+    {
+        // Without the sender's own Message-ID, an equal text may well be a new message, such as the next alarm.
+        var hasSendersId = _checks.MessageId.Length > 0 && _submitted is not { HasAddedId: true };
+        return hasSendersId ? _repeats.UnreadAsync(isOpen) : ValueTask.CompletedTask;
+    }
 
     /// <summary>
     /// Lets the recipients' stores get all further bytes. Returns the reply if the message is refused, otherwise null. <see cref="MilteredMessage"/> calls this
@@ -235,6 +241,7 @@ internal sealed class RelayMessage : IDisposable
         using var limit = _clock.Within(Limits.StoreLogin);
         foreach (var store in _stores)
         {
+            await store.NameAddressesAsync(_clock.Token);
             await store.Writer.BeginAsync(_clock.Token);
         }
     }

@@ -113,7 +113,7 @@ internal sealed class RelayTransaction(
         {
             _deliveries[(node.Id, mailbox)] = delivery = new Delivery(node, mailbox, recipient, isSmarthost)
             {
-                Group = services.PartialDeliveries.GroupOf(envelope.Sender, mailbox),
+                Group = services.PartialDeliveries.GroupOf(envelope.Sender, mailbox, recipient.Address),
             };
         }
 

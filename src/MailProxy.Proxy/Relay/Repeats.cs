@@ -2,7 +2,7 @@ namespace MailProxy.Proxy.Relay;
 
 /// <summary>
 /// Makes sure that each recipient gets only one copy of a message that its sender repeats. If only some stores accept a message, the sender repeats the message
-/// for all recipients. A sender that disconnects before it reads the answer also repeats the message. Stores that support <see cref="Xrepeat"/> are told that
+/// for all recipients. A sender that disconnects before it reads the answer may also repeat it. Stores that support <see cref="Xrepeat"/> are told that
 /// the message will come again, and do not store it twice. For all other stores, this node remembers who has the message (<see cref="PartialDeliveries"/>).
 /// </summary>
 internal sealed class Repeats : IDisposable
@@ -22,6 +22,10 @@ internal sealed class Repeats : IDisposable
     // the time spent on a message.
     private readonly CopyDigest? _copy;
     private byte[]? _digest;
+    private MessageVerdict? _verdict;
+
+    // The copies that this node has dropped, each with the time at which an earlier attempt stored it.
+    private Dictionary<AddressedCopy, DateTimeOffset>? _dropped;
 
     // True if the proxy or a milter has added something that is different in each attempt, such as a date or a signature. Stores cannot recognise a changed
     // message when it comes again.
@@ -67,8 +71,16 @@ internal sealed class Repeats : IDisposable
         List<StoreTransaction> served = [];
         foreach (var store in _transaction.Stores)
         {
-            if (store.Recipients.TrueForAll(delivery => delivery.Group.Length > 0 && Memory.Has(Sender, _digest, delivery.Mailbox)))
+            var copies = store.Recipients.SelectMany(
+                static delivery => delivery.Recipients, static (delivery, recipient) => new Target(recipient, delivery).Copy);
+            if (Memory.TryTake(Sender, _digest, copies) is { } taken)
             {
+                _dropped ??= [];
+                foreach (var (copy, storedAt) in taken)
+                {
+                    _dropped[copy] = storedAt;
+                }
+
                 served.Add(store);
                 RelayLog.Spared(
                     _services.Logger, _session.Listener.Name, _transaction.Envelope.Attempt,
@@ -85,36 +97,71 @@ internal sealed class Repeats : IDisposable
     /// </summary>
     public ValueTask PrepareAsync(MessageVerdict verdict)
     {
+        _verdict = verdict;
+        ForgetAnswered();
         if (_policy.IsLmtp ? !verdict.Replies.Exists(static reply => reply.IsTemporary) : !verdict.Answer.IsTemporary)
         {
-            Forget();
+            Memory.Join(Sender, MailboxesOf(Deliveries));
             return ValueTask.CompletedTask;
         }
 
-        var repeated = _transaction.Recipients.Where((_, index) => !_policy.IsLmtp || verdict.Replies[index].IsTemporary)
-            .SelectMany(static recipient => recipient.Deliveries).ToList();
-        if (_policy.MaySeparate && repeated.Exists(static delivery => delivery.Outcome == DeliveryOutcome.Stored))
+        var repeated = TargetsThatHear(static reply => reply.IsTemporary);
+        if (_policy.MaySeparate && repeated.Exists(static target => target.Delivery.Outcome == DeliveryOutcome.Stored))
         {
             Memory.Separate(Sender, MailboxesOf(HopelessAndAlone()));
         }
 
-        return PrepareAsync(repeated, isOpen: true);
+        GiveBack(repeated.Select(static target => target.Copy));
+        return ExpectAsync(repeated, isUnread: false, isOpen: true);
     }
 
-    /// <summary>Call this if the client left before it read the answer. Such a client will repeat the message.</summary>
+    /// <summary>Call this if the message is put off after <see cref="StoresThatHaveIt"/>, before a store has got its end.</summary>
+    public void GiveBackAll()
+    {
+        if (_dropped is not null)
+        {
+            GiveBack(_dropped.Keys);
+        }
+    }
+
+    /// <summary>Call this if the client left before it read the answer to a message with its own Message-ID.</summary>
     /// <param name="isOpen">True if the connections to the stores are still open.</param>
-    public ValueTask UnreadAsync(bool isOpen) => PrepareAsync([.. Deliveries], isOpen);
+    public ValueTask UnreadAsync(bool isOpen) => ExpectAsync(TargetsThatHear(static reply => reply.IsPositive), isUnread: true, isOpen);
 
     public void Dispose() => _copy?.Dispose();
 
-    private async ValueTask PrepareAsync(List<Delivery> repeated, bool isOpen)
+    private List<Target> TargetsThatHear(Func<RelayReply, bool> isWanted)
     {
+        if (_verdict is not { } verdict)
+        {
+            return [];
+        }
+
+        var recipients = verdict.Recipients.Where((_, index) => isWanted(_policy.IsLmtp ? verdict.Replies[index] : verdict.Answer));
+        return [.. recipients.SelectMany(static recipient => recipient.Deliveries, static (recipient, delivery) => new Target(recipient, delivery))];
+    }
+
+    // A repeat that is put off again is still to come. Otherwise a group with a full member would get every second attempt.
+    private void GiveBack(IEnumerable<AddressedCopy> copies)
+    {
+        foreach (var copy in copies)
+        {
+            if (_dropped is not null && _dropped.TryGetValue(copy, out var storedAt))
+            {
+                Memory.GiveBack(Sender, _digest!, copy, storedAt);
+            }
+        }
+    }
+
+    private async ValueTask ExpectAsync(List<Target> repeated, bool isUnread, bool isOpen)
+    {
+        // A dropped copy is no reason to drop another one.
+        repeated.RemoveAll(target => _dropped is not null && _dropped.ContainsKey(target.Copy));
         if (_digest is not null)
         {
-            Memory.Remember(
-                Sender, _digest,
-                MailboxesOf(repeated.Where(
-                    delivery => delivery.Outcome == DeliveryOutcome.Stored && (_isChanged || !delivery.Transaction!.HasXrepeat))));
+            var stored = repeated.Where(
+                target => target.Delivery.Outcome == DeliveryOutcome.Stored && (_isChanged || !target.Delivery.Transaction!.HasXrepeat));
+            Memory.Remember(Sender, _digest, stored.Select(static target => target.Copy));
         }
 
         if (_isChanged)
@@ -123,18 +170,30 @@ internal sealed class Repeats : IDisposable
         }
 
         var stores = repeated
-            .Where(static delivery => delivery is { Outcome: DeliveryOutcome.Stored or DeliveryOutcome.Unknown, Transaction.HasXrepeat: true })
-            .Distinct().GroupBy(static delivery => delivery.Transaction!).ToList();
+            .Where(static target => target.Delivery is { Outcome: DeliveryOutcome.Stored or DeliveryOutcome.Unknown, Transaction.HasXrepeat: true })
+            .GroupBy(static target => target.Delivery.Transaction!).ToList();
         if (stores.Count > 0)
         {
             var opener = new StoreOpener(_transaction.Envelope, _session, _services);
-            await Task.WhenAll(stores.Select(store => TellAsync(store.Key, [.. MailboxesOf(store)], opener, isOpen)));
+            await Task.WhenAll(stores.Select(store => TellAsync(store.Key, CommandsFor(store, isUnread), opener, isOpen)));
             await _session.Connection.ReturnHomeAsync();
         }
     }
 
+    private List<Xrepeat> CommandsFor(IEnumerable<Target> targets, bool isUnread)
+    {
+        List<Xrepeat> commands = [];
+        foreach (var address in targets.GroupBy(static target => target.Delivery.OriginalOf(target.Recipient)))
+        {
+            var mailboxes = address.Select(static target => target.Delivery.Mailbox).Distinct().ToList();
+            commands.Add(new(_transaction.Envelope.Attempt, mailboxes) { Address = address.Key, IsUnread = isUnread });
+        }
+
+        return commands;
+    }
+
     // Returns the deliveries that may fail for days, and whose recipients should therefore leave the transaction. A recipient must stay if it shares a stored
-    // copy with another one: the other's 250 would end the memory of that copy, and its user would get the message again.
+    // copy with another one: at a store that tells no addresses apart, the other's 250 would end the memory of that copy.
     private IEnumerable<Delivery> HopelessAndAlone()
     {
         var recipients = _transaction.Recipients;
@@ -147,17 +206,16 @@ internal sealed class Repeats : IDisposable
     }
 
     // If the store cannot be told in time, its users may get the message twice, which is better than not at all.
-    private async Task TellAsync(StoreTransaction store, IReadOnlyList<string> mailboxes, StoreOpener opener, bool isOpen)
+    private async Task TellAsync(StoreTransaction store, List<Xrepeat> repeats, StoreOpener opener, bool isOpen)
     {
         // The stores are told in parallel, so each needs its own SessionDeadline. The message's deadline cannot be used, because it may have passed.
         using var deadline = new SessionDeadline(_services.Deadlines, TellLimit, CancellationToken.None, CancellationToken.None);
-        var repeat = new Xrepeat(_transaction.Envelope.Attempt, mailboxes);
-        var problem = isOpen && store.IsDone ? await store.TellRepeatAsync(repeat, deadline.Token) : "its connection is gone";
+        var problem = isOpen && store.IsDone ? await store.TellRepeatAsync(repeats, deadline.Token) : "its connection is gone";
         try
         {
             while (problem is not null)
             {
-                problem = await TellOnNewConnectionAsync(store, repeat, opener, deadline);
+                problem = await TellOnNewConnectionAsync(store, repeats, opener, deadline);
                 if (problem is not null)
                 {
                     await Task.Delay(TellPause, _services.Time, deadline.Token);
@@ -166,13 +224,15 @@ internal sealed class Repeats : IDisposable
         }
         catch (OperationCanceledException)
         {
+            var mailboxes = repeats.SelectMany(static repeat => repeat.Mailboxes).Distinct();
             RelayLog.NotTold(
                 _services.Logger, _session.Listener.Name, _transaction.Envelope.Attempt, store.Name, string.Join(", ", mailboxes), problem!);
         }
     }
 
     // Tells the store on a new connection that the message will come again. Returns null on success, otherwise the problem.
-    private static async ValueTask<string?> TellOnNewConnectionAsync(StoreTransaction store, Xrepeat repeat, StoreOpener opener, SessionDeadline deadline)
+    private static async ValueTask<string?> TellOnNewConnectionAsync(
+        StoreTransaction store, List<Xrepeat> repeats, StoreOpener opener, SessionDeadline deadline)
     {
         var opened = await opener.OpenAsync(store.Connection.Node, isSmarthost: false, mayReuse: true, deadline);
         if (!opened.IsDone)
@@ -181,23 +241,15 @@ internal sealed class Repeats : IDisposable
         }
 
         await using var again = opened.Value!;
-        return again.HasXrepeat ? await again.TellRepeatAsync(repeat, deadline.Token) : null;
+        return again.HasXrepeat ? await again.TellRepeatAsync(repeats, deadline.Token) : null;
     }
 
-    // Forgets which mailboxes have the message. Call this when the sender has got a final answer, and will therefore not retry. If the sender later sends the
-    // same content as a new message, every recipient must get it.
-    private void Forget()
+    // The sender does not retry a recipient that has a final answer. If the same content comes for it later, that is a new message.
+    private void ForgetAnswered()
     {
-        if (Memory.IsEmpty)
+        if (_digest is not null && !Memory.IsEmpty)
         {
-            return;
-        }
-
-        var mailboxes = MailboxesOf(Deliveries).ToList();
-        Memory.Join(Sender, mailboxes);
-        if (_digest is not null)
-        {
-            Memory.Forget(Sender, _digest, mailboxes);
+            Memory.Forget(Sender, _digest, TargetsThatHear(static reply => !reply.IsTemporary).Select(static target => target.Copy));
         }
     }
 
@@ -212,4 +264,10 @@ internal sealed class Repeats : IDisposable
     }
 
     private static IEnumerable<string> MailboxesOf(IEnumerable<Delivery> deliveries) => deliveries.Select(static delivery => delivery.Mailbox);
+
+    // One of the mailboxes that a recipient leads to.
+    private sealed record Target(Recipient Recipient, Delivery Delivery)
+    {
+        public AddressedCopy Copy => new(Delivery.Mailbox, Recipient.Address);
+    }
 }

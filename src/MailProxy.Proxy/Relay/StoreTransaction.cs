@@ -15,6 +15,9 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     private readonly SmtpExtensions _offers = connection.Offers!;
     private bool _isMailSent;
 
+    // The number of accepted RCPT commands that name a mailbox again, with another address.
+    private int _furtherAddresses;
+
     /// <summary>Null unless the store has each user on one server.</summary>
     public DeliveryWatch? Watch { get; init; }
 
@@ -35,6 +38,8 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
             ? octets : long.MaxValue;
 
     public bool HasXrepeat => isLmtp && _offers.Has(Xrepeat.Name);
+
+    public bool TakesEachAddress => isLmtp && _offers.Parameters(Xorcpt.Name) is [Xorcpt.Each, ..];
 
     public List<Delivery> Recipients { get; } = [];
 
@@ -121,6 +126,36 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     }
 
     /// <summary>
+    /// Tells the store by which addresses the message reaches its users. Call this when all recipients are known.
+    /// Most stores would keep a copy for each RCPT, so they learn only one address of a user.
+    /// </summary>
+    public async ValueTask NameAddressesAsync(CancellationToken cancellationToken)
+    {
+        if (!isLmtp)
+        {
+            return;
+        }
+
+        var isChanged = false;
+        var hasSeveral = false;
+        foreach (var delivery in Recipients)
+        {
+            isChanged |= delivery.Choose(this);
+            hasSeveral |= delivery.Recipients.Count > 1;
+        }
+
+        if (isChanged)
+        {
+            await TakeBackAsync([], cancellationToken);
+        }
+
+        if (hasSeveral && TakesEachAddress)
+        {
+            await SendFurtherAddressesAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>
     /// Reads the store's answers to the complete message. LMTP has an answer for each recipient, in order (RFC 2033 4.2), and SMTP has one for all.
     /// </summary>
     public async ValueTask ReadVerdictsAsync(CancellationToken cancellationToken)
@@ -156,6 +191,15 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
                 : verdict.IsTemporary ? DeliveryOutcome.NotStored : DeliveryOutcome.Refused);
         }
 
+        // These answers only repeat the answer for each mailbox.
+        for (var i = 0; i < _furtherAddresses && Fault is null; i++)
+        {
+            if (await connection.ReadReplyAsync("the message", cancellationToken) is null)
+            {
+                connection.Break(ProxyFailure.StoreProtocolError, "no valid verdict");
+            }
+        }
+
         IsDone = Fault is null;
         watch?.Settled(Recipients);
     }
@@ -164,10 +208,10 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
     /// Tells the store that the sender will repeat the message. Returns null if the store has acknowledged this, otherwise the problem. After a problem, the
     /// connection is not used again.
     /// </summary>
-    public async ValueTask<string?> TellRepeatAsync(Xrepeat repeat, CancellationToken cancellationToken)
+    public async ValueTask<string?> TellRepeatAsync(IReadOnlyList<Xrepeat> repeats, CancellationToken cancellationToken)
     {
         IsDone = false;
-        var commands = repeat.ToCommands();
+        var commands = repeats.SelectMany(repeat => AsUnderstood(repeat).ToCommands()).Distinct().ToList();
         if (!await connection.SendAsync(string.Concat(commands), Xrepeat.Name, cancellationToken))
         {
             return FaultReport.Reason;
@@ -201,6 +245,31 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
         else if (!isLmtp || !pool.TryKeep(connection))
         {
             await connection.QuitAsync();
+        }
+    }
+
+    private Xrepeat AsUnderstood(Xrepeat repeat) => TakesEachAddress ? repeat : new(repeat.Attempt, repeat.Mailboxes);
+
+    // A refusal puts the message off, because the user's script might keep it only for the refused address.
+    private async ValueTask SendFurtherAddressesAsync(CancellationToken cancellationToken)
+    {
+        foreach (var commands in Recipients.SelectMany(delivery => delivery.FurtherCommands(connection)).Chunk(MaxPipelined))
+        {
+            if (Fault is not null || !await connection.SendAsync(string.Concat(commands), "RCPT", cancellationToken))
+            {
+                return;
+            }
+
+            for (var i = 0; i < commands.Length; i++)
+            {
+                if (await connection.ReadReplyAsync("RCPT", cancellationToken) is not { Code: >= 200 and < 300 })
+                {
+                    connection.Break(ProxyFailure.StoreTemporaryFailure, "it refused another address of a user whom it had accepted");
+                    return;
+                }
+
+                _furtherAddresses++;
+            }
         }
     }
 

@@ -31,9 +31,9 @@ public interface IStoreEngine : IAsyncDisposable
     /// given users. The call affects only users who got the message in the given delivery attempt. Users who have received an equal message since then are left
     /// out.
     /// </summary>
-    /// <param name="attempt">The id that the proxy gave to the first delivery (<see cref="DeliveryId.Attempt"/>).</param>
+    /// <param name="repeat">Names the first delivery (<see cref="DeliveryId.Attempt"/>), and the users by their canonical names.</param>
     /// <exception cref="StoreFaultException">A user is being moved or has moved away. Nothing was recorded for any user.</exception>
-    ValueTask AwaitRepeatAsync(string attempt, IReadOnlyList<string> users, CancellationToken cancellationToken);
+    ValueTask AwaitRepeatAsync(Xrepeat repeat, CancellationToken cancellationToken);
 
     /// <summary>
     /// The current sessions of all users. A session must be added before it opens the user's mail, so that a move of the user can end the session.
@@ -64,10 +64,13 @@ public interface IStoreEngine : IAsyncDisposable
 
 /// <summary>What Sieve scripts see of a message's envelope.</summary>
 /// <param name="Sender">A valid address, or an empty string.</param>
-/// <param name="Originals">The alias or subaddress that the sender used, by user. A user who is missing was addressed by name.</param>
-public readonly record struct FilterEnvelope(string Sender, IReadOnlyDictionary<string, string>? Originals = null)
+/// <param name="Originals">The addresses that the sender used, by user. A user who is missing was addressed by name.</param>
+public readonly record struct FilterEnvelope(string Sender, IReadOnlyDictionary<string, List<string>>? Originals = null)
 {
-    public string AddressOf(string user) => Originals?.GetValueOrDefault(user) ?? user;
+    private static readonly IReadOnlyList<string> ByName = [""];
+
+    /// <summary>Returns each address by which the message reaches a user. An empty text stands for the user's name.</summary>
+    public IReadOnlyList<string> OriginalsOf(string user) => Originals?.GetValueOrDefault(user) ?? ByName;
 }
 
 /// <summary>Identifies a delivered message, so that the store can recognize a repeated delivery.</summary>
@@ -75,7 +78,8 @@ public readonly record struct FilterEnvelope(string Sender, IReadOnlyDictionary<
 /// <param name="Attempt">
 /// The id that the proxy gave to this delivery attempt, or an empty string. Each attempt has a different id, even for an equal message.
 /// </param>
-public sealed record DeliveryId(byte[] Digest, string Attempt);
+/// <param name="Envelope">Has the recipients' addresses. An equal message to another address of a user is no repeat.</param>
+public sealed record DeliveryId(byte[] Digest, string Attempt, FilterEnvelope Envelope = default);
 
 /// <summary>Thrown if the store cannot start. The exception's message tells the operator what to do.</summary>
 public class StoreUnusableException : Exception

@@ -190,22 +190,22 @@ public sealed class StoreEngine : IStoreEngine
         }
     }
 
-    public async ValueTask AwaitRepeatAsync(string attempt, IReadOnlyList<string> users, CancellationToken cancellationToken)
+    public async ValueTask AwaitRepeatAsync(Xrepeat repeat, CancellationToken cancellationToken)
     {
-        var names = Distinct(users);
+        var names = Distinct(repeat.Mailboxes);
         names.ForEach(MustServe);
 
         // The search runs on another thread, because it reads all recent deliveries of each user.
-        var found = await Task.Run(() => names.ConvertAll(name => (User: name, Digest: _parts.Deliveries.DigestOf(name, attempt))), cancellationToken);
+        var found = await Task.Run(() => names.ConvertAll(name => (User: name, Ids: _parts.Deliveries.Announced(name, repeat))), cancellationToken);
         await _parts.Committer.SubmitAsync(
             group =>
             {
                 names.ForEach(group.MustServe);
-                foreach ((var user, var digest) in found)
+                foreach ((var user, var ids) in found)
                 {
-                    if (digest is not null)
+                    foreach (var id in ids)
                     {
-                        group.Deliveries.Await(user, new DeliveryId(digest, attempt));
+                        group.Deliveries.Await(user, id);
                     }
                 }
 

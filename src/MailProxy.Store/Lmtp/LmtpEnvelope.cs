@@ -1,12 +1,13 @@
-using MailProxy.Store.Sieve;
-
 namespace MailProxy.Store.Lmtp;
 
 /// <summary>Sender and recipients of a transaction.</summary>
 internal sealed class LmtpEnvelope
 {
+    // Groups that overlap name their members several times. So a transaction may have this many times more RCPTs than users.
+    private const int AddressFactor = 20;
+
     private readonly bool _isInternational;
-    private Dictionary<string, string>? _originals;
+    private readonly Dictionary<string, List<string>> _originals = new(StringComparer.Ordinal);
 
     private LmtpEnvelope(SmtpPath path)
     {
@@ -26,6 +27,8 @@ internal sealed class LmtpEnvelope
     /// reply.
     /// </summary>
     public List<string> Recipients { get; } = [];
+
+    public int UserCount => _originals.Count;
 
     public FilterEnvelope ForFilters => new(Sender, _originals);
 
@@ -67,7 +70,11 @@ internal sealed class LmtpEnvelope
             return new(553, "5.1.3 The recipient must be local@domain.");
         }
 
-        if (Recipients.Count >= recipientLimit)
+        var original = OriginalOf(path, user);
+        var addresses = _originals.GetValueOrDefault(user) ?? [];
+        var isKnown = addresses.Contains(original);
+        var isFurtherAddress = addresses.Count > 0 && !isKnown;
+        if (Recipients.Count >= (isFurtherAddress ? (long)recipientLimit * AddressFactor : recipientLimit))
         {
             return new(452, "4.5.3 Too many recipients.");
         }
@@ -81,16 +88,26 @@ internal sealed class LmtpEnvelope
             return LmtpMessage.Describe(fault);
         }
 
-        // An ORCPT without a usable address is ignored, because it is no reason to bounce a message.
-        if (path.Parameters.TryGetValue("ORCPT", out var value) && !Recipients.Contains(user) && Xorcpt.AddressOf(value) is { } original
-            && SieveAddress.TryRead(original) is not null)
+        if (!isKnown)
         {
-            (_originals ??= new(StringComparer.Ordinal))[user] = original;
+            addresses.Add(original);
         }
 
+        _originals[user] = addresses;
         Recipients.Add(user);
         return new(250, "2.1.5 OK");
     }
+
+    /// <summary>Takes back the last RCPT, which must be the first for its user.</summary>
+    public void RemoveLast()
+    {
+        _originals.Remove(Recipients[^1]);
+        Recipients.RemoveAt(Recipients.Count - 1);
+    }
+
+    // An ORCPT without an address is ignored, because it is no reason to bounce a message.
+    private static string OriginalOf(SmtpPath path, string user) =>
+        path.Parameters.TryGetValue("ORCPT", out var value) && Xorcpt.AddressOf(value) is { } original && original != user ? original : "";
 
     private static LmtpReply CheckParameters(SmtpPath path, long sizeLimit)
     {

@@ -1,3 +1,4 @@
+using MailProxy.Store.Sieve;
 using MailProxy.Transport.Connections;
 
 namespace MailProxy.Store.Lmtp;
@@ -101,7 +102,8 @@ internal sealed class LmtpMessage(LineConnection peer, IStoreEngine engine, Lmtp
 
                 // The delivery continues even if the client disconnects.
                 await draft.CompleteAsync(CancellationToken.None);
-                await DeliverAsync(StoreEngine.Distinct(envelope.Recipients), _copy is null ? null : new DeliveryId(_copy.End(), envelope.Attempt));
+                var id = _copy is null ? null : new DeliveryId(_copy.End(), envelope.Attempt, envelope.ForFilters);
+                await DeliverAsync(StoreEngine.Distinct(envelope.Recipients), id);
             }
             catch (Exception exception)
             {
@@ -110,6 +112,21 @@ internal sealed class LmtpMessage(LineConnection peer, IStoreEngine engine, Lmtp
         }
 
         return Refusal ?? new(250, "2.1.5 Delivered");
+    }
+
+    /// <summary>Looks at the delivered message. Returns false if it cannot be read.</summary>
+    public async ValueTask<bool> HasMessageIdAsync()
+    {
+        await peer.LeaveHomeAsync();
+        try
+        {
+            return draft is MessageDraft file
+                && new SieveMessage(envelope.Sender, file.Size, file.OpenContent).Values("Message-ID").Any(id => id is not ("" or "<>"));
+        }
+        catch (Exception error) when (error is IOException or StoreFaultException or CutViewException)
+        {
+            return false;
+        }
     }
 
     // Delivers to all recipients whom this store serves. A recipient whose move began after RCPT gets a separate reply.

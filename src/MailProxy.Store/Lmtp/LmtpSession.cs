@@ -161,7 +161,7 @@ internal sealed class LmtpSession(
         _hasGreeted = true;
         var lines = new List<string>
         {
-            options.HostName, "PIPELINING", "ENHANCEDSTATUSCODES", "8BITMIME", "SMTPUTF8", "CHUNKING", Xorcpt.Name,
+            options.HostName, "PIPELINING", "ENHANCEDSTATUSCODES", "8BITMIME", "SMTPUTF8", "CHUNKING", $"{Xorcpt.Name} {Xorcpt.Each}",
             string.Create(CultureInfo.InvariantCulture, $"SIZE {options.MessageSizeLimit}"),
         };
         if (MayStartTls)

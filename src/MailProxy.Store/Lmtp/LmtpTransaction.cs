@@ -41,8 +41,10 @@ internal sealed class LmtpTransaction(LmtpSession session)
             return session.Refuse(503, "5.5.1 Send MAIL first.");
         }
 
+        var usersBefore = _envelope.UserCount;
         var reply = _envelope.Add(argument, session.Options.RecipientLimit, session.Engine);
-        return reply.IsPositive && session.Engine.HasQuota(_envelope.Recipients[^1]) ? CheckQuotaAsync(_envelope, reply) : session.Reply(reply);
+        var isNewUser = _envelope.UserCount > usersBefore;
+        return isNewUser && session.Engine.HasQuota(_envelope.Recipients[^1]) ? CheckQuotaAsync(_envelope, reply) : session.Reply(reply);
     }
 
     public async ValueTask DataAsync(ReadOnlySequence<byte> argument)
@@ -138,7 +140,7 @@ internal sealed class LmtpTransaction(LmtpSession session)
 
         if (!reply.IsPositive)
         {
-            envelope.Recipients.RemoveAt(envelope.Recipients.Count - 1);
+            envelope.RemoveLast();
         }
 
         await session.Reply(reply);
@@ -220,11 +222,12 @@ internal sealed class LmtpTransaction(LmtpSession session)
         }
 
         // If the proxy disconnected before it got the reply, the sender will repeat the message. The store notes this, so that it does not deliver the message
-        // twice.
+        // twice. Without a Message-ID, only the proxy's word is enough for that.
         if (reply.IsPositive && envelope.Attempt.Length > 0 && session.Peer.Connection.ConnectionClosed.IsCancellationRequested
-            && !await session.Peer.FlushAsync())
+            && !await session.Peer.FlushAsync() && await message.HasMessageIdAsync())
         {
-            await RepeatCommand.NoteAsync(session, envelope.Attempt, [.. envelope.Recipients.Where(recipient => !message.Excluded.ContainsKey(recipient))]);
+            var users = envelope.Recipients.FindAll(recipient => !message.Excluded.ContainsKey(recipient));
+            await RepeatCommand.NoteAsync(session, new(envelope.Attempt, users) { IsUnread = true });
         }
 
         await ResetAsync();

@@ -23,22 +23,22 @@ internal static class RepeatCommand
 
         // Recording the repeat waits for the disk, so it must not block a thread that other connections share.
         await session.Peer.LeaveHomeAsync();
-        return await NoteAsync(session, repeat.Attempt, users) ?? new(250, "2.0.0 The repeated message will not be stored.");
+        return await NoteAsync(session, repeat with { Mailboxes = users }) ?? new(250, "2.0.0 The repeated message will not be stored.");
     }
 
     /// <summary>Records that a message will be repeated. Returns null on success, otherwise the reply that the proxy gets.</summary>
-    public static async ValueTask<LmtpReply?> NoteAsync(LmtpSession session, string attempt, IReadOnlyList<string> users)
+    public static async ValueTask<LmtpReply?> NoteAsync(LmtpSession session, Xrepeat repeat)
     {
-        var names = string.Join(", ", users);
+        var names = string.Join(", ", repeat.Mailboxes);
         try
         {
-            await session.Engine.AwaitRepeatAsync(attempt, users, CancellationToken.None);
-            LmtpLog.Awaited(session.Logger, attempt, names);
+            await session.Engine.AwaitRepeatAsync(repeat, CancellationToken.None);
+            LmtpLog.Awaited(session.Logger, repeat.Attempt, names);
             return null;
         }
         catch (StoreFaultException fault)
         {
-            LmtpLog.NotAwaited(session.Logger, fault, attempt, names);
+            LmtpLog.NotAwaited(session.Logger, fault, repeat.Attempt, names);
 
             // If the user has moved, the record of the delivery is at the new store. The reply still does not refer the proxy to that store, because the proxy
             // has no message to forward.

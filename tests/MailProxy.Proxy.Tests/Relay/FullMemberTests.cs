@@ -103,6 +103,33 @@ public sealed class FullMemberTests : IAsyncLifetime
     public async Task The_full_member_is_refused_as_the_store_says_if_named() =>
         Assert.Equal(("552 250 552 452", "alice"), (await SendAsync(MailProtocol.Mx, Bob, Team, Bob), Stored));
 
+    [Theory]
+    [InlineData(Alice)]
+    [InlineData("alice+shop@example.org")]
+    public async Task The_same_text_to_another_address_is_a_new_message(string address)
+    {
+        Assert.Equal("250 452", await SendAsync(MailProtocol.Mx, Team));
+        Assert.Equal(("250 250", "alice alice"), (await SendAsync(MailProtocol.Mx, address), Stored));
+        Assert.Equal(("250 452", "alice alice"), (await SendAsync(MailProtocol.Mx, Team), Stored));
+    }
+
+    [Fact]
+    public async Task By_lmtp_an_address_that_got_250_gets_the_next_equal_message()
+    {
+        Assert.Equal("250 250 250 452", await SendAsync(MailProtocol.Lmtp, Alice, Team));
+        Assert.Equal(("250 250 250 452", "alice alice"), (await SendAsync(MailProtocol.Lmtp, Alice, Team), Stored));
+    }
+
+    [Fact]
+    public async Task Dropped_copies_do_not_make_the_day_longer()
+    {
+        foreach (var stored in (string[])["alice", "alice", "alice alice"])
+        {
+            Assert.Equal(("250 452", stored), (await SendAsync(MailProtocol.Mx, Team), Stored));
+            _rig.Time.Advance(TimeSpan.FromHours(13));
+        }
+    }
+
     // Returns the codes of the replies to each RCPT and to the message.
     private async Task<string> SendAsync(MailProtocol protocol, params string[] recipients)
     {

@@ -8,6 +8,7 @@ public sealed class PartialDeliveriesTests
 {
     private const string Sender = "me@example.net";
     private const string Alice = "alice@example.org";
+    private const string Team = "team@example.org";
     private const string Bob = "bob@example.org";
 
     private static readonly byte[] First = [1, 2], Second = [3, 4];
@@ -19,14 +20,14 @@ public sealed class PartialDeliveriesTests
     {
         var deliveries = new PartialDeliveries(_time);
         Assert.True(deliveries.IsEmpty);
-        deliveries.Remember(Sender, First, [Alice, Bob]);
-        deliveries.Remember(Sender, Second, [Bob]);
-        Assert.True(deliveries.Has(Sender, First, Alice) && deliveries.Has(Sender, First, Bob) && deliveries.Has(Sender, Second, Bob));
-        Assert.False(deliveries.Has(Sender, Second, Alice) || deliveries.Has("other@example.net", First, Alice));
-        deliveries.Forget(Sender, First, [Alice, Bob]);
-        Assert.False(deliveries.Has(Sender, First, Alice));
+        deliveries.Remember(Sender, First, ByTeam(Alice, Bob));
+        deliveries.Remember(Sender, Second, ByTeam(Bob));
+        Assert.True(Has(deliveries, Sender, First, Alice) && Has(deliveries, Sender, First, Bob) && Has(deliveries, Sender, Second, Bob));
+        Assert.False(Has(deliveries, Sender, Second, Alice) || Has(deliveries, "other@example.net", First, Alice));
+        deliveries.Forget(Sender, First, ByTeam(Alice, Bob));
+        Assert.False(Has(deliveries, Sender, First, Alice));
         Assert.False(deliveries.IsEmpty);
-        deliveries.Forget(Sender, Second, [Bob]);
+        deliveries.Forget(Sender, Second, ByTeam(Bob));
         Assert.True(deliveries.IsEmpty);
     }
 
@@ -34,31 +35,31 @@ public sealed class PartialDeliveriesTests
     public void Mailboxes_with_the_same_messages_are_one_group()
     {
         var deliveries = new PartialDeliveries(_time);
-        deliveries.Remember(Sender, First, [Alice, Bob]);
-        Assert.Equal(deliveries.GroupOf(Sender, Alice), deliveries.GroupOf(Sender, Bob));
-        Assert.NotEmpty(deliveries.GroupOf(Sender, Alice));
-        Assert.Empty(deliveries.GroupOf(Sender, "carl@example.org") + deliveries.GroupOf("other@example.net", Alice));
-        deliveries.Remember(Sender, Second, [Bob]);
-        Assert.NotEqual(deliveries.GroupOf(Sender, Alice), deliveries.GroupOf(Sender, Bob));
+        deliveries.Remember(Sender, First, ByTeam(Alice, Bob));
+        Assert.Equal(deliveries.GroupOf(Sender, Alice, Team), deliveries.GroupOf(Sender, Bob, Team));
+        Assert.NotEmpty(deliveries.GroupOf(Sender, Alice, Team));
+        Assert.Empty(deliveries.GroupOf(Sender, "carl@example.org", Team) + deliveries.GroupOf("other@example.net", Alice, Team));
+        deliveries.Remember(Sender, Second, ByTeam(Bob));
+        Assert.NotEqual(deliveries.GroupOf(Sender, Alice, Team), deliveries.GroupOf(Sender, Bob, Team));
     }
 
     [Fact]
-    public void An_entry_is_kept_for_a_day_after_the_last_attempt()
+    public void An_entry_is_kept_for_a_day_after_the_last_stored_copy()
     {
         var deliveries = new PartialDeliveries(_time);
-        deliveries.Remember(Sender, First, [Alice]);
+        deliveries.Remember(Sender, First, ByTeam(Alice));
         deliveries.Separate(Sender, [Bob]);
         _time.Advance(TimeSpan.FromHours(20));
-        deliveries.Remember(Sender, First, [Alice]);
+        deliveries.Remember(Sender, First, ByTeam(Alice));
         _time.Advance(TimeSpan.FromHours(20));
-        Assert.True(deliveries.Has(Sender, First, Alice));
+        Assert.True(Has(deliveries, Sender, First, Alice));
         Assert.False(deliveries.IsSeparate(Sender, Bob));
         _time.Advance(TimeSpan.FromHours(20));
-        Assert.False(deliveries.Has(Sender, First, Alice));
+        Assert.False(Has(deliveries, Sender, First, Alice));
 
         // The expired entry is also removed from memory.
-        deliveries.Remember(Sender, Second, [Alice]);
-        deliveries.Forget(Sender, Second, [Alice]);
+        deliveries.Remember(Sender, Second, ByTeam(Alice));
+        deliveries.Forget(Sender, Second, ByTeam(Alice));
         Assert.True(deliveries.IsEmpty);
     }
 
@@ -68,8 +69,31 @@ public sealed class PartialDeliveriesTests
         var deliveries = new PartialDeliveries(_time);
         deliveries.Separate(Sender, [Bob]);
         Assert.True(deliveries.IsSeparate(Sender, Bob));
-        Assert.Empty(deliveries.GroupOf(Sender, Bob));
+        Assert.Empty(deliveries.GroupOf(Sender, Bob, Team));
         deliveries.Join(Sender, [Bob]);
         Assert.True(deliveries.IsEmpty);
+    }
+
+    [Fact]
+    public void An_entry_is_taken_once_and_only_for_its_address()
+    {
+        var deliveries = new PartialDeliveries(_time);
+        deliveries.Remember(Sender, First, ByTeam(Alice));
+        Assert.Null(deliveries.TryTake(Sender, First, [new(Alice, Team), new(Alice, Alice)]));
+        Assert.NotNull(deliveries.TryTake(Sender, First, ByTeam(Alice)));
+        Assert.Null(deliveries.TryTake(Sender, First, ByTeam(Alice)));
+    }
+
+    private static AddressedCopy[] ByTeam(params string[] mailboxes) => [.. mailboxes.Select(mailbox => new AddressedCopy(mailbox, Team))];
+
+    private static bool Has(PartialDeliveries deliveries, string sender, byte[] digest, string mailbox)
+    {
+        var taken = deliveries.TryTake(sender, digest, ByTeam(mailbox)) ?? [];
+        foreach (var (copy, storedAt) in taken)
+        {
+            deliveries.GiveBack(sender, digest, copy, storedAt);
+        }
+
+        return taken.Count > 0;
     }
 }

@@ -231,12 +231,14 @@ public abstract class RelayRepeatSuite(RigTransport on)
         return line;
     }
 
-    private protected static async Task SendAsync(DialogueClient client, params DialogueClient[] stores)
+    private static Task SendAsync(DialogueClient client, params DialogueClient[] stores) => SendAsync("", client, stores);
+
+    private protected static async Task SendAsync(string fields, DialogueClient client, params DialogueClient[] stores)
     {
         await client.SendLineAsync("DATA");
         var data = Task.WhenAll(stores.Select(store => store.TakeDataAsync()));
         await client.ExpectAsync("354 *");
-        await client.SendAsync(Message);
+        await client.SendAsync(fields + Message);
         await data;
     }
 

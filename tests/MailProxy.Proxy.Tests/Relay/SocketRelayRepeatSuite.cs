@@ -16,7 +16,7 @@ public abstract class SocketRelayRepeatSuite(RigTransport on) : RelayRepeatSuite
         {
             await using var rig = new ProxyRig(_on);
             var (client, one, two, attempt) = await OpenAsync(rig, MailProtocol.Mx);
-            await SendAsync(client, one, two);
+            await SendAsync("Message-ID: <1@example.net>\r\n", client, one, two);
             await (isListening ? client.EndAsync() : client.DisposeAsync());
             await one.SendLineAsync("250 2.1.5 stored");
             await two.SendLineAsync("250 2.1.5 stored");

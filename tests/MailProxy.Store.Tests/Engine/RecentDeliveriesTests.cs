@@ -63,18 +63,22 @@ public abstract class RecentDeliveriesTests(EngineKind engine) : EngineTests(eng
     }
 
     [Fact]
-    public async Task A_repeat_can_be_repeated_itself()
+    public async Task A_repeat_that_is_put_off_is_dropped_again_but_only_for_a_day()
     {
         await using var store = await TestStore.OpenAsync(time: _time);
         await store.DeliverOnceAsync(First, "a.1", Alice);
         foreach (var attempt in (string[])["a.1", "b.1", "c.1"])
         {
             await store.AwaitRepeatAsync(attempt, Alice);
-            _time.Advance(TimeSpan.FromHours(20));
+            _time.Advance(TimeSpan.FromHours(7));
             Assert.Equal([Alice], await store.DeliverOnceAsync(First, attempt == "a.1" ? "b.1" : "c.1", Alice));
         }
 
         Assert.Equal(1, await CountAsync(store, Alice));
+        await store.AwaitRepeatAsync("c.1", Alice);
+        await store.ReopenAsync();
+        _time.Advance(TimeSpan.FromHours(3));
+        Assert.Empty(await store.DeliverOnceAsync(First, "d.1", Alice));
     }
 
     [Fact]

@@ -130,7 +130,7 @@ internal sealed class TestStore : IAsyncDisposable
     }
 
     /// <summary>Tells the store that the sender will repeat this delivery attempt.</summary>
-    public async Task AwaitRepeatAsync(string attempt, params string[] users) => await Engine.AwaitRepeatAsync(attempt, users, Stop);
+    public async Task AwaitRepeatAsync(string attempt, params string[] users) => await Engine.AwaitRepeatAsync(new(attempt, users), Stop);
 
     public async Task<uint> AppendAsync(IMailbox mailbox, string content, MessageFlags flags = MessageFlags.None, params string[] keywords)
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using MailProxy.Protocols.Smtp;
 using MailProxy.Store.Access;
 using MailProxy.Store.Engine;
 using MailProxy.Store.Engine.Quota;
@@ -166,8 +167,8 @@ public sealed class LmtpOnReactorTests : IAsyncLifetime
             IMessageDraft draft, IReadOnlyList<string> users, DeliveryId? id, CancellationToken cancellationToken) =>
             engine.DeliverAsync(((Draft)draft).Inner, users, id, cancellationToken);
 
-        public ValueTask AwaitRepeatAsync(string attempt, IReadOnlyList<string> users, CancellationToken cancellationToken) =>
-            engine.AwaitRepeatAsync(attempt, users, cancellationToken);
+        public ValueTask AwaitRepeatAsync(Xrepeat repeat, CancellationToken cancellationToken) =>
+            engine.AwaitRepeatAsync(repeat, cancellationToken);
 
         public bool HasInboxAtHand(string user) => engine.HasInboxAtHand(user);
 

@@ -22,7 +22,7 @@ public abstract class LmtpServerFixture : IAsyncLifetime
         S: 250-8BITMIME
         S: 250-SMTPUTF8
         S: 250-CHUNKING
-        S: 250-XORCPT
+        S: 250-XORCPT EACH
         S: 250-SIZE 2000
         S: 250 XCLIENT ADDR PORT SESSION TTL
 

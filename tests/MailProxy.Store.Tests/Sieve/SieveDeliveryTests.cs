@@ -114,6 +114,24 @@ public sealed class SieveDeliveryTests : LmtpServerFixture
         Assert.Equal("INBOX", await Store.PlacesAsync());
     }
 
+    [Theory]
+    [InlineData("redirect 'bob@example.net';", "bob@example.net", "")]
+    [InlineData("if envelope 'to' 'all@example.org' { redirect 'bob@example.net'; }", "bob@example.net", "INBOX")]
+    [InlineData("if envelope 'to' 'all@example.org' { vacation 'a'; } else { vacation 'b'; }", "joe@example.net", "INBOX")]
+    [InlineData("if envelope 'to' 'sales@example.org' { vacation 'a'; }", "joe@example.net", "INBOX")]
+    public async Task A_message_to_several_addresses_is_redirected_or_answered_once(string script, string sentTo, string places)
+    {
+        await using var relay = new MockRelay();
+        await using var store = await OpenAsync(options => options.Sieve = relay.Options);
+        await store.SetScriptAsync(script);
+        await using var draft = await store.DraftAsync(Scripts.Personal);
+        Dictionary<string, List<string>> addresses = new() { [Alice] = ["all@example.org", "", "sales@example.org"] };
+        await store.Engine.FilterAndDeliverAsync(draft, new("joe@example.net", addresses), [Alice], null, Stop);
+
+        Assert.Contains($"RCPT TO:<{sentTo}>", Assert.Single(relay.Taken), StringComparison.Ordinal);
+        Assert.Equal(places, await store.PlacesAsync());
+    }
+
     [Fact]
     public async Task A_redirect_is_sent_once_and_kept_if_it_comes_back()
     {

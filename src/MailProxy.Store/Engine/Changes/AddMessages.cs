@@ -13,7 +13,7 @@ internal static class AddMessages
         CommitGroup group, MessageDraft draft, IReadOnlyList<UserState> all, DeliveryId? id, DateTimeOffset now, Archive.ArchiveIndex? archive = null,
         Dictionary<string, IReadOnlyList<FilingTarget>>? placed = null)
     {
-        List<UserState> users = [.. all.Where(user => id is null || !group.Deliveries.IsAwaited(user.Name, id.Digest))];
+        List<UserState> users = [.. all.Where(user => id is null || !group.Deliveries.IsRepeat(user.Name, id))];
 
         // All hard links are made first, because only this step can fail.
         List<(UserState User, FilingTarget Place, ulong Link)> copies = new(users.Count);
@@ -38,7 +38,7 @@ internal static class AddMessages
         // says that no further repeat is expected (IsAwaited = false). So if the same message arrives once more, it is delivered.
         foreach (var user in id is null ? [] : all)
         {
-            group.Deliveries.Add(user.Name, id!);
+            group.Deliveries.Record(user.Name, id!, isDropped: users.Count < all.Count && !users.Contains(user));
         }
 
         return users.Count == all.Count ? [] : [.. all.Except(users).Select(user => user.Name)];

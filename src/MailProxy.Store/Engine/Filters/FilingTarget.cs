@@ -40,6 +40,35 @@ internal sealed record FilingTarget(string Mailbox, MessageFlags Flags, Immutabl
         return [.. placements.Values];
     }
 
+    /// <summary>
+    /// Merges what a script has chosen for each of a user's addresses. A mailbox gets one copy, with the flags of all runs
+    /// that chose it. Flags that hide a message count only if all these runs set them.
+    /// </summary>
+    public static IReadOnlyList<FilingTarget> OfRuns(List<SieveOutcome> runs, UserState user, StoreOptions options)
+    {
+        const MessageFlags Hiding = MessageFlags.Seen | MessageFlags.Deleted;
+
+        // The mailboxes are chosen for all runs together, so that the limit for new mailboxes holds.
+        var targets = Of([.. runs.SelectMany(run => run.Filings)], user, options);
+        if (runs.Count == 1)
+        {
+            return targets;
+        }
+
+        var chosen = runs.SelectMany(run => Of(run.Filings, user, options)).ToLookup(target => target.Mailbox);
+        List<FilingTarget> merged = [];
+        foreach (var target in targets)
+        {
+            var same = chosen[target.Mailbox];
+            var ofAny = same.Aggregate(target.Flags, (flags, other) => flags | other.Flags);
+            var ofAll = same.Aggregate(target.Flags, (flags, other) => flags & other.Flags);
+            var keywords = same.SelectMany(other => other.Keywords).Distinct(StringComparer.OrdinalIgnoreCase);
+            merged.Add(new(target.Mailbox, (ofAny & ~Hiding) | ofAll, [.. keywords.Take(options.MaxKeywords)]));
+        }
+
+        return merged;
+    }
+
     /// <summary>Returns the mailbox. A missing mailbox is created and subscribed.</summary>
     public MailboxState Open(CommitGroup group, UserState user)
     {

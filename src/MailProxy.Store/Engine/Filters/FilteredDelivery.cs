@@ -14,7 +14,9 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
     private const int MaxHops = 50;
 
     private readonly SieveMessage _message = new(envelope.Sender, draft.Size, draft.OpenContent);
-    private readonly Dictionary<string, SieveOutcome> _outcomes = new(StringComparer.Ordinal);
+
+    // For each user with a script, an outcome for each of AddressesOf(user).
+    private readonly Dictionary<string, List<SieveOutcome>> _outcomes = new(StringComparer.Ordinal);
 
     private string Sender => envelope.Sender;
 
@@ -23,12 +25,12 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
     private ILogger Logger => parts.Logger;
 
     /// <summary>The maximum number of extra copies that the scripts store. For each user, every copy of the message after the first is extra.</summary>
-    public int ExtraCopies => _outcomes.Values.Sum(outcome => Math.Max(0, outcome.Filings.Count - 1));
+    public int ExtraCopies => _outcomes.Values.Sum(runs => Math.Max(0, runs.Sum(run => run.Filings.Count) - 1));
 
     /// <summary>Returns the mailboxes that get the message, for each user. Only the committer's thread may call this method.</summary>
     public Dictionary<string, IReadOnlyList<FilingTarget>> Place(List<UserState> users) => users.ToDictionary(
         user => user.Name,
-        user => _outcomes.TryGetValue(user.Name, out var outcome) ? FilingTarget.Of(outcome.Filings, user, parts.Options) : FilingTarget.Inbox);
+        user => _outcomes.TryGetValue(user.Name, out var runs) ? FilingTarget.OfRuns(runs, user, parts.Options) : FilingTarget.Inbox);
 
     /// <summary>Runs the users' scripts, and sends their redirects.</summary>
     /// <exception cref="StoreFaultException">A user is not served here, or the store has failed.</exception>
@@ -36,13 +38,19 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
     {
         foreach (var user in users.Where(parts.Filters.MayHaveScript))
         {
-            if (parts.Filters.ReadScripts(user) is { Active.Length: > 0 } scripts && (_outcomes[user] = Run(user, scripts)).Error is { } error)
+            if (parts.Filters.ReadScripts(user) is not { Active.Length: > 0 } scripts)
+            {
+                continue;
+            }
+
+            _outcomes[user] = [.. AddressesOf(user).Select(address => Run(user, address, scripts))];
+            if (_outcomes[user].Find(run => run.Error is not null)?.Error is { } error)
             {
                 Logger.LogInformation("The Sieve script of {User} failed, so the message goes to INBOX: {Problem}", user, error);
             }
         }
 
-        var redirecting = users.FindAll(user => _outcomes.GetValueOrDefault(user) is { Redirects.Count: > 0 });
+        var redirecting = users.FindAll(user => _outcomes.TryGetValue(user, out var runs) && runs.Exists(run => run.Redirects.Count > 0));
         if (redirecting.Count == 0)
         {
             return;
@@ -54,9 +62,16 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
             group =>
             {
                 users.ForEach(group.MustServe);
-                return redirecting.FindAll(user => id is null || !group.Deliveries.IsAwaited(user, id.Digest));
+                return redirecting.FindAll(user => id is null || !group.Deliveries.IsRepeat(user, id));
             },
             CancellationToken.None);
+
+        // A parallel delivery may be taken for the repeat before this one is committed. This one must then not vanish.
+        foreach (var user in redirecting.Except(due))
+        {
+            _outcomes[user][0].Filings.Insert(0, Filing.Keep);
+        }
+
         using var deadline = new CancellationTokenSource(Options.RelayTimeout, parts.Time);
         foreach (var user in due)
         {
@@ -69,11 +84,14 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
     public async Task EndAsync(IReadOnlyList<string> repeats)
     {
         using var deadline = new CancellationTokenSource(Options.RelayTimeout, parts.Time);
-        foreach ((var user, var outcome) in _outcomes.Where(pair => pair.Value.Vacation is not null && !repeats.Contains(pair.Key)))
+        foreach ((var user, var runs) in _outcomes.Where(pair => !repeats.Contains(pair.Key)))
         {
             try
             {
-                await ReplyAsync(user, outcome.Vacation!, deadline.Token);
+                if (ChooseReply(user, runs) is { } reply)
+                {
+                    await ReplyAsync(user, reply.Address, reply.Vacation, deadline.Token);
+                }
             }
             catch (Exception error)
             {
@@ -82,7 +100,12 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
         }
     }
 
-    private SieveOutcome Run(string user, UserScripts scripts)
+    // The user's name comes first. It also stands for an address that a script could not read.
+    private IEnumerable<string> AddressesOf(string user) => envelope.OriginalsOf(user)
+        .Select(address => address.Length == 0 || SieveAddress.TryRead(address) is null ? user : address)
+        .OrderBy(address => address != user);
+
+    private SieveOutcome Run(string user, string address, UserScripts scripts)
     {
         try
         {
@@ -90,7 +113,7 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
             // other actions still run.
             return SieveScript.TryRead(scripts.Texts[scripts.Active], maySend: true, out var error) is { } script
                 ? SieveRun.Run(
-                    script, new(_message, envelope.AddressOf(user), parts.Time.GetLocalNow(), name => HasMailbox(user, name), Options.RecipientDelimiter))
+                    script, new(_message, address, parts.Time.GetLocalNow(), name => HasMailbox(user, name), Options.RecipientDelimiter))
                 : SieveOutcome.Failed(error);
         }
         catch (Exception error)
@@ -103,10 +126,10 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
     private bool HasMailbox(string user, string name) =>
         MailboxName.TryNormalize(name, out var normal) && parts.Users.Read(user, state => state.Mailboxes.GetValueOrDefault(normal)?.Mailbox is not null);
 
-    private async Task RedirectAsync(string user, SieveOutcome outcome, CancellationToken stop)
+    private async Task RedirectAsync(string user, List<SieveOutcome> runs, CancellationToken stop)
     {
         var obstacle = Options.MaySend ? FindLoop(user) : "Store:Sieve:RelayHost is not set.";
-        foreach (var address in outcome.Redirects)
+        foreach (var address in runs.SelectMany(run => run.Redirects).Distinct(StringComparer.OrdinalIgnoreCase))
         {
             await using var content = draft.OpenContent();
 
@@ -119,7 +142,7 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
             if ((obstacle ?? await SmtpSender.SendAsync(Options, Sender, address, head, content, stop)) is { } problem)
             {
                 Logger.LogWarning("A message for {User} was not redirected to <{Address}>, so it goes to INBOX: {Problem}", user, address, problem);
-                outcome.Filings.Insert(0, Filing.Keep);
+                runs.First(run => run.Redirects.Contains(address)).Filings.Insert(0, Filing.Keep);
             }
             else
             {
@@ -141,15 +164,35 @@ internal sealed class FilteredDelivery(StoreParts parts, MessageDraft draft, Fil
         }
     }
 
-    private async Task ReplyAsync(string user, Vacation vacation, CancellationToken stop)
+    // A message gets at most one reply from a user, however many of the user's addresses it names.
+    private (string Address, Vacation Vacation)? ChooseReply(string user, List<SieveOutcome> runs)
     {
-        var address = VacationReply.AddressFor(_message, user, envelope.AddressOf(user));
-        if ((Options.MaySend ? VacationReply.FindObstacle(vacation, _message, user, address) : "Store:Sieve:RelayHost is not set") is { } obstacle)
+        string? obstacle = null;
+        foreach (var (original, run) in AddressesOf(user).Zip(runs))
         {
-            Logger.LogInformation("A message for {User} from <{Sender}> gets no vacation reply: {Reason}", user, Sender, obstacle);
-            return;
+            if (run.Vacation is not { } vacation)
+            {
+                continue;
+            }
+
+            var address = VacationReply.AddressFor(_message, user, original);
+            obstacle = Options.MaySend ? VacationReply.FindObstacle(vacation, _message, user, address) : "Store:Sieve:RelayHost is not set";
+            if (obstacle is null)
+            {
+                return (address, vacation);
+            }
         }
 
+        if (obstacle is not null)
+        {
+            Logger.LogInformation("A message for {User} from <{Sender}> gets no vacation reply: {Reason}", user, Sender, obstacle);
+        }
+
+        return null;
+    }
+
+    private async Task ReplyAsync(string user, string address, Vacation vacation, CancellationToken stop)
+    {
         var (now, id) = (parts.Time.GetLocalNow(), AnsweredSenders.IdOf(Sender, vacation.Handle));
         var reply = VacationReply.Write(vacation, _message, address, now);
 

@@ -3,7 +3,7 @@ namespace MailProxy.Store.Engine.Repeats;
 /// <summary>
 /// Remembers recent deliveries, so that a message is stored only once even if its sender got no reply and repeats it. An entry is written in the same batch as
 /// its delivery, so a crash keeps both or neither. Each batch also removes some old entries, so that no single delivery has to remove many. Any thread may use
-/// IsOn, Now, DigestOf and Read. Only the committer's thread may use the other members. DigestOf and Read see only durable entries.
+/// IsOn, Now, Announced and Read. Only the committer's thread may use the other members. Announced and Read see only durable entries.
 /// </summary>
 /// <param name="mayList">
 /// True if several deliveries may share one row in the index that sorts deliveries by time. False for a store in layout 3, which has no shared rows.
@@ -37,8 +37,22 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
     public List<UserDelivery> Attempts { get; } = [];
 
     /// <summary>True if the user has this message, and its sender is expected to repeat it.</summary>
-    public bool IsAwaited(string user, byte[] digest) =>
-        _awaited.MayContain(RecentDeliveryKeys.OfDelivery(user, digest)) && Find(user, digest) is { IsAwaited: true };
+    public bool IsAwaited(string user, byte[] digest) => ExpectedSince(user, digest) is { } since && IsFresh(since);
+
+    /// <summary>True if the message is expected again for each address by which it now reaches the user.</summary>
+    public bool IsRepeat(string user, DeliveryId id) =>
+        id.Envelope.OriginalsOf(user).All(address => IsAwaited(user, DigestFor(id, address)));
+
+    /// <summary>Records a delivery for each of the user's addresses. No further repeat is then expected.</summary>
+    public void Record(string user, DeliveryId id, bool isDropped)
+    {
+        foreach (var address in id.Envelope.OriginalsOf(user))
+        {
+            var digest = DigestFor(id, address);
+            var since = isDropped ? ExpectedSince(user, digest) ?? 0 : (long?)null;
+            Add(user, new DeliveryId(digest, new AttemptNote(id.Attempt, AttemptNote.TagOf(address), since).ToText()));
+        }
+    }
 
     /// <summary>
     /// Returns the entry of a message that the user got recently, or null if there is none. Deliveries that are not durable yet are included.
@@ -80,17 +94,22 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
         }
     }
 
-    /// <summary>Returns the digest of the message that this delivery attempt brought to the user. Returns null if the attempt is unknown.</summary>
-    public byte[]? DigestOf(string user, string attempt)
+    /// <summary>Returns the user's entries for which this announcement lets the store expect a repeat.</summary>
+    public List<DeliveryId> Announced(string user, Xrepeat repeat)
     {
-        byte[]? digest = null;
-        byte[] prefix = RecentDeliveryKeys.OfUser(user), wanted = Encoding.ASCII.GetBytes(attempt);
+        List<DeliveryId> found = [];
+        byte[] prefix = RecentDeliveryKeys.OfUser(user), wanted = Encoding.ASCII.GetBytes(repeat.Attempt);
         database.Scan(StoreTable.Taken, prefix, (key, value) =>
         {
-            digest = RecentDeliveryKeys.IsOf(value, wanted) ? key[prefix.Length..].ToArray() : null;
-            return digest is null;
+            if (RecentDeliveryKeys.IsOf(value, wanted))
+            {
+                var entry = RecentDeliveryKeys.ReadValue(key[prefix.Length..], value);
+                found.Add(new(entry.Digest, entry.Attempt));
+            }
+
+            return true;
         });
-        return digest;
+        return found.FindAll(id => Covers(repeat, AttemptNote.Read(id.Attempt)));
     }
 
     /// <summary>Adds an entry that comes from another store.</summary>
@@ -170,6 +189,31 @@ internal sealed class RecentDeliveries(StoreDatabase database, TimeSpan window, 
         Attempts.Clear();
     }
 
+    private static bool Covers(Xrepeat repeat, AttemptNote note)
+    {
+        // A dropped copy that got 250 has used up the expectation. One that got 4xx has not: the repeat is still to come.
+        if (repeat.IsUnread && note.ExpectedSince is not null)
+        {
+            return false;
+        }
+
+        return repeat.Address is null || note.AddressTag == AttemptNote.TagOf(repeat.Address);
+    }
+
+    private static byte[] DigestFor(DeliveryId id, string address) =>
+        address.Length == 0 ? id.Digest : SHA256.HashData([.. id.Digest, .. Encoding.UTF8.GetBytes(address)]);
+
+    // Returns null if no repeat is expected. Dropped copies do not move this time on.
+    private long? ExpectedSince(string user, byte[] digest)
+    {
+        if (!_awaited.MayContain(RecentDeliveryKeys.OfDelivery(user, digest)) || Find(user, digest) is not { IsAwaited: true } entry)
+        {
+            return null;
+        }
+
+        return AttemptNote.Read(entry.Attempt).ExpectedSince ?? entry.Seconds;
+    }
+
     // True if the entry's time is near enough to the current time. The entry may be from the future, because the clock may have been set back.
     private bool IsFresh(long seconds) => Math.Abs(Now - seconds) < window.TotalSeconds;
 
@@ -214,5 +258,5 @@ internal readonly record struct UserDelivery(string User, DeliveryId Id);
 /// The time of the delivery, in seconds since 1970. If the proxy later reports that the sender got no reply, the time of that report replaces this value.
 /// </param>
 /// <param name="IsAwaited">True if the sender did not get the reply, so that the next equal message is a repeat.</param>
-/// <param name="Attempt">The id that the proxy gave to the delivery (<see cref="DeliveryId.Attempt"/>).</param>
+/// <param name="Attempt">The text of an <see cref="AttemptNote"/>.</param>
 public sealed record RecentDelivery(byte[] Digest, long Seconds, bool IsAwaited = false, string Attempt = "");

@@ -8,7 +8,7 @@ namespace MailProxy.Store.Engine.Repeats;
 /// "T" time NUL random      = several U keys, each after its length
 /// </code>
 /// A U key finds a message, and T keys find the oldest deliveries. The time has 8 octets: big-endian in keys, and little-endian in values. The octet
-/// <c>awaited</c> is 1 if the sender is expected to send the message again. The last field, <c>name</c>, is the proxy's id for the delivery.
+/// <c>awaited</c> is 1 if the sender is expected to send the message again. The last field, <c>name</c>, is an <see cref="AttemptNote"/>.
 /// </summary>
 internal static class RecentDeliveryKeys
 {
@@ -95,5 +95,6 @@ internal static class RecentDeliveryKeys
 
     /// <summary>True if this value belongs to the given delivery attempt.</summary>
     public static bool IsOf(ReadOnlySpan<byte> value, ReadOnlySpan<byte> attempt) =>
-        value.Length > AttemptStart && value[AttemptStart..].SequenceEqual(attempt);
+        value.Length > AttemptStart && value[AttemptStart..].StartsWith(attempt)
+        && value[(AttemptStart + attempt.Length)..] is [] or [(byte)'/', ..];
 }
