@@ -4,7 +4,7 @@ namespace MailProxy.MoveApi;
 /// <param name="Move">The move that has left the copy.</param>
 /// <param name="Live">The store sets aside what this lacks.</param>
 /// <param name="IsDryRun">Only for an old copy.</param>
-/// <param name="IsInDoubt">True if the live store may have gone back in time, so that no set-aside file may end.</param>
+/// <param name="IsInDoubt">For an old copy: true if the live store may have gone back in time, so that no set-aside file may end.</param>
 public sealed record DeletionRequest(string Move, LiveMail Live, bool IsDryRun = false, bool IsInDoubt = false);
 
 /// <summary>What a store has deleted, or would delete.</summary>

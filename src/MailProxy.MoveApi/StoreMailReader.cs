@@ -30,7 +30,7 @@ public sealed class StoreMailReader(StoreMoveClient client, string user)
             }
         }
 
-        return new(head.Store, folders, CopyComparison.DigestsOf(head.Scripts));
+        return new(head.Store, folders, CopyComparison.DigestsOf(head.Scripts), head.Run);
     }
 
     public async Task<OldCopySize> WeighAsync(CancellationToken stop)

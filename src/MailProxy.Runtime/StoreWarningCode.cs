@@ -30,4 +30,7 @@ public enum StoreWarningCode
     MailSetAside,
 
     ArchiveFails,
+
+    /// <summary>A move has set aside mail that stays until an operator decides.</summary>
+    MoveSetAside,
 }

@@ -20,6 +20,7 @@ public sealed class StoreFindingsTests
         { StoreWarningCode.NoStandby, "no_standby", "standby_behind" },
         { StoreWarningCode.CertificateEnds, "certificate_ends", "store_certificate" },
         { StoreWarningCode.MailSetAside, "mail_set_aside", "store_warns" },
+        { StoreWarningCode.MoveSetAside, "move_set_aside", "store_warns" },
         { StoreWarningCode.ArchiveFails, "archive_fails", "store_warns" },
     };
 

@@ -131,7 +131,7 @@ public sealed class StoreEngine : IStoreEngine
             return new(StoreWarningCode.MailSetAside, setAside);
         }
 
-        return Archivist?.Trouble is { } archive ? new(StoreWarningCode.ArchiveFails, archive) : null;
+        return Archivist?.Trouble is { } archive ? new(StoreWarningCode.ArchiveFails, archive) : _parts.MovedAside.Examine();
     }
 
     private async Task ReportLossAsync() =>

@@ -37,4 +37,7 @@ public enum StoreFaultKind
 
     /// <summary>The store copies as many users from other stores as it may. Mail clients never get this error.</summary>
     TooManyPulls,
+
+    /// <summary>The live mailbox does not continue an old copy. Mail clients never get this error.</summary>
+    MailParted,
 }

@@ -18,6 +18,7 @@ internal sealed class StoreParts : IDisposable
         Loaded = new(store.Database, store.Options.MaxIdleEntries);
         Users = new(store.Database, Loaded, store.Options.MaxIdleUsers);
         Quotas = new(this);
+        MovedAside = new(store);
         Archive = new(store);
         Filters = new(store.Database);
         FilterChanges = new(this);
@@ -50,6 +51,8 @@ internal sealed class StoreParts : IDisposable
     public StoreSequences Sequences => _store.Sequences;
 
     public SetAside SetAside => _store.SetAside;
+
+    public MovedAside MovedAside { get; }
 
     public TimeProvider Time => _store.Time;
 

@@ -19,6 +19,13 @@ internal sealed class ExportRoutes(StoreMoves moves)
             cancellationToken);
     }
 
+    public IResult Digests(HttpContext context, string user)
+    {
+        var after = MoveRoutes.Number(context.Request.Query["after"], 0U);
+        var page = moves.Engine.Moves.Export(user).Digests(MailboxOf(context), after, context.RequestAborted);
+        return page is null ? Gone("mailbox") : Results.Json(page, MoveJson.Default.DigestPage);
+    }
+
     public Task<IResult> Uids(HttpContext context, string user, CancellationToken cancellationToken) => Task.FromResult(
         moves.Engine.Moves.Export(user).Uids(MailboxOf(context)) is { } uids ? Results.Json(uids, ExportJson.Default.ExportUids) : Gone("mailbox"));
 

@@ -19,6 +19,9 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
     // The maximum number of users in an answer. The JSON for this many users takes at most a few hundred kilobytes.
     private const int MaxPage = 1_000;
 
+    // The digests of about 20 million messages.
+    private const int MaxProofOctets = 1024 * 1024 * 1024;
+
     // When the path /moves/users/{user}/... is split at each slash, the user's name is at this index.
     private const int UserSegment = 3;
 
@@ -35,8 +38,11 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         routes.MapPost(User + "/activate", Guard(ActivateAsync));
         routes.MapPut(User + "/fence", Guard(FenceAsync));
         routes.MapDelete(User + "/fence", Guard(ByMove(moves.UnfenceAsync)));
-        routes.MapDelete(User + "/staged", Guard(ByMove(moves.DropStagedAsync)));
-        routes.MapDelete(User + "/left-behind", Guard(ByMove(moves.PurgeAsync)));
+        routes.MapDelete(User + "/staged", Guard(DropWithoutProofAsync));
+        routes.MapPost(User + "/staged", Guard(DropAsync));
+        routes.MapDelete(User + "/left-behind", Guard(PurgeWithoutProofAsync));
+        routes.MapPost(User + "/left-behind", Guard(PurgeAsync));
+        routes.MapPost(User + "/prepare", Guard(PrepareAsync));
         routes.MapGet("/moves/users", Guard(ListUsersAsync, isOfUser: false));
         routes.MapPut("/moves/newcomers", Guard(CloseToNewcomersAsync, isOfUser: false));
         routes.MapDelete("/moves/newcomers", Guard(OpenToNewcomersAsync, isOfUser: false));
@@ -51,6 +57,14 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         routes.MapGet(User + "/export/{mailbox}", Guard(exports.Changes, isExport: true));
         routes.MapGet(User + "/export/{mailbox}/uids", Guard(exports.Uids, isExport: true));
         routes.MapGet(User + "/export/{mailbox}/{uid}", Guard(exports.Content, isExport: true));
+        routes.MapGet(User + "/export/{mailbox}/digests", Guard(OnDisk(exports.Digests), isExport: true));
+        var copies = new CopyRoutes(moves);
+        routes.MapGet(User + "/copies", Guard(OnDisk((_, user) => copies.Describe(user))));
+        routes.MapGet(User + "/mail", Guard(OnDisk(copies.ReadMail)));
+        routes.MapGet("/moves/left-behind", Guard(OnDisk((context, _) => copies.ListLeftBehind(context)), isOfUser: false));
+        routes.MapGet("/moves/set-aside", Guard(OnDisk((_, _) => copies.ListSetAside()), isOfUser: false));
+        routes.MapGet("/moves/set-aside/{name}", Guard(OnDisk((context, _) => copies.ReadSetAside(context)), isOfUser: false));
+        routes.MapPut("/moves/set-aside/{name}/restored", Guard(OnDisk((context, _) => copies.NoteRestored(context)), isOfUser: false));
     }
 
     internal static IResult Problem(int status, string title, string detail, string? code = null)
@@ -82,6 +96,34 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
 
     private static Step ByMove(Func<string, string, CancellationToken, Task<UserMoveState>> step) =>
         async (context, user, cancellationToken) => State(await step(user, MoveOf(context), cancellationToken));
+
+    // Reading the disk must not run on a network thread.
+    private static Step OnDisk(Func<HttpContext, string, IResult> step) => async (context, user, stop) =>
+    {
+        try
+        {
+            return await Task.Run(() => step(context, user), stop);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw StoreFaultException.From(error, "using its disk");
+        }
+    };
+
+    private static IResult Deleted(DeletionResult result) => Results.Json(result, MoveJson.Default.DeletionResult);
+
+    private static async Task<DeletionRequest> ReadProofAsync(HttpContext context, CancellationToken stop)
+    {
+        context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = MaxProofOctets;
+        var request = await ReadAsync(context, MoveJson.Default.DeletionRequest, stop);
+        Checked(request.Move);
+        if (request.Live is not { Folders: { } folders, Scripts: not null } || folders.Any(one => one?.Name is null || one.Messages is null))
+        {
+            throw new BadHttpRequestException("Give live.scripts, and live.folders with their names and messages.");
+        }
+
+        return request;
+    }
 
     private static async Task<T> ReadAsync<T>(HttpContext context, JsonTypeInfo<T> type, CancellationToken cancellationToken) =>
         await JsonSerializer.DeserializeAsync(context.Request.Body, type, cancellationToken) ?? throw new BadHttpRequestException("The request has no body.");
@@ -131,6 +173,7 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
             return fault.Kind switch
             {
                 StoreFaultKind.MoveConflict => Problem(409, "Conflict", fault.Message),
+                StoreFaultKind.MailParted => Problem(409, "Conflict", fault.Message, RefusalCodes.Parted),
                 StoreFaultKind.Limit => Problem(400, "Limit", fault.Message),
                 StoreFaultKind.TooManyPulls => Problem(503, "Temporary failure", fault.Message, RefusalCodes.Busy),
                 _ => Problem(503, "Temporary failure", fault.Message),
@@ -194,7 +237,8 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         using var push = await moves.OpenPushAsync(user, MoveOf(context), cancellationToken);
         if (HttpMethods.IsGet(context.Request.Method))
         {
-            return Results.Json(await push.ListAsync(mailbox, validity, cancellationToken), MoveJson.Default.PushedMailbox);
+            var withDigests = bool.TryParse(context.Request.Query["digests"], out var asked) && asked;
+            return Results.Json(await push.ListAsync(mailbox, validity, withDigests, cancellationToken), MoveJson.Default.PushedMailbox);
         }
 
         // The body comes as fast as the other server sends it.
@@ -209,9 +253,34 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = PullSource.MaxAnswerOctets;
         var end = await ReadAsync(context, MoveJson.Default.PushEnd, cancellationToken);
         using var push = await moves.OpenPushAsync(user, MoveOf(context), cancellationToken);
-        await push.EndAsync(user, end, cancellationToken);
-        return State(moves.Get(user));
+        return State(moves.Get(user, await push.EndAsync(user, end, cancellationToken)));
     }
+
+    private async Task<IResult> PrepareAsync(HttpContext context, string user, CancellationToken stop) =>
+        Deleted(await moves.PrepareAsync(user, MoveOf(context), stop));
+
+    private async Task<IResult> PurgeAsync(HttpContext context, string user, CancellationToken stop)
+    {
+        var request = await ReadProofAsync(context, stop);
+        return Deleted(await moves.PurgeAsync(user, request.Move, request, stop));
+    }
+
+    private async Task<IResult> DropAsync(HttpContext context, string user, CancellationToken stop)
+    {
+        var request = await ReadProofAsync(context, stop);
+        if (request.IsDryRun)
+        {
+            return Problem(400, "No dry run", "Only the purge of an old copy has a dry run.");
+        }
+
+        return Deleted(await moves.DropStagedAsync(user, request.Move, request.Live, stop));
+    }
+
+    private async Task<IResult> PurgeWithoutProofAsync(HttpContext context, string user, CancellationToken stop) =>
+        State(moves.Get(user, (await moves.PurgeAsync(user, MoveOf(context), proof: null, stop)).Files));
+
+    private async Task<IResult> DropWithoutProofAsync(HttpContext context, string user, CancellationToken stop) =>
+        State(moves.Get(user, (await moves.DropStagedAsync(user, MoveOf(context), source: null, stop)).Files));
 
     private async Task<IResult> GetPullAsync(HttpContext context, string user, CancellationToken cancellationToken)
     {

@@ -25,6 +25,8 @@ internal sealed class PullCounts
     public long Octets => Interlocked.Read(ref _octets);
 
     /// <summary>Counts a fetched message. Any thread may call this method.</summary>
+    public IReadOnlyList<SetAsideFile> SetAside { get; set; } = [];
+
     public void AddFetched(long octets)
     {
         Interlocked.Increment(ref _messages);

@@ -56,5 +56,8 @@ internal sealed class PullJob(string move, TimeProvider time, CancellationToken 
 
     private PullProgress Describe(PullPhase phase, string? hold, string? error) => new(
         move, phase, hold, Counts.Mailboxes, Counts.MailboxesTotal, Counts.Messages, Counts.Octets, Counts.Reused, Counts.Changed, Counts.Removed,
-        time.GetElapsedTime(_begin).TotalSeconds, error, phase == PullPhase.Running || Counts.Damaged.IsEmpty ? null : [.. Counts.Damaged.Order()]);
+        time.GetElapsedTime(_begin).TotalSeconds, error, phase == PullPhase.Running || Counts.Damaged.IsEmpty ? null : [.. Counts.Damaged.Order()])
+    {
+        SetAside = Counts.SetAside.Count == 0 ? null : Counts.SetAside,
+    };
 }

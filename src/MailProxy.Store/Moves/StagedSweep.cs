@@ -8,7 +8,8 @@ namespace MailProxy.Store.Moves;
 /// <param name="options">Contains the time for which an interrupted copy is kept.</param>
 /// <param name="isPulling">Returns true if this user's mail is being copied here.</param>
 /// <param name="newClient">Makes an HTTP client for other stores.</param>
-internal sealed class StagedSweep(StoreEngine engine, MoveOptions options, Func<string, bool> isPulling, Func<HttpClient> newClient, ILogger logger)
+internal sealed class StagedSweep(
+    StoreEngine engine, DeletingSteps deleting, MoveOptions options, Func<string, bool> isPulling, Func<HttpClient> newClient, ILogger logger)
 {
     /// <summary>The time between two searches for old copies.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromHours(1);
@@ -28,8 +29,10 @@ internal sealed class StagedSweep(StoreEngine engine, MoveOptions options, Func<
         {
             try
             {
-                if (await MayDeleteAsync(client, user, stage, cancellationToken) && await engine.Moves.DropStageAsync(user, stage, cancellationToken))
+                if (await MayDeleteAsync(client, user, stage, cancellationToken))
                 {
+                    var source = await StagedSource.ReadAsync(newClient, user, stage, cancellationToken);
+                    await deleting.DropAsync(user, stage.Move, source, stage, cancellationToken);
                     MoveLog.Done(logger, stage.Move, user, "old staged copy deleted, because the move has ended");
                     dropped++;
                 }
@@ -40,7 +43,7 @@ internal sealed class StagedSweep(StoreEngine engine, MoveOptions options, Func<
             }
             catch (StoreFaultException exception)
             {
-                // The move was resumed at this very moment, so the copy is kept.
+                // The move was resumed at this very moment, or mail could not be set aside, so the copy is kept.
                 MoveLog.StageKept(logger, stage.Move, user, stage.From, exception.Message);
             }
         }

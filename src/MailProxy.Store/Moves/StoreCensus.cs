@@ -7,8 +7,8 @@ internal sealed class StoreCensus(StoreEngine engine, TimeProvider time, Cancell
     private const int Rest = 100;
 
     private readonly Lock _gate = new();
-    private Task<(long Users, long Octets)>? _counting;
-    private Task<(long Users, long Octets)>? _last;
+    private Task<StoreTotals>? _counting;
+    private Task<StoreTotals>? _last;
     private long _goodUntil;
 
     /// <summary>Completes when no count is running.</summary>
@@ -17,7 +17,7 @@ internal sealed class StoreCensus(StoreEngine engine, TimeProvider time, Cancell
     /// <summary>While a new count of a large store runs, returns the last one.</summary>
     public async Task<StoreTotals> ReadAsync(CancellationToken cancellationToken)
     {
-        Task<(long Users, long Octets)> counting;
+        Task<StoreTotals> counting;
         lock (_gate)
         {
             if (_counting is null || (_counting.IsCompleted && time.GetTimestamp() > _goodUntil))
@@ -29,11 +29,11 @@ internal sealed class StoreCensus(StoreEngine engine, TimeProvider time, Cancell
         }
 
         await Task.WhenAny(counting, Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken));
-        var (users, octets) = await (counting.IsCompleted ? counting : _last ?? counting).WaitAsync(cancellationToken);
-        return new(users, octets, engine.Moves.FreeOctets);
+        var totals = await (counting.IsCompleted ? counting : _last ?? counting).WaitAsync(cancellationToken);
+        return totals with { FreeOctets = engine.Moves.FreeOctets };
     }
 
-    private (long Users, long Octets) Count()
+    private StoreTotals Count()
     {
         var (began, after, isLast, users, octets) = (time.GetTimestamp(), "", false, 0L, 0L);
         while (!isLast)
@@ -42,7 +42,14 @@ internal sealed class StoreCensus(StoreEngine engine, TimeProvider time, Cancell
             (after, users, octets) = (page.Count == 0 ? after : page[^1].User, users + page.Count, octets + page.Sum(user => user.Octets));
         }
 
+        long old = 0;
+        foreach (var user in engine.Moves.UserList.LeftBehind(""))
+        {
+            stop.ThrowIfCancellationRequested();
+            old += engine.Moves.UserList.Weigh(user).Octets;
+        }
+
         _goodUntil = began + ((time.GetTimestamp() - began) * Rest);
-        return (users, octets);
+        return new(users, octets, null, old);
     }
 }

@@ -20,6 +20,7 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
     private readonly Lock _gate = new();
     private readonly Dictionary<string, PullJob> _jobs = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _stop = new();
+    private readonly DeletingSteps _deleting = new(engine.Parts, storeId);
     private ITimer? _timer;
     private Task _sweeping = Task.CompletedTask;
 
@@ -31,16 +32,18 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
 
     /// <summary>Begins or continues a copy that the moving command sends. The copy counts as incomplete until the command ends its pass.</summary>
     internal async Task<UserPush> OpenPushAsync(string user, string move, CancellationToken cancellationToken) =>
-        new(engine, await engine.Moves.BeginStageAsync(user, move, UserPush.Source, cancellationToken));
+        new(engine, await engine.Moves.BeginStageAsync(user, move, UserPush.Source, storeId, cancellationToken));
 
     /// <summary>Starts an hourly search for copied mail that no move needs. Call this method once.</summary>
     public void Start() => _timer = time.CreateTimer(static self => ((StoreMoves)self!).Sweep(), this, StagedSweep.Interval, StagedSweep.Interval);
 
     /// <summary>Deletes copied mail that no move needs. Returns the number of users whose copy was deleted.</summary>
     internal Task<int> DropStaleCopiesAsync(CancellationToken cancellationToken) =>
-        new StagedSweep(engine, options, IsPulling, newClient, logger).RunAsync(cancellationToken);
+        new StagedSweep(engine, _deleting, options, IsPulling, newClient, logger).RunAsync(cancellationToken);
 
     public UserMoveState Get(string user) => engine.Moves.Get(user, storeId);
+
+    internal UserMoveState Get(string user, IReadOnlyList<SetAsideFile> files) => Get(user) with { SetAside = files.Count == 0 ? null : files };
 
     /// <summary>Lists the users whom this store serves.</summary>
     /// <param name="since">The mark of an earlier list, to get only the users who are new since. If these are not known, the first page of all comes.</param>
@@ -99,29 +102,42 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
     /// <summary>Makes the copied mail the user's mail, so that this store can serve the user.</summary>
     public async Task<UserMoveState> ActivateAsync(string user, string move, string hold, CancellationToken cancellationToken)
     {
-        await engine.Moves.ActivateAsync(user, move, hold, cancellationToken);
+        var result = await _deleting.ActivateAsync(user, move, hold, cancellationToken);
         Forget(user, move);
-        return Report(user, move, "activated");
+        MoveLog.Done(logger, move, user, "activated");
+        return Get(user, result.Files);
     }
 
+    /// <summary>Compares an old copy with the staged one before the hold, and sets aside what that lacks.</summary>
+    public Task<DeletionResult> PrepareAsync(string user, string move, CancellationToken cancellationToken) =>
+        _deleting.PrepareAsync(user, move, cancellationToken);
+
     /// <summary>Stops copying the user's mail to this store, and deletes what has arrived.</summary>
-    public async Task<UserMoveState> DropStagedAsync(string user, string move, CancellationToken cancellationToken)
+    /// <param name="source">What the source has. If null, this store asks it, and sets all aside if it gets no answer.</param>
+    public async Task<DeletionResult> DropStagedAsync(string user, string move, LiveMail? source, CancellationToken cancellationToken)
     {
         if (Find(user, move) is { } job)
         {
             await job.CancelAsync();
         }
 
-        await engine.Moves.DropStageAsync(user, move, cancellationToken);
+        source ??= await AskSourceAsync(user, move, cancellationToken);
+        var result = await _deleting.DropAsync(user, move, source, only: null, cancellationToken);
         Forget(user, move);
-        return Report(user, move, "staged copy dropped");
+        MoveLog.Done(logger, move, user, "staged copy dropped");
+        return result;
     }
 
-    /// <summary>Deletes the old mail of a user who has moved away.</summary>
-    public async Task<UserMoveState> PurgeAsync(string user, string move, CancellationToken cancellationToken)
+    /// <summary>Deletes the old mail of a user who has moved away. Without <paramref name="proof"/>, all is set aside first.</summary>
+    public async Task<DeletionResult> PurgeAsync(string user, string move, DeletionRequest? proof, CancellationToken cancellationToken)
     {
-        await engine.Moves.PurgeAsync(user, move, cancellationToken);
-        return Report(user, move, "left-behind mail removed");
+        var result = await _deleting.PurgeAsync(user, move, proof, cancellationToken);
+        if (proof is not { IsDryRun: true })
+        {
+            MoveLog.Done(logger, move, user, "left-behind mail removed");
+        }
+
+        return result;
     }
 
     /// <summary>Begins to copy a user's mail from another store. If the mail is already being copied, returns the progress.</summary>
@@ -136,7 +152,7 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
 
         try
         {
-            var staged = await engine.Moves.BeginStageAsync(user, move, from.AbsoluteUri, cancellationToken);
+            var staged = await engine.Moves.BeginStageAsync(user, move, from.AbsoluteUri, storeId, cancellationToken);
             job.Start(
                 async stop =>
                 {
@@ -202,6 +218,24 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
         _stop.Dispose();
     }
 
+    private async Task<LiveMail> AskSourceAsync(string user, string move, CancellationToken cancellationToken)
+    {
+        if (ChangeMoves.StageOf(user, engine.Parts.Gate.Record(user), move) is not { } stage || !engine.Moves.CopiesOf(user).HasStagedMail)
+        {
+            return DeletionCases.NoProof;
+        }
+
+        try
+        {
+            return await StagedSource.ReadAsync(newClient, user, stage, cancellationToken);
+        }
+        catch (PullFailedException)
+        {
+            // This request is also the operator's way to end a copy whose source is gone for good.
+            return DeletionCases.NoProof;
+        }
+    }
+
     private void Sweep()
     {
         if (_sweeping.IsCompleted)
@@ -214,7 +248,9 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
     {
         try
         {
+            _deleting.ForgetOld();
             await DropStaleCopiesAsync(_stop.Token);
+            engine.Parts.MovedAside.DeleteEnded();
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {

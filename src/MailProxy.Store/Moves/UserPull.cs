@@ -33,6 +33,9 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
     // the previous answer. It also helps if the source store's clock was set back.
     private const long ClockMargin = 60;
 
+    // Stands for the run of a source that was restarted during the pull.
+    private const string TwoRuns = "";
+
     private bool _hasChanged;
 
     /// <summary>True to leave damaged messages out. Otherwise the pull fails, after it has found them all.</summary>
@@ -49,15 +52,16 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
     {
         var head = await source.HeadAsync(cancellationToken);
         Check(head);
-        await staged.BindAsync(head.Store, cancellationToken);
+        await staged.BindAsync(head, cancellationToken);
+        var hasRestarted = staged.ReadNames() is { } last && last.Run != head.Run;
         var mailboxes = head.Names.Where(name => name.Mailbox != 0).ToList();
         counts.MailboxesTotal = mailboxes.Count;
-        var ends = new List<StagedEnd>();
+        var ends = new Dictionary<ulong, StagedEnd>();
         foreach (var mailbox in mailboxes)
         {
-            if (await PullMailboxAsync(mailbox, cancellationToken) is { } end)
+            if (await PullMailboxAsync(mailbox, hasRestarted, cancellationToken) is { } end)
             {
-                ends.Add(end);
+                ends.Add(mailbox.Mailbox, end);
             }
 
             counts.Mailboxes++;
@@ -71,12 +75,17 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
 
         var deliveries = await DeliveriesAsync(cancellationToken);
         var after = await source.HeadAsync(cancellationToken);
+        if (after.Run == head.Run && head.Hold is null)
+        {
+            PutOffRemovals(ends, after);
+        }
+
         var hold = head.Hold is not null && head.Hold == after.Hold && !_hasChanged ? head.Hold : null;
         var names = new StagedNames(
             [.. head.Names.Select(name => new StagedName(name.Name, (SpecialUse)name.SpecialUse, name.Mailbox))], head.Subscriptions, head.LastUidValidity,
-            head.Scripts, head.Answered, head.Uidls);
-        await staged.FinishAsync(ends, names, deliveries, hold, cancellationToken);
-        counts.Removed += ends.Sum(end => end.Removed.Count);
+            head.Scripts, head.Answered, head.Uidls, after.Run == head.Run ? head.Run : TwoRuns);
+        counts.SetAside = await staged.FinishAsync([.. ends.Values], names, deliveries, hold, !counts.Damaged.IsEmpty, cancellationToken);
+        counts.Removed += ends.Values.Sum(end => end.Removed.Count);
         return hold;
     }
 
@@ -122,6 +131,19 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
         }
     }
 
+    // A message that the user has moved during this pull is not yet in its new mailbox here, and would be set aside.
+    // The next pull looks at each mailbox that has changed meanwhile, and removes it then.
+    private static void PutOffRemovals(Dictionary<ulong, StagedEnd> ends, ExportHead now)
+    {
+        foreach (var name in now.Names)
+        {
+            if (ends.TryGetValue(name.Mailbox, out var end) && name.HighestModSeq > end.Counters.HighestModSeq)
+            {
+                ends[name.Mailbox] = end with { Removed = [] };
+            }
+        }
+    }
+
     // Reads only the recent deliveries that no earlier pull has copied. A day may have tens of thousands of deliveries, and the last pull must be short,
     // because the user cannot log in until it ends.
     private async Task<List<RecentDelivery>> DeliveriesAsync(CancellationToken cancellationToken)
@@ -155,11 +177,15 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
     }
 
     // Copies the changes of a mailbox. Returns null if the mailbox has not changed since the last pull.
-    private async Task<StagedEnd?> PullMailboxAsync(ExportedName mailbox, CancellationToken cancellationToken)
+    private async Task<StagedEnd?> PullMailboxAsync(ExportedName mailbox, bool hasRestarted, CancellationToken cancellationToken)
     {
         var local = await staged.OpenAsync(mailbox.Mailbox, mailbox.UidValidity, cancellationToken);
         var target = new MailboxCounters(mailbox.UidNext, mailbox.HighestModSeq, mailbox.FirstRecent == 0 ? mailbox.UidNext : mailbox.FirstRecent);
-        if (local.Counters == target)
+
+        // A source that was put back may have used its UIDs and mod-sequences again, so all digests are compared.
+        var mayBePutBack = hasRestarted || target.UidNext < local.Counters.UidNext || target.HighestModSeq < local.Counters.HighestModSeq;
+        var since = mayBePutBack || local.Counters == MailboxCounters.First ? 0 : local.Counters.HighestModSeq;
+        if (local.Counters == target && !mayBePutBack)
         {
             return null;
         }
@@ -168,7 +194,7 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
         uint after = 0;
         do
         {
-            page = await source.ChangesAsync(mailbox.Mailbox, local.Counters.HighestModSeq, after, cancellationToken);
+            page = await source.ChangesAsync(mailbox.Mailbox, since, after, cancellationToken);
             if (page is null)
             {
                 // The mailbox was deleted at the source store during the pull. The next pull removes the copy of the mailbox.

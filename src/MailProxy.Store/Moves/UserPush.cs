@@ -14,12 +14,14 @@ internal sealed class UserPush(StoreEngine engine, Engine.Moves.StagedCopy stage
 
     private static readonly MessageFlags[] SystemFlags = [.. Enum.GetValues<MessageFlags>().Where(flag => flag != MessageFlags.None)];
 
-    public async Task<PushedMailbox> ListAsync(ulong source, uint uidValidity, CancellationToken cancellationToken)
+    public async Task<PushedMailbox> ListAsync(ulong source, uint uidValidity, bool withDigests, CancellationToken cancellationToken)
     {
         var mailbox = await staged.OpenAsync(source, uidValidity, cancellationToken);
-        return new(
-            mailbox.Counters.UidNext, mailbox.Counters.HighestModSeq,
-            [.. staged.Entries(mailbox).Select(entry => new PushedMessage(entry.Uid, entry.ModSeq, TextOf(entry)))]);
+        var messages = staged.Messages(mailbox).Select(one => new PushedMessage(one.Entry.Uid, one.Entry.ModSeq, TextOf(one.Entry))
+        {
+            Digest = withDigests ? staged.ReadDigest(one, cancellationToken) : null,
+        });
+        return new(mailbox.Counters.UidNext, mailbox.Counters.HighestModSeq, [.. messages]);
     }
 
     /// <summary>Reads messages in the form that <see cref="PushedMessage"/> describes, and makes them durable.</summary>
@@ -55,7 +57,8 @@ internal sealed class UserPush(StoreEngine engine, Engine.Moves.StagedCopy stage
         }
     }
 
-    public async Task EndAsync(string user, PushEnd end, CancellationToken cancellationToken)
+    /// <summary>Returns the files that were set aside.</summary>
+    public async Task<IReadOnlyList<SetAsideFile>> EndAsync(string user, PushEnd end, CancellationToken cancellationToken)
     {
         if (end is not { Names: not null, Subscriptions: not null, Removed: not null })
         {
@@ -78,10 +81,13 @@ internal sealed class UserPush(StoreEngine engine, Engine.Moves.StagedCopy stage
 
         // A UIDVALIDITY need not be a time. One near the maximum would leave no values for the new mailboxes of all users.
         var last = end.Names.Select(name => name.UidValidity).Where(validity => validity <= Setback.MaxUid).DefaultIfEmpty().Max();
+
+        // Only a last pass brings the scripts.
+        var scripts = end is { Hold: null, Scripts: null } ? staged.ReadNames()?.Scripts : end.Scripts;
         var names = new StagedNames(
-            [.. end.Names.Select(name => new StagedName(name.Name, (SpecialUse)name.SpecialUse, name.Mailbox))], end.Subscriptions, last, end.Scripts, null,
+            [.. end.Names.Select(name => new StagedName(name.Name, (SpecialUse)name.SpecialUse, name.Mailbox))], end.Subscriptions, last, scripts, null,
             end.Uidls);
-        await staged.FinishAsync(ends, names, [], end.Hold, cancellationToken);
+        return await staged.FinishAsync(ends, names, [], end.Hold, hasGaps: false, cancellationToken);
     }
 
     public void Dispose() => staged.Dispose();

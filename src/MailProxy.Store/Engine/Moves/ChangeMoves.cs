@@ -52,7 +52,7 @@ internal static class ChangeMoves
     /// Records that another store has the user's mail, so that this store refuses the user. The hold (a pause in serving the user) during which the mail was
     /// copied must still be in force. Otherwise, new mail could have arrived that the copy lacks.
     /// </summary>
-    public static bool Fence(CommitGroup group, string user, FenceRequest request)
+    public static bool Fence(CommitGroup group, string user, FenceRequest request, DateTimeOffset now)
     {
         var record = group.MoveOf(user);
         if (record.Fence is { } fence)
@@ -66,7 +66,7 @@ internal static class ChangeMoves
             throw Conflict($"{user} is not held by hold '{request.Hold}' any more, so the copy may miss mail: hold and pull once more, then fence.");
         }
 
-        group.SetMove(user, record with { Fence = new(request.Move, request.Hold, request.To), Stage = null });
+        group.SetMove(user, record with { Fence = new(request.Move, request.Hold, request.To, Time: now, HasGaps: request.HasGaps) });
         return true;
     }
 
@@ -94,20 +94,26 @@ internal static class ChangeMoves
         return true;
     }
 
-    /// <summary>Deletes the old mail of a user who has moved away. The store continues to refuse the user.</summary>
-    public static bool Purge(CommitGroup group, UserState user, string move)
+    /// <summary>Throws unless this move has taken the user away.</summary>
+    public static ForwardingRecord FenceToPurge(string user, StoredMove record, string move)
     {
-        if (group.MoveOf(user.Name).Fence is not { } fence)
+        if (record.Fence is not { } fence)
         {
-            throw Conflict($"{user.Name} has not left this store, so nothing is left behind. Nothing was removed.");
+            throw Conflict($"{user} has not left this store, so nothing is left behind. Nothing was removed.");
         }
 
-        MustBeSameMove(user.Name, "fenced", fence.Move, move);
-        group.SetMove(user.Name, group.MoveOf(user.Name) with { Fence = fence with { IsPurged = true } });
-        group.Filters.WriteScripts(group, user.Name, null);
+        MustBeSameMove(user, "fenced", fence.Move, move);
+        return fence;
+    }
+
+    /// <summary>Deletes the old mail of a user who has moved away. The store continues to refuse the user.</summary>
+    public static void Purge(CommitGroup group, UserState user, Clearance clearance)
+    {
+        var record = group.MoveOf(user.Name);
+        CopyRemoval.RemoveOld(group, user, clearance, scripts: null);
+        group.SetMove(user.Name, record with { Fence = record.Fence! with { IsPurged = true } });
         FilterRows.WriteAnswered(group, user.Name, null);
         FilterRows.WriteUidls(group, user.Name, null);
-        return Empty(group, user);
     }
 
     /// <summary>
@@ -134,75 +140,87 @@ internal static class ChangeMoves
                 + "Look at it (mailproxy user, IMAP); move or remove it before the user is moved here.");
         }
 
-        group.SetMove(user.Name, record with { Stage = new(move, from, null, record.Stage?.Source, now) });
+        var begun = record.Stage ?? new(move, from, null);
+        group.SetMove(user.Name, record with { Stage = begun with { From = from, Hold = null, Touched = now } });
         return true;
     }
 
     /// <summary>Records the id of the store from which the mail is copied. Throws if an earlier part of the copy came from another store.</summary>
-    public static bool BindStage(CommitGroup group, string user, string source)
+    public static bool BindStage(CommitGroup group, string user, ExportHead head)
     {
         var record = group.MoveOf(user);
         var stage = record.Stage!;
         if (stage.Source is null)
         {
-            group.SetMove(user, record with { Stage = stage with { Source = source } });
+            stage = stage with { Source = head.Store, Run = head.Run };
         }
 
-        return stage.Source is null || stage.Source == source
-            ? true
-            : throw Conflict(
-                $"The staged copy of {user} of move '{stage.Move}' comes from {stage.Source}, but the store at {stage.From} is {source}: give the right address, or drop the staged copy first.");
+        if (stage.Source != head.Store)
+        {
+            throw Conflict(
+                $"The staged copy of {user} of move '{stage.Move}' comes from {stage.Source}, but the store at {stage.From} is {head.Store}: give the right address, or drop the staged copy first.");
+        }
+
+        stage = stage with { SourceActivated = head.ActivatedMove };
+        if (stage != record.Stage)
+        {
+            group.SetMove(user, record with { Stage = stage });
+        }
+
+        return true;
     }
 
     /// <summary>Throws if the copy of the user's mail was deleted or activated while mail was being fetched for it.</summary>
-    public static void MustBeStaged(CommitGroup group, string user, string move)
+    public static void MustBeStaged(StoredMove record, string user, string move)
     {
-        if (group.MoveOf(user).Stage?.Move != move)
+        if (record.Stage?.Move != move)
         {
             throw Conflict($"The staged copy of {user} was dropped or activated meanwhile.");
         }
     }
 
-    public static bool DropStage(CommitGroup group, string user, UserState staged, string move)
+    /// <summary>Returns null if there is no staged copy. Throws if it is another move's.</summary>
+    public static StageRecord? StageOf(string user, StoredMove record, string move)
     {
-        var record = group.MoveOf(user);
-        if (record.Stage is not { } stage)
+        if (record.Stage is { } stage)
         {
-            return false;
+            MustBeSameMove(user, "staged", stage.Move, move);
         }
 
-        MustBeSameMove(user, "staged", stage.Move, move);
-        Empty(group, staged);
-        group.SetStagedNames(user, null);
-        group.SetMove(user, record with { Stage = null });
-        return true;
+        return record.Stage;
     }
 
-    /// <summary>Starts to use the copied mail as the user's mail. Deletes old mail that stayed here when the user moved away earlier.</summary>
-    public static bool Activate(CommitGroup group, UserState user, UserState staged, StagedNames? names, string move, string hold)
+    public static void DropStage(CommitGroup group, string user, UserState staged, Clearance clearance)
     {
-        var record = group.MoveOf(user.Name);
-        if (record.Stage is not { } stage)
+        CopyRemoval.RemoveStaged(group, user, staged, clearance);
+        group.SetMove(user, group.MoveOf(user) with { Stage = null });
+    }
+
+    /// <summary>Returns false if the copy is activated already. Throws if it cannot be. Any thread may call this.</summary>
+    public static bool IsToActivate(UserState user, StoredMove record, StagedNames? names, string move, string hold)
+    {
+        if (StageOf(user.Name, record, move) is not { } stage)
         {
-            return record.Activated == move && record.Fence is null
-                ? false
-                : throw Conflict($"There is no staged copy of {user.Name} of move '{move}': pull first.");
+            return record.Activated == move && record.Fence is null ? false : throw NotStaged(user.Name, move);
         }
 
-        MustBeSameMove(user.Name, "staged", stage.Move, move);
         if (stage.Hold is null || stage.Hold != hold || names is null)
         {
             throw Conflict($"The staged copy of {user.Name} is not complete under hold '{hold}': pull once more while the source is held or fenced.");
         }
 
-        if (record.Fence is null && !user.PendingMailboxes.IsEmpty)
+        if (record.Fence is null && !user.Mailboxes.IsEmpty)
         {
             throw Conflict($"{user.Name} has mail here that no finished move left behind: move or remove it first.");
         }
 
-        Empty(group, user);
-        group.Touch(user);
-        group.Touch(staged);
+        return true;
+    }
+
+    /// <summary>Starts to use the copied mail as the user's mail. Deletes old mail that stayed here when the user moved away earlier.</summary>
+    public static void Activate(CommitGroup group, UserState user, UserState staged, StagedNames names, string move, Clearance old)
+    {
+        CopyRemoval.RemoveOld(group, user, old, names.Scripts);
         foreach (var name in names.Names)
         {
             var mailbox = name.Source == 0 ? null : staged.PendingMailboxes[StagedCopy.NameOf(name.Source)].Mailbox;
@@ -214,15 +232,15 @@ internal static class ChangeMoves
             user.SubscribePending(name, isSubscribed: true);
         }
 
-        staged.ClearPending();
-        group.Filters.WriteScripts(group, user.Name, names.Scripts);
+        CopyRemoval.ForgetActivated(group, user.Name, staged);
         FilterRows.WriteAnswered(group, user.Name, names.Answered);
         FilterRows.WriteUidls(group, user.Name, names.Uidls);
         group.RaiseUidValidity(names.LastUidValidity);
-        group.SetStagedNames(user.Name, null);
         group.SetMove(user.Name, new(null, null, move));
-        return true;
     }
+
+    public static StoreFaultException NotStaged(string user, string move) =>
+        Conflict($"There is no staged copy of {user} of move '{move}': pull first.");
 
     private static StoreFaultException Conflict(string sentence) => new(StoreFaultKind.MoveConflict, sentence);
 
@@ -235,20 +253,5 @@ internal static class ChangeMoves
         {
             throw OtherMove(user, state, present);
         }
-    }
-
-    private static bool Empty(CommitGroup group, UserState user)
-    {
-        foreach (var node in user.PendingMailboxes.Values)
-        {
-            if (node.Mailbox is { } mailbox)
-            {
-                group.ReleaseMailbox(mailbox);
-            }
-        }
-
-        group.Touch(user);
-        user.ClearPending();
-        return true;
     }
 }

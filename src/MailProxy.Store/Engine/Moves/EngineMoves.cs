@@ -24,7 +24,7 @@ internal sealed class EngineMoves(StoreParts parts)
             record.Fence?.Hold ?? hold?.Id,
             hold?.Ends,
             record.Fence?.To,
-            record.Stage is { } stage ? new(stage.Move, stage.From, stage.Hold) : null,
+            record.Stage is { } stage ? new(stage.Move, stage.From, stage.Hold, stage.HasGaps) : null,
             record.Activated);
     }
 
@@ -36,57 +36,34 @@ internal sealed class EngineMoves(StoreParts parts)
         => parts.Committer.SubmitAsync(group => ChangeMoves.Release(group, user, move), cancellationToken);
 
     public Task FenceAsync(string user, FenceRequest request, CancellationToken cancellationToken)
-        => parts.Committer.SubmitAsync(group => ChangeMoves.Fence(group, user, request), cancellationToken);
+        => parts.Committer.SubmitAsync(group => ChangeMoves.Fence(group, user, request, parts.Time.GetUtcNow()), cancellationToken);
 
     public Task UnfenceAsync(string user, string move, CancellationToken cancellationToken)
         => parts.ChangeUserAsync(user, (group, state) => ChangeMoves.Unfence(group, state, move), cancellationToken);
 
-    public Task PurgeAsync(string user, string move, CancellationToken cancellationToken)
-        => parts.ChangeUserAsync(user, (group, state) => ChangeMoves.Purge(group, state, move), cancellationToken);
-
     /// <summary>Begins or continues to copy a user's mail from another store.</summary>
-    public async Task<StagedCopy> BeginStageAsync(string user, string move, string from, CancellationToken cancellationToken)
+    public async Task<StagedCopy> BeginStageAsync(string user, string move, string from, string store, CancellationToken cancellationToken)
     {
         await parts.ChangeUserAsync(user, (group, state) => ChangeMoves.BeginStage(group, state, move, from, parts.Deliveries.Now), cancellationToken);
-        return new StagedCopy(parts, user, move);
+        return new StagedCopy(parts, user, move, new CopyDisk(parts, store));
     }
-
-    public Task DropStageAsync(string user, string move, CancellationToken cancellationToken) => parts.ChangeUserAsync(
-        StagedCopy.StagedUserOf(user), (group, staged) => ChangeMoves.DropStage(group, user, staged, move), cancellationToken);
-
-    /// <summary>
-    /// Deletes the mail that a move has copied here. Returns false and deletes nothing if <paramref name="stage"/> is no longer the copy's current record.
-    /// </summary>
-    public Task<bool> DropStageAsync(string user, StageRecord stage, CancellationToken cancellationToken) => parts.ChangeUserAsync(
-        StagedCopy.StagedUserOf(user),
-        (group, staged) => group.MoveOf(user).Stage == stage && ChangeMoves.DropStage(group, user, staged, stage.Move),
-        cancellationToken);
 
     /// <summary>Returns the copies of users' mail that no move has used for the given time. These copies may have been abandoned.</summary>
     public IReadOnlyList<(string User, StageRecord Stage)> StaleStages(TimeSpan age) =>
         [.. parts.Gate.Stages.Where(one => parts.Deliveries.Now - one.Stage.Touched >= age.TotalSeconds)];
 
-    public async Task ActivateAsync(string user, string move, string hold, CancellationToken cancellationToken)
+    public KeptCopies CopiesOf(string user)
     {
-        var staged = parts.Users.Acquire(StagedCopy.StagedUserOf(user));
-        try
+        using var view = new UserCopyView(parts, user);
+        var hasStagedMail = view.ReadNames()?.Scripts is { Texts.IsEmpty: false }
+            || view.Staged.Mailboxes.Values.Any(node => parts.Database.ReadMessages(node.Mailbox!.Id, most: 1).Count > 0);
+        if (view.Record.Fence is not { } fence || !UserList.HasAnything(user))
         {
-            await parts.ChangeUserAsync(
-                user,
-                (group, state) =>
-                {
-                    // The mailbox names are written to the database only when the copy of the user's mail is complete. So null means that the copy is
-                    // incomplete.
-                    var names = group.Database.Get(StoreTable.Staged, Encoding.UTF8.GetBytes(user)) is { } value
-                        ? JsonSerializer.Deserialize(value, StoredMoveJson.Default.StagedNames) : null;
-                    return ChangeMoves.Activate(group, state, staged, names, move, hold);
-                },
-                cancellationToken);
+            return new(null, hasStagedMail);
         }
-        finally
-        {
-            parts.Users.Release(staged);
-        }
+
+        var (messages, octets) = UserList.Weigh(user);
+        return new(new(fence.Time, messages, octets), hasStagedMail);
     }
 
     public UserList UserList => new(parts);

@@ -27,6 +27,12 @@ internal sealed class MoveGate
 
     public Arrivals Arrivals { get; } = new();
 
+    /// <summary>See <see cref="ExportHead.Run"/>.</summary>
+    public string Run { get; } = Guid.NewGuid().ToString("N");
+
+    /// <summary>The users who have moved away, and whose mail has not been purged.</summary>
+    public IEnumerable<string> Unpurged => _records.Where(pair => pair.Value.Fence is { IsPurged: false }).Select(pair => pair.Key);
+
     /// <summary>Returns the durable record of the user's moves.</summary>
     public StoredMove Record(string user) => _records.GetValueOrDefault(user) ?? StoredMove.None;
 

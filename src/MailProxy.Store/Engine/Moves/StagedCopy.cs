@@ -7,6 +7,11 @@ namespace MailProxy.Store.Engine.Moves;
 /// </summary>
 internal sealed class StagedCopy : IDisposable
 {
+    /// <summary>
+    /// A pass overwrites nothing. What is in its way goes to a mailbox <c>SOURCE-ID</c>, until the gate decides at the pass's end.
+    /// </summary>
+    public const char DisplacedMark = '-';
+
     // The maximum number of messages in the index. The index finds copied messages by their content. So a message that the user has moved to another mailbox
     // need not be fetched again, as long as it is in the index.
     private const int IndexLimit = 200_000;
@@ -20,11 +25,13 @@ internal sealed class StagedCopy : IDisposable
     private readonly string _user;
     private readonly string _move;
     private readonly UserState _staged;
+    private readonly DeletionGate _gate;
     private Dictionary<string, ulong>? _index;
     private long _sought;
 
-    public StagedCopy(StoreParts parts, string user, string move)
+    public StagedCopy(StoreParts parts, string user, string move, ICopyDisk disk)
     {
+        _gate = new(user, disk);
         _parts = parts;
         _user = user;
         _move = move;
@@ -40,7 +47,7 @@ internal sealed class StagedCopy : IDisposable
     public static string NameOf(ulong source) => source.ToString("x", CultureInfo.InvariantCulture);
 
     /// <summary>Records the id of the source store. Fails if an earlier part of the copy came from another store.</summary>
-    public Task BindAsync(string source, CancellationToken cancellationToken)
+    public Task BindAsync(ExportHead source, CancellationToken cancellationToken)
         => SubmitAsync(group => ChangeMoves.BindStage(group, _user, source), cancellationToken);
 
     /// <summary>Opens the copy of a mailbox. If there is no copy, or if its UIDVALIDITY differs, begins a new copy.</summary>
@@ -52,7 +59,7 @@ internal sealed class StagedCopy : IDisposable
                 {
                     if (_staged.PendingMailboxes.TryGetValue(NameOf(source), out var other))
                     {
-                        group.ReleaseMailbox(other.Mailbox!);
+                        _staged.SetPending($"{NameOf(source)}{DisplacedMark}{other.Mailbox!.Id}", other);
                     }
 
                     var mailbox = group.NewMailbox(uidValidity);
@@ -71,7 +78,8 @@ internal sealed class StagedCopy : IDisposable
 
     /// <summary>True if the message's flags have changed at the source store since the message was copied.</summary>
     public bool Differs(MailboxState mailbox, ExportedMessage message)
-        => mailbox.Find(message.Uid, _parts.Database) is not { } stored || stored.Entry.ModSeq != message.ModSeq;
+        => mailbox.Find(message.Uid, _parts.Database) is not { } stored || stored.Entry.ModSeq != message.ModSeq
+            || (ushort)stored.Entry.Flags != message.Flags || !stored.Entry.Keywords.SequenceEqual(message.Keywords);
 
     /// <summary>
     /// Returns the hard link of any copied message with this content. Returns null if there is none. Also returns null, without searching, if fetching the
@@ -105,7 +113,17 @@ internal sealed class StagedCopy : IDisposable
         }
     }
 
-    public IEnumerable<MessageEntry> Entries(MailboxState mailbox) => _parts.Database.ReadMessages(mailbox.Id).Select(message => message.Entry);
+    public IEnumerable<StoredMessage> Messages(MailboxState mailbox) => _parts.Database.ReadMessages(mailbox.Id);
+
+    /// <inheritdoc cref="CopyReader.DigestOf"/>
+    public UInt128 ReadDigest(StoredMessage message, CancellationToken stop) => _gate.Reader.DigestOf(message, stop);
+
+    /// <inheritdoc cref="UserCopyView.ReadNames"/>
+    public StagedNames? ReadNames()
+    {
+        using var view = new UserCopyView(_parts, _user);
+        return view.ReadNames();
+    }
 
     public StoredMessage? Find(MailboxState mailbox, uint uid) => mailbox.Find(uid, _parts.Database);
 
@@ -115,13 +133,23 @@ internal sealed class StagedCopy : IDisposable
     /// <summary>
     /// Ends a pull (transfer of mail). One durable change sets counters and names, removes messages, and records whether the copy is complete.
     /// </summary>
-    public Task FinishAsync(
+    /// <returns>The files that were set aside.</returns>
+    public async Task<IReadOnlyList<SetAsideFile>> FinishAsync(
         IReadOnlyList<StagedEnd> ends,
         StagedNames names,
         IReadOnlyList<RecentDelivery> deliveries,
         string? hold,
-        CancellationToken cancellationToken) => SubmitAsync(
-        group =>
+        bool hasGaps,
+        CancellationToken cancellationToken)
+    {
+        using var view = new UserCopyView(_parts, _user);
+        await view.SettleAsync(cancellationToken);
+        ChangeMoves.MustBeStaged(view.Record, _user, _move);
+        var clearance = await ClearRemovedAsync(view, ends, names, cancellationToken);
+        await view.CommitAsync(Finish, cancellationToken);
+        return clearance.Result.Files;
+
+        void Finish(CommitGroup group)
         {
             // Records which messages were delivered to the user recently, so that this store recognises repeated messages. The records stay even if the copy is
             // deleted later. If this store has a newer record of a delivery, it keeps that record.
@@ -132,38 +160,50 @@ internal sealed class StagedCopy : IDisposable
 
             foreach (var end in ends)
             {
-                foreach (var uid in end.Removed)
-                {
-                    if (end.Mailbox.FindPending(uid, group.Database) is { } message)
-                    {
-                        group.ReleaseLink(message.Link);
-                        end.Mailbox.SetPending(uid, null);
-                    }
-                }
-
                 end.Mailbox.PendingCounters = end.Counters;
                 group.Touch(end.Mailbox);
             }
 
-            HashSet<string> wanted = [.. names.Names.Where(name => name.Source != 0).Select(name => NameOf(name.Source))];
-            foreach ((var name, var node) in _staged.PendingMailboxes.Where(pair => !wanted.Contains(pair.Key)).ToList())
-            {
-                group.ReleaseMailbox(node.Mailbox!);
-                group.Touch(_staged);
-                _staged.SetPending(name, null);
-            }
-
-            group.SetStagedNames(_user, names);
-            var record = group.MoveOf(_user);
-            group.SetMove(_user, record with { Stage = record.Stage! with { Hold = hold } });
-            return true;
-        },
-        cancellationToken);
+            CopyRemoval.Trim(group, _user, _staged, clearance, names);
+            var stage = view.Record.Stage!;
+            group.SetMove(_user, view.Record with { Stage = stage with { Hold = hold, HasGaps = stage.HasGaps || hasGaps } });
+        }
+    }
 
     public void Dispose() => _parts.Users.Release(_staged);
 
-    private static ulong[] Add(CommitGroup group, MailboxState mailbox, IReadOnlyList<StagedMessage> messages)
+    private Task<Clearance> ClearRemovedAsync(UserCopyView view, IReadOnlyList<StagedEnd> ends, StagedNames names, CancellationToken stop)
     {
+        var wanted = names.Names.Where(name => name.Source != 0)
+            .Select(name => _staged.Mailboxes.GetValueOrDefault(NameOf(name.Source))?.Mailbox!.Id ?? throw UserCopyView.Changed())
+            .ToHashSet();
+        var removed = ends.SelectMany(end => end.Removed, (end, uid) => (end.Mailbox.Id, uid)).ToHashSet();
+        var uidNexts = ends.ToDictionary(end => end.Mailbox.Id, end => end.Counters.UidNext);
+
+        // Most passes remove no message, and the last one must be short.
+        var before = view.ListStaged(names.Names, withMessages: removed.Count > 0 || wanted.Count < _staged.Mailboxes.Count);
+        var folders =
+            from folder in before.Only((folder, message) => !removed.Contains((folder.Id, message.Entry.Uid))).Folders
+            where wanted.Contains(folder.Id)
+            select folder with { UidNext = uidNexts.GetValueOrDefault(folder.Id, folder.UidNext) };
+        var after = new MailCopy([.. folders], names.Scripts ?? UserScripts.None);
+        return DeletionCases.ClearRemovedAsync(
+            _gate, before, after, view.Record.Stage!.Run != names.Run, message => Convert.ToHexString(DigestOf(message.Link) ?? []), stop);
+    }
+
+    private MailboxState BeginDisplaced(CommitGroup group, string name, uint uidValidity)
+    {
+        var displaced = group.NewMailbox(uidValidity);
+        group.Touch(_staged);
+        _staged.SetPending($"{name}{DisplacedMark}{displaced.Id}", new(SpecialUse.None, displaced));
+        return displaced;
+    }
+
+    private ulong[] Add(CommitGroup group, MailboxState mailbox, IReadOnlyList<StagedMessage> messages)
+    {
+        var name = _staged.PendingMailboxes.FirstOrDefault(pair => pair.Value.Mailbox == mailbox).Key ?? throw UserCopyView.Changed();
+        MailboxState? displaced = null;
+
         // All hard links are made first, because only this step can fail.
         var links = new ulong[messages.Count];
         for (var i = 0; i < links.Length; i++)
@@ -181,7 +221,12 @@ internal sealed class StagedCopy : IDisposable
                 // The copy has other content under this UID: the source store was restored from a backup, or sent wrong data before.
                 if (mailbox.FindPending(message.Uid, group.Database) is { } wrong)
                 {
-                    group.ReleaseLink(wrong.Link);
+                    if (displaced is null || displaced.FindPending(message.Uid, group.Database) is not null)
+                    {
+                        displaced = BeginDisplaced(group, name, mailbox.UidValidity);
+                    }
+
+                    displaced.SetPending(message.Uid, wrong);
                 }
 
                 group.SetDigest(links[i], message.Digest);
@@ -222,7 +267,15 @@ internal sealed class StagedCopy : IDisposable
     private Task<T> SubmitAsync<T>(Func<CommitGroup, T> change, CancellationToken cancellationToken) => _parts.Committer.SubmitAsync(
         group =>
         {
-            ChangeMoves.MustBeStaged(group, _user, _move);
+            var record = group.MoveOf(_user);
+            ChangeMoves.MustBeStaged(record, _user, _move);
+            if (record.Stage!.Hold is not null)
+            {
+                // A late request of a killed command must not change a copy that another pass has completed.
+                throw UserCopyView.Changed();
+            }
+
+            _staged.Revision++;
             return change(group);
         },
         cancellationToken);

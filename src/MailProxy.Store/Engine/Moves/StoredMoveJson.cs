@@ -13,7 +13,10 @@ internal sealed partial class StoredMoveJson : JsonSerializerContext;
 /// <summary>Records that a user has moved to another store.</summary>
 /// <param name="Hold">Id of the hold (a pause in serving the user) during which the mail was copied.</param>
 /// <param name="IsPurged">True if the user's old mail in this store has been deleted.</param>
-internal sealed record ForwardingRecord(string Move, string Hold, FenceTarget To, bool IsPurged = false);
+/// <param name="Time">When the user left. Versions up to commit e2ebe377 recorded none.</param>
+/// <param name="HasGaps">True if the move may have left out damaged messages.</param>
+internal sealed record ForwardingRecord(
+    string Move, string Hold, FenceTarget To, bool IsPurged = false, DateTimeOffset? Time = null, bool HasGaps = false);
 
 /// <summary>The name of a mailbox at the source store. The user gets a mailbox with this name when this store begins to serve the copied mail.</summary>
 /// <param name="Name">The mailbox's name in normal form.</param>
@@ -35,12 +38,18 @@ internal sealed record StoredMove(ForwardingRecord? Fence, StageRecord? Stage, s
 /// <param name="Hold">Id of the hold (a pause in serving the user) during which the copy was completed. While the copy is incomplete, the id is null.</param>
 /// <param name="Source">The id of the source store, or null until a pull has reached that store. The copy uses the mailbox ids of the source store.</param>
 /// <param name="Touched">The time at which the last pull began, in seconds since 1970. Older versions recorded 0.</param>
-internal sealed record StageRecord(string Move, string From, string? Hold, string? Source = null, long Touched = 0);
+/// <param name="Run">The source's <see cref="ExportHead.Run"/> at the first pull.</param>
+/// <param name="SourceActivated">The source's <see cref="ExportHead.ActivatedMove"/> at the last pull.</param>
+/// <param name="HasGaps">True if a pull has left out damaged messages.</param>
+internal sealed record StageRecord(
+    string Move, string From, string? Hold, string? Source = null, long Touched = 0, string? Run = null,
+    string? SourceActivated = null, bool HasGaps = false);
 
 /// <summary>The user's mailbox names and subscriptions at the source store. The user gets them together with the copied mail.</summary>
 /// <param name="LastUidValidity">The source store's greatest UIDVALIDITY. New mailboxes here must get a greater UIDVALIDITY.</param>
 /// <param name="Scripts">The user's Sieve scripts, or null if there are none.</param>
 /// <param name="Answered">The senders who got a vacation reply (format: docs/store-layout.md), or null if there are none.</param>
+/// <param name="Run">The source's <see cref="ExportHead.Run"/> at the pull that brought these names.</param>
 internal sealed record StagedNames(
     IReadOnlyList<StagedName> Names, IReadOnlyList<string> Subscriptions, uint LastUidValidity, UserScripts? Scripts = null, byte[]? Answered = null,
-    KeptUidls? Uidls = null);
+    KeptUidls? Uidls = null, string? Run = null);

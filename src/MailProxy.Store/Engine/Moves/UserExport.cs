@@ -9,6 +9,10 @@ internal sealed class UserExport(StoreParts parts, string user)
     // The maximum number of entries in a page of recent deliveries. Each entry takes about 70 octets in JSON.
     private const int PageCopies = 4_096;
 
+    // A page of digests ends at either limit, so that a slow disk answers within the client's time limit.
+    private const int PageDigests = 1_024;
+    private const long PageOctets = 64 * 1024 * 1024;
+
     /// <summary>Reads the user's mailbox names and their counters.</summary>
     public ExportHead Head(string move, string store)
     {
@@ -25,7 +29,9 @@ internal sealed class UserExport(StoreParts parts, string user)
             [.. state.Subscriptions],
             parts.Filters.ReadScripts(user),
             parts.Filters.ReadAnswered(user) ?? [],
-            parts.Filters.ReadUidls(user)));
+            parts.Filters.ReadUidls(user),
+            parts.Gate.Run,
+            parts.Gate.Record(user).Activated));
     }
 
     /// <summary>Reads a page of a mailbox's changed messages. Returns null if the mailbox does not exist.</summary>
@@ -55,6 +61,37 @@ internal sealed class UserExport(StoreParts parts, string user)
         }
 
         return new ExportPage(messages, isLast);
+    });
+
+    /// <summary>Reads the content of the next messages, and returns their digests. Returns null if the mailbox does not exist.</summary>
+    public DigestPage? Digests(ulong mailbox, uint after, CancellationToken stop) => WithMailbox(mailbox, state =>
+    {
+        Dictionary<uint, UInt128> digests = [];
+        long octets = 0;
+        foreach (var entry in state.Snapshot.Messages.Where(entry => entry.Uid > after))
+        {
+            if (digests.Count == PageDigests || octets >= PageOctets)
+            {
+                return new DigestPage(digests, IsLast: false);
+            }
+
+            stop.ThrowIfCancellationRequested();
+            try
+            {
+                using var content = parts.OpenContent(state, entry.Uid);
+                if (content is not null)
+                {
+                    digests[entry.Uid] = MailDigest.Of(content);
+                    octets += entry.Size;
+                }
+            }
+            catch (DamagedContentException)
+            {
+                digests[entry.Uid] = 0;
+            }
+        }
+
+        return new DigestPage(digests, IsLast: true);
     });
 
     /// <summary>Reads a page of the user's recent deliveries, which help the other store to recognize repeated messages.</summary>

@@ -44,6 +44,17 @@ internal sealed class UserList(StoreParts parts)
         return (users, isLast);
     }
 
+    /// <summary>Lists the users with an old copy, sorted.</summary>
+    public IEnumerable<string> LeftBehind(string after) =>
+        parts.Gate.Unpurged.Where(user => string.CompareOrdinal(user, after) > 0).Order(StringComparer.Ordinal).Where(HasAnything);
+
+    public bool HasAnything(string user) => MailboxesOf(user).Count > 0 || parts.Filters.ReadScripts(user) is not null;
+
+    public (long Messages, long Octets) Weigh(string user) => Weigh(MailboxesOf(user));
+
+    private List<ulong> MailboxesOf(string user) =>
+        parts.Database.ReadAll(StoreTable.Mailboxes, StoreKeys.Name(user, ""), (_, value) => StoreRecords.ReadMailbox(value).Id);
+
     private (List<(string User, List<ulong> Mailboxes)> Found, bool IsLast) Names(byte[] start, int most)
     {
         List<(string User, List<ulong> Mailboxes)> found = [];

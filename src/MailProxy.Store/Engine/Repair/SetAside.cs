@@ -2,7 +2,7 @@ namespace MailProxy.Store.Engine.Repair;
 
 /// <summary>
 /// The folder <c>set-aside</c>. It gets everything that a start, a standby or a repair takes out of the store, and that may have been acknowledged. What lies
-/// directly in it waits for <see cref="PutBack"/>. The store never deletes anything here.
+/// directly in it waits for <see cref="PutBack"/>. The store never deletes anything here, except in <see cref="Moves"/>.
 /// </summary>
 internal sealed class SetAside(StoreFolders folders, TimeProvider time)
 {
@@ -33,6 +33,9 @@ internal sealed class SetAside(StoreFolders folders, TimeProvider time)
     /// <summary>The folder for what has been put back, and for damaged files as they were found.</summary>
     public string Kept => Path.Combine(Folder, "kept");
 
+    /// <summary>The folder of <see cref="MovedAside"/>.</summary>
+    public string Moves => Path.Combine(Folder, "moves");
+
     /// <summary>A warning for operators while mail waits here that a crash does not explain, otherwise null.</summary>
     public string? Trouble => Waiting().Exists(IsNoteworthy) ? "Mail is set aside: run mailproxy store repair." : null;
 
@@ -51,7 +54,7 @@ internal sealed class SetAside(StoreFolders folders, TimeProvider time)
 
     /// <summary>The paths of all that waits to be put back, oldest first.</summary>
     public List<string> Waiting() => !Directory.Exists(Folder) ? []
-        : [.. Directory.GetFileSystemEntries(Folder).Where(path => path != Kept && !path.EndsWith(Draft, StringComparison.Ordinal))
+        : [.. Directory.GetFileSystemEntries(Folder).Where(path => path != Kept && path != Moves && !path.EndsWith(Draft, StringComparison.Ordinal))
         .Order(StringComparer.Ordinal)];
 
     /// <summary>Returns a path that no file has had, also on the other node of a pair. The path's folder exists.</summary>

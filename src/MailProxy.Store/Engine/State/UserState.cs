@@ -32,6 +32,9 @@ internal sealed class UserState(string name) : IdleCache<UserState>.Item
     /// <summary>The subscriptions, including changes that are not durable yet.</summary>
     public ImmutableSortedSet<string> PendingSubscriptions { get; private set; } = NoSubscriptions;
 
+    /// <summary>Counts the changes of a staged copy. Only the committer's thread may use it.</summary>
+    public long Revision { get; set; }
+
     public bool IsLoaded => _loaded;
 
     /// <summary>Reads the names from the database if necessary.</summary>

@@ -1,0 +1,74 @@
+namespace MailProxy.Store.Engine.Moves;
+
+/// <summary>The folder <c>set-aside/moves</c>. Its users may live elsewhere, so a repair does not put it back.</summary>
+internal sealed class MovedAside(DataFolder data)
+{
+    private readonly SetAsideFolder _folder = new(data.SetAside.Moves, data.Options.MinFreeOctets, data.Time);
+    private readonly Lock _gate = new();
+    private DateTime? _examined;
+    private StoreWarning? _warning;
+
+    public IReadOnlyList<SetAsideFile> List() => _folder.List();
+
+    public SetAsideFile? Find(string name) => List().FirstOrDefault(file => file.Name == name);
+
+    public void DeleteEnded() => _folder.DeleteEnded();
+
+    /// <inheritdoc cref="SetAsideFolder.WriteAsync"/>
+    public async Task<SetAsideFile?> WriteAsync(
+        string user, string store, bool isDeletedByUser, IAsyncEnumerable<MailItem> items, CancellationToken stop)
+    {
+        var file = await _folder.WriteAsync(user, store, isDeletedByUser, items, stop);
+        if (file is not null)
+        {
+            data.Logger.LogInformation("A move has set aside mail of {User} in {File}", user, file.Path);
+            ForgetWarning();
+        }
+
+        return file;
+    }
+
+    public void NoteRestored(SetAsideFile file)
+    {
+        _folder.NoteRestored(file);
+        ForgetWarning();
+    }
+
+    /// <summary>Returns a warning while files wait for an operator. Reads them only after the folder has changed.</summary>
+    public StoreWarning? Examine()
+    {
+        lock (_gate)
+        {
+            var changed = Directory.GetLastWriteTimeUtc(_folder.Folder);
+            if (changed != _examined)
+            {
+                _warning = WarningOf([.. List().Where(file => file is { Ends: null, Restored: null })]);
+                _examined = changed;
+            }
+
+            return _warning;
+        }
+    }
+
+    private static StoreWarning? WarningOf(List<SetAsideFile> waiting)
+    {
+        if (waiting.Count == 0)
+        {
+            return null;
+        }
+
+        var more = waiting.Count > 1 ? $" and {waiting.Count - 1} more" : "";
+        return new(
+            StoreWarningCode.MoveSetAside,
+            $"A move has set aside mail that its user may miss: run mailproxy set-aside. It is in {waiting[0].Name}{more}.");
+    }
+
+    // A folder's time is too coarse to show two changes in a row.
+    private void ForgetWarning()
+    {
+        lock (_gate)
+        {
+            _examined = null;
+        }
+    }
+}
