@@ -31,7 +31,7 @@ internal sealed class ReferenceOldCopy(StoreApiClients clients, StoreNode store,
             return await AskGateAsync((client, token) => client.PurgeLeftBehindAsync(user, request, token), stop);
         }
 
-        var result = await SetAsideHereAsync(request.Live, request.IsDryRun, stop);
+        var result = await SetAsideHereAsync(request.Live, request.IsDryRun, refusesParted: true, stop);
         if (!request.IsDryRun)
         {
             await clients.AskLongAsync(
@@ -42,17 +42,8 @@ internal sealed class ReferenceOldCopy(StoreApiClients clients, StoreNode store,
     }
 
     /// <summary>Does the slow part of replacing the copy in a move back, or refuses. Deletes nothing.</summary>
-    public async Task PrepareAsync(string move, Func<Task<LiveMail>> readLive, CancellationToken stop)
-    {
-        if (await HasGateAsync(stop))
-        {
-            await AskGateAsync((client, token) => client.PrepareAsync(user, move, token), stop);
-        }
-        else
-        {
-            await SetAsideHereAsync(await readLive(), isDryRun: false, stop);
-        }
-    }
+    public Task PrepareAsync(string move, CancellationToken stop) =>
+        AskGateAsync((client, token) => client.PrepareAsync(user, move, token), stop);
 
     public async Task<bool> HasGateAsync(CancellationToken stop) =>
         await clients.AskAsync(store, client => client.CopiesAsync(user, stop)) is not null;
@@ -77,13 +68,14 @@ internal sealed class ReferenceOldCopy(StoreApiClients clients, StoreNode store,
         }
     }
 
-    private async Task<DeletionResult> SetAsideHereAsync(LiveMail live, bool isDryRun, CancellationToken stop)
+    /// <summary>For a store without a gate: sets aside on this machine what the live mail lacks.</summary>
+    public async Task<DeletionResult> SetAsideHereAsync(LiveMail live, bool isDryRun, bool refusesParted, CancellationToken stop)
     {
         var head = await clients.AskAsync(store, client => new StoreMailReader(client, user).HeadAsync(stop));
         var size = await clients.AskAsync(store, client => new StoreMailReader(client, user).WeighAsync(stop));
         var copy = await clients.AskAsync(store, client => new StoreMailReader(client, user).DigestAsync(stop));
         var comparison = new CopyComparison(copy.Folders, live);
-        var missing = FindMissing(copy, comparison);
+        var missing = FindMissing(copy, comparison, refusesParted);
         var scripts = comparison.Missing(head.Scripts ?? UserScripts.None);
         var result = new DeletionResult(size.Messages, size.Octets, missing.Count + scripts.Texts.Count, 0, []);
         if (isDryRun || result.SetAside == 0)
@@ -108,7 +100,7 @@ internal sealed class ReferenceOldCopy(StoreApiClients clients, StoreNode store,
         return result with { Files = [file] };
     }
 
-    private HashSet<(string Folder, uint Uid)> FindMissing(LiveMail copy, CopyComparison comparison)
+    private HashSet<(string Folder, uint Uid)> FindMissing(LiveMail copy, CopyComparison comparison, bool refusesParted)
     {
         HashSet<(string Folder, uint Uid)> missing = [];
         foreach (var folder in copy.Folders)
@@ -121,7 +113,7 @@ internal sealed class ReferenceOldCopy(StoreApiClients clients, StoreNode store,
                     throw NeedsUpgrade();
                 }
 
-                if (absence == Absence.Parted)
+                if (absence == Absence.Parted && refusesParted)
                 {
                     throw Parted();
                 }

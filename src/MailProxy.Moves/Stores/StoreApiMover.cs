@@ -1,7 +1,9 @@
+using MailProxy.Moves.OldCopies;
+
 namespace MailProxy.Moves.Stores;
 
 /// <summary>Moves mail between two of MailProxy's own stores (reference stores), through their HTTPS API.</summary>
-/// <param name="damaged">Gets a line for each message that is damaged at the old store.</param>
+/// <param name="damaged">Gets a line for each message that is damaged at the old store, and for each set-aside file.</param>
 internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreNode?> nodeOf, bool skipsDamaged, TextWriter damaged) : IStoreMover
 {
     // The number of seconds between two progress reports of a store that is copying.
@@ -9,14 +11,66 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
 
     private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(100);
 
+    // How long an undo may compare mail while the user is on hold.
+    private static readonly TimeSpan HeldDropLimit = TimeSpan.FromSeconds(10);
+
+    private LockCheck? _requireLock;
+    private string? _preparedMove;
+
     /// <summary>The clock by which a copy waits while other commands use all of the new store's <c>Moves:MaxPulls</c>. Null to fail instead.</summary>
     public TimeProvider? WaitsBy { get; init; }
 
     /// <summary>Reads the mail at an old store that is no reference store.</summary>
     public Func<MoveRecord, CancellationToken, Task<LiveMail>>? ReadSource { get; init; }
 
+    /// <summary>Sets mail aside for a store up to commit e2ebe377. If null, a move that needs this is refused.</summary>
+    public LocalSetAside? SetAside { get; init; }
+
+    /// <summary>A store remembers a move's id also after the user has left again, and then does not serve that move's copy.</summary>
+    public static bool IsActivated(UserMoveState target, MoveRecord move) =>
+        target.ActivatedMove == move.Id && target.Serving != UserServing.Fenced && target.Staged is null;
+
     public static string HasLiveMail(MoveRecord move) =>
         $"{move.To} has live mail of {move.User} already, which the move would replace. It may have been delivered there while a pin or slot named that store. Move or delete it first.";
+
+    public void UseLock(LockCheck requireLock) => _requireLock = requireLock;
+
+    public async Task<MovePreview> PreviewAsync(MoveRecord move, CancellationToken cancellationToken)
+    {
+        await CheckAsync(move, cancellationToken);
+        await ForetellAsync(move, cancellationToken);
+        return new(move.User, move.From, move.To, null, null, []);
+    }
+
+    /// <summary>The dry run of <see cref="PrepareAsync"/>.</summary>
+    public async Task ForetellAsync(MoveRecord move, CancellationToken stop)
+    {
+        if (await StateAsync(move.To, move, stop) is { Serving: UserServing.Fenced, HasMail: true, Move: { } left })
+        {
+            await OldCopyAtTarget(move).PurgeAsync(new(left, await ReadSourceAsync(move, stop), IsDryRun: true), stop);
+        }
+    }
+
+    /// <summary>Follows each pass before the hold. Refuses a move back onto an old copy that the mail does not continue.</summary>
+    public async Task PrepareAsync(MoveRecord move, CancellationToken stop)
+    {
+        if (await StateAsync(move.To, move, stop) is not { Serving: UserServing.Fenced, HasMail: true })
+        {
+            return;
+        }
+
+        var old = OldCopyAtTarget(move);
+        if (await old.HasGateAsync(stop))
+        {
+            await old.PrepareAsync(move.Id, stop);
+        }
+        else if (_preparedMove != move.Id)
+        {
+            await old.SetAsideHereAsync(await ReadSourceAsync(move, stop), isDryRun: false, refusesParted: true, stop);
+        }
+
+        _preparedMove = move.Id;
+    }
 
     public async Task CheckAsync(MoveRecord move, CancellationToken cancellationToken)
     {
@@ -66,6 +120,12 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
             throw new MoveException($"{move.To} could not copy: {pull.Error}");
         }
 
+        await ReferenceOldCopy.ReportAsync(pull.SetAside, damaged);
+        if (!isLast)
+        {
+            await PrepareAsync(move, cancellationToken);
+        }
+
         if (isLast && pull.Hold is null)
         {
             throw new MoveException($"{move.From} changed mail during the last copy; its hold may have run out");
@@ -90,7 +150,9 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
             return;
         }
 
-        await FenceAsync(move, HoldOfCopy(await StateAsync(move.To, move, cancellationToken), move), cancellationToken);
+        var target = await StateAsync(move.To, move, cancellationToken);
+        var request = new FenceRequest(move.Id, HoldOfCopy(target, move), FenceTargetOf(move.To), skipsDamaged || target.Staged!.HasGaps);
+        await AskAsync(move.From, client => client.FenceAsync(move.User, request, cancellationToken));
     }
 
     /// <param name="hold">The id of the old store's hold, during which the copy was found to be complete.</param>
@@ -108,30 +170,39 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
     public async Task ActivateAsync(MoveRecord move, CancellationToken cancellationToken)
     {
         var target = await StateAsync(move.To, move, cancellationToken);
-        if (target.ActivatedMove == move.Id)
+        if (IsActivated(target, move))
         {
             return;
         }
 
         var hold = HoldOfCopy(target, move);
-        await AskAsync(move.To, client => client.ActivateAsync(move.User, new ActivateRequest(move.Id, hold), cancellationToken));
+        var old = OldCopyAtTarget(move);
+        if (target.HasMail && _preparedMove != move.Id && !await old.HasGateAsync(cancellationToken))
+        {
+            var live = await ReadSourceAsync(move, cancellationToken);
+            await old.SetAsideHereAsync(live, isDryRun: false, refusesParted: false, cancellationToken);
+            _preparedMove = move.Id;
+        }
+
+        var state = await AskLongAsync(move, (client, stop) => client.ActivateAsync(move.User, new(move.Id, hold), stop), cancellationToken);
+        await ReferenceOldCopy.ReportAsync(state.SetAside, damaged);
     }
 
     public async Task<bool> DropCopyAsync(MoveRecord move, CancellationToken cancellationToken)
     {
         var before = await StateAsync(move.To, move, cancellationToken);
-        if (before.ActivatedMove == move.Id)
+        if (IsActivated(before, move))
         {
             return false;
         }
 
         if (before.Staged?.Move == move.Id)
         {
-            await AskAsync(move.To, client => client.DropStagedAsync(move.User, move.Id, cancellationToken));
+            await DropInTimeAsync(move, before.Staged, cancellationToken);
 
             // Check again. An earlier run of this move may have asked the store to activate the copy, and then crashed. That request may have reached the store
             // after the first check.
-            return (await StateAsync(move.To, move, cancellationToken)).ActivatedMove != move.Id;
+            return !IsActivated(await StateAsync(move.To, move, cancellationToken), move);
         }
 
         return true;
@@ -146,9 +217,85 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         var target = await StateAsync(move.To, move, cancellationToken);
         if (target.Staged is { } staged && staged.Move != move.Id)
         {
-            await AskAsync(move.To, client => client.DropStagedAsync(move.User, staged.Move, cancellationToken));
+            await DropAsync(move, staged, cancellationToken);
         }
     }
+
+    private async Task DropInTimeAsync(MoveRecord move, StagedMail staged, CancellationToken stop)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        if (MoveMachine.IsHeld(move.Step) && MoveMachine.MayFailInUndo(MoveAction.DropCopy, move.Step))
+        {
+            limit.CancelAfter(HeldDropLimit);
+        }
+
+        try
+        {
+            await DropAsync(move, staged, limit.Token);
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested && !stop.IsCancellationRequested)
+        {
+            throw new MoveException($"the copy stays at {move.To} for now, because comparing it would keep {move.User} on hold");
+        }
+    }
+
+    private async Task DropAsync(MoveRecord move, StagedMail staged, CancellationToken stop)
+    {
+        if (await AskAsync(move.To, client => client.CopiesAsync(move.User, stop)) is not { } copies)
+        {
+            await DropAtOlderStoreAsync(move, staged, stop);
+            return;
+        }
+
+        // An empty copy can go while the source is down. But a pull that still runs may bring mail at any moment.
+        var pull = await AskAsync(move.To, client => client.GetPullAsync(move.User, staged.Move, 0, stop));
+        var source = new LiveMail(move.From, [], []);
+        if (copies.HasStagedMail || pull.Phase == PullPhase.Running || pull.Messages > 0)
+        {
+            source = await ReadSourceAsync(move, stop);
+        }
+
+        var request = new DeletionRequest(staged.Move, source);
+        var result = await AskLongAsync(move, (client, token) => client.DropStagedAsync(move.User, request, token), stop);
+        await ReferenceOldCopy.ReportAsync(result.Files, damaged);
+    }
+
+    // A store up to commit e2ebe377 does not show a staged copy. Its content is known only while the source still has
+    // the hold under which it was completed.
+    private async Task DropAtOlderStoreAsync(MoveRecord move, StagedMail staged, CancellationToken stop)
+    {
+        var isUnchanged = staged.Hold is not null && StoreKinds.Of(Node(move.From)) == StoreKind.Reference
+            && (await StateAsync(move.From, move, stop)).Hold == staged.Hold;
+        if (isUnchanged && !(await ReadSourceAsync(move, stop)).Folders.Any(folder => folder.Messages.Values.Contains(UInt128.Zero)))
+        {
+            await AskLongAsync(move, (client, token) => client.DropStagedAsync(move.User, staged.Move, token), stop);
+            return;
+        }
+
+        var kept = $"{move.To} keeps its unfinished copy of {move.User}: it is an older version, which cannot compare it "
+            + $"with {move.From}. Upgrade {move.To}, or wait for its Moves:StagedKeep";
+        if (staged.Move != move.Id || MoveMachine.MayFailInUndo(MoveAction.DropCopy, move.Step))
+        {
+            throw new MoveException(kept);
+        }
+
+        // The undo must go on, and a late request must not activate the copy. Beginning a mailbox makes it incomplete.
+        // A pulled copy would lose its source's address by that.
+        if (ReadSource is not null)
+        {
+            await AskAsync(move.To, client => client.ListPushedAsync(move.User, move.Id, ulong.MaxValue, 1, stop));
+        }
+
+        await damaged.WriteLineAsync(kept + ".");
+    }
+
+    private Task<LiveMail> ReadSourceAsync(MoveRecord move, CancellationToken stop) =>
+        ReadSource?.Invoke(move, stop) ?? AskAsync(move.From, client => new StoreMailReader(client, move.User).DigestAsync(stop));
+
+    private ReferenceOldCopy OldCopyAtTarget(MoveRecord move) => new(clients, Node(move.To), move.User, damaged) { SetAside = SetAside };
+
+    private Task<T> AskLongAsync<T>(MoveRecord move, Func<StoreMoveClient, CancellationToken, Task<T>> ask, CancellationToken stop) =>
+        clients.AskLongAsync(Node(move.To), move.User, _requireLock, ask, stop);
 
     private async Task<PullProgress> BeginPullAsync(MoveRecord move, PullRequest request, CancellationToken cancellationToken)
     {
