@@ -1,6 +1,8 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using System.Web;
+using MailProxy.Store.Engine;
+using MailProxy.Store.Moves;
 
 namespace MailProxy.ForeignStores.Tests.Memory;
 
@@ -19,6 +21,7 @@ internal sealed class MemoryReferenceStore : MemoryStore
         UidlFormat = (validity, uid) => $"{validity:x}.{uid:x}";
         Steps = new(this);
         Copies = new(this);
+        Gate = new(this);
     }
 
     public override bool HasModSeqs => true;
@@ -26,6 +29,15 @@ internal sealed class MemoryReferenceStore : MemoryStore
     public ReferenceSteps Steps { get; private set; }
 
     public ReferenceCopies Copies { get; private set; }
+
+    public ReferenceGate Gate { get; private set; }
+
+    public string Run => $"{Id}.{EraOf("")}";
+
+    /// <summary>True for a store up to commit e2ebe377, which has fewer routes, and deletes without a gate.</summary>
+    public bool IsOlder { get; set; }
+
+    public IEnumerable<StoredFile> SetAside => Disk.Users.Values.SelectMany(user => user.SetAside).OrderBy(one => one.File.Time);
 
     /// <summary>If not null, the answer to each new pull.</summary>
     public MoveProblem? PullRefusal { get; set; }
@@ -36,7 +48,27 @@ internal sealed class MemoryReferenceStore : MemoryStore
         base.Restart();
         Steps = new(this);
         Copies = new(this);
+        Gate = new(this);
         _closedUntil.Clear();
+    }
+
+    /// <summary>Returns null if the copy was pushed, or its source does not answer.</summary>
+    public MemoryReferenceStore? SourceOf(StoredStage stage) =>
+        stage.Source is null ? null : Network.Reach(new Uri(stage.From).Host) as MemoryReferenceStore;
+
+    /// <summary>What the real store does each hour: it drops abandoned staged copies, and deletes ended files.</summary>
+    public void Sweep()
+    {
+        var now = Network.Time.GetUtcNow();
+        foreach (var (user, stored) in Disk.Users)
+        {
+            if (stored.Stage is { } stage && now - stage.Touched >= new MoveOptions().StagedKeep && IsAbandoned(user, stage))
+            {
+                Steps.DropStage(user, stage.Move, source: null);
+            }
+
+            Disk[user] = Disk[user] with { SetAside = Disk[user].SetAside.RemoveAll(one => one.File.Ends <= now) };
+        }
     }
 
     public override bool Admit(string user)
@@ -70,6 +102,7 @@ internal sealed class MemoryReferenceStore : MemoryStore
 
     public override string Describe(HttpRequestMessage request, byte[] body) => PathOf(request) switch
     {
+        [_, "set-aside", ..] => $"{request.Method} set-aside",
         [_, _, _] => $"{request.Method} state",
         [_, _, _, .. var step] => $"{request.Method} {string.Join('/', step)}",
         var path => $"{request.Method} {path[^1]}",
@@ -85,12 +118,21 @@ internal sealed class MemoryReferenceStore : MemoryStore
         object answer;
         try
         {
-            answer = Route(request, body);
+            answer = (IsOlder ? null : RouteOfGate(request, body)) ?? Route(request, body);
         }
         catch (StoreMoveException refusal)
         {
             var status = (int)refusal.Status!;
             answer = new MoveProblem(status, "Refused", refusal.Message, RefusalCodes.OfStatus(status));
+        }
+        catch (StoreFaultException fault) when (fault.Kind == StoreFaultKind.MailParted)
+        {
+            answer = new MoveProblem(409, "Conflict", fault.Message, RefusalCodes.Parted);
+        }
+
+        if (answer is byte[] octets)
+        {
+            return new(HttpStatusCode.OK) { Content = new ByteArrayContent(octets) };
         }
 
         var content = JsonContent.Create(answer, MoveJson.Default.GetTypeInfo(answer.GetType())!);
@@ -119,7 +161,7 @@ internal sealed class MemoryReferenceStore : MemoryStore
             return (request.Method.Method, request.RequestUri.AbsolutePath) switch
             {
                 ("GET", "/moves/users") => List(query["after"], (int)Number(query["limit"]), query["sizes"] == "True"),
-                ("GET", "/moves/room") => new StoreTotals(Served().Count(), Served().Sum(one => one.Octets), 1L << 40),
+                ("GET", "/moves/room") => new StoreTotals(Served().Count(), Served().Sum(one => one.Octets), 1L << 40, OldOctets()),
                 ("PUT", "/moves/newcomers") => CloseToNewcomers(Read<NewcomersRequest>(body)),
                 ("DELETE", "/moves/newcomers") => OpenToNewcomers(Move()),
                 _ => throw new StoreMoveException(HttpStatusCode.NotFound, "No such route."),
@@ -135,19 +177,61 @@ internal sealed class MemoryReferenceStore : MemoryStore
             ("PUT", ["fence"]) => Steps.Fence(user, Read<FenceRequest>(body)),
             ("DELETE", ["fence"]) => Steps.Unfence(user, Move()),
             ("POST", ["activate"]) => Steps.Activate(user, Read<ActivateRequest>(body)),
-            ("DELETE", ["staged"]) => Steps.DropStage(user, Move()),
-            ("DELETE", ["left-behind"]) => Steps.Purge(user, Move()),
+            ("DELETE", ["staged"]) => Steps.State(user, Steps.DropStage(user, Move(), source: null)),
+            ("DELETE", ["left-behind"]) => Steps.State(user, Steps.Purge(user, Move(), request: null)),
             ("POST", ["pull"]) when PullRefusal is not null => PullRefusal,
             ("POST", ["pull"]) => Copies.Pull(user, Read<PullRequest>(body)),
             ("GET", ["pull"]) => Copies.Progress(user, Move()),
-            ("GET", ["push", var folder]) => Copies.ListPushed(user, Move(), Number(folder), validity),
+            ("GET", ["push", var folder]) => Copies.ListPushed(user, Move(), Number(folder), validity, !IsOlder && query["digests"] == "true"),
             ("POST", ["push", var folder]) => Copies.Push(user, Move(), Number(folder), validity, body),
             ("POST", ["push"]) => Copies.EndPush(user, Move(), Read<PushEnd>(body)),
             ("GET", ["export"]) => Copies.Head(user, Move()),
-            ("GET", ["export", var folder, "uids"]) => Copies.Uids(user, Number(folder)),
+            ("GET", ["export", var folder, "uids"]) => ExportUids.From(Copies.Folder(user, Number(folder)).Messages.Keys),
+            ("GET", ["export", var folder]) => Gate.List(Copies.Folder(user, Number(folder))),
+            ("GET", ["export", var folder, var uid and not "digests"]) => Copies.Content(user, Number(folder), (uint)Number(uid)),
             _ => throw new StoreMoveException(HttpStatusCode.NotFound, "No such route."),
         };
     }
+
+    private object? RouteOfGate(HttpRequestMessage request, byte[] body)
+    {
+        var query = HttpUtility.ParseQueryString(request.RequestUri!.Query);
+        DeletionRequest Proof() => Read<DeletionRequest>(body);
+        return (request.Method.Method, PathOf(request)[1..]) switch
+        {
+            ("GET", ["left-behind"]) => new StoreUserPage(Id, [.. LeftBehind(query["after"])], true, 0),
+            ("GET", ["set-aside"]) => SetAside.Select(one => one.File).ToArray(),
+            ("GET", ["set-aside", var name]) => FileOf(name).Tar,
+            ("PUT", ["set-aside", var name, "restored"]) => NoteRestored(FileOf(name)),
+            ("GET", ["users", var user, "copies"]) => Gate.Describe(user),
+            ("GET", ["users", var user, "mail"]) => Gate.ReadMail(user),
+            ("GET", ["users", var user, "export", var folder, "digests"]) => new DigestPage(Gate.Digest(Copies.Folder(user, Number(folder))), true),
+            ("POST", ["users", var user, "prepare"]) => Steps.Prepare(user, ReferenceSteps.Checked(query["move"])),
+            ("POST", ["users", var user, "staged"]) => Steps.DropStage(user, ReferenceSteps.Checked(Proof().Move), Proof().Live),
+            ("POST", ["users", var user, "left-behind"]) => Steps.Purge(user, ReferenceSteps.Checked(Proof().Move), Proof()),
+            _ => null,
+        };
+    }
+
+    private bool IsAbandoned(string user, StoredStage stage) =>
+        stage.Source is null ? stage.Hold is null : SourceOf(stage)?.Copies.Head(user, stage.Move) is { Hold: null };
+
+    private StoredFile FileOf(string name) => SetAside.FirstOrDefault(one => one.File.Name == name)
+        ?? throw new StoreMoveException(HttpStatusCode.NotFound, "There is no such file.");
+
+    private SetAsideFile NoteRestored(StoredFile stored)
+    {
+        var file = stored.File with { Restored = Network.Time.GetUtcNow() };
+        Disk[file.User] = Disk[file.User] with { SetAside = Disk[file.User].SetAside.Replace(stored, stored with { File = file }) };
+        return file;
+    }
+
+    private long? OldOctets() => IsOlder ? null : Disk.Users.Keys.Sum(user => Gate.Describe(user).Old?.Octets);
+
+    private IEnumerable<StoreUser> LeftBehind(string? after) =>
+        from user in Disk.Users.Keys
+        where string.CompareOrdinal(user, after) > 0 && Gate.Describe(user).Old is not null
+        select new StoreUser(user, 0, 0);
 
     private IEnumerable<StoreUser> Served() =>
         from user in Disk.Users

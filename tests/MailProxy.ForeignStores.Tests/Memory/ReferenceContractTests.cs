@@ -5,9 +5,13 @@ namespace MailProxy.ForeignStores.Tests.Memory;
 /// <summary>Sends the same requests to two real reference stores and to two in memory, and compares all answers.</summary>
 public sealed class ReferenceContractTests
 {
-    private static readonly string[] Pulled = ["deliver", "pull", "deliver", "hold", "pull", "fence", "activate", "purge"];
+    private static readonly string[] Pulled = ["deliver", "pull", "prepare", "deliver", "hold", "pull", "fence", "activate", "dry"];
     private static readonly string[] Pushed = ["deliver", "push", "list", "hold", "end", "fence", "activate", "deliver"];
-    private static readonly string[] All = [.. Pulled.Union(Pushed), "release", "unfence", "drop", "flag", "low-end", "no-lease"];
+    private static readonly string[] All =
+    [
+        .. Pulled.Union(Pushed), "release", "unfence", "drop", "flag", "low-end", "no-lease", "purge", "proven-purge", "proven-drop",
+        "digests", "renumber",
+    ];
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
@@ -49,6 +53,8 @@ public sealed class ReferenceContractTests
                     yield return (All[random.Next(All.Length)], random.Next(4) == 0 ? 1 - from : from, $"m{random.Next(2)}");
                 }
             }
+
+            yield return (random.GetItems(["purge", "proven-purge", "dry"], 1)[0], from, $"m{from}");
         }
     }
 
@@ -70,6 +76,7 @@ public sealed class ReferenceContractTests
             {
                 PullProgress pull => $"{pull.Phase} {pull.Hold is null}",
                 PushedMailbox copy => JsonSerializer.Serialize(copy, MoveJson.Default.PushedMailbox),
+                DeletionResult result => $"{result.Messages} {result.Octets} {result.SetAside} {result.Files.Count}",
                 false => "refused",
                 _ => "done",
             };
@@ -88,6 +95,7 @@ public sealed class ReferenceContractTests
         var hold = (await from.Client.GetAsync(user, Stop)).Hold;
         var copiedIn = (await to.Client.GetAsync(user, Stop)).Staged?.Hold ?? "none";
         PushEnd End(uint next) => new(hold, [new("INBOX", 0, Inbox, 7, next, 9)], ["INBOX"], new Dictionary<ulong, uint[]>(), null, null);
+        Task<LiveMail> ReadAsync(Side side) => new StoreMailReader(side.Client, user).DigestAsync(Stop);
         return step switch
         {
             "deliver" => await from.DeliverAsync(user),
@@ -97,6 +105,12 @@ public sealed class ReferenceContractTests
             "fence" => await from.Client.FenceAsync(user, new(move, copiedIn, new("other", "localhost", 143, null, null)), Stop),
             "unfence" => await from.Client.UnfenceAsync(user, move, Stop),
             "purge" => await from.Client.PurgeLeftBehindAsync(user, move, Stop),
+            "proven-purge" or "dry" =>
+                await from.Client.PurgeLeftBehindAsync(user, new DeletionRequest(move, await ReadAsync(to), step == "dry"), Stop),
+            "proven-drop" => await to.Client.DropStagedAsync(user, new DeletionRequest(move, await ReadAsync(from)), Stop),
+            "prepare" => await to.Client.PrepareAsync(user, move, Stop),
+            "digests" => await to.Client.DigestPushedAsync(user, move, Inbox, 7, Stop),
+            "renumber" => await to.Client.ListPushedAsync(user, move, Inbox, 8, Stop),
             "pull" => await PullAsync(to.Client, user, new(move, from.Address)),
             "list" => await to.Client.ListPushedAsync(user, move, Inbox, 7, Stop),
             "push" => await to.Client.PushAsync(user, move, Inbox, 7, Body([0, 0, 0, 3, .. "a\r\n"u8], ""), Stop),
@@ -134,8 +148,13 @@ public sealed class ReferenceContractTests
         var inbox = head.Names.FirstOrDefault(name => name.Name == "INBOX");
         var uids = inbox is null ? [] : (await client.UidsAsync(user, move, inbox.Mailbox, Stop)).Ranges;
         var listed = (await client.ListUsersAsync("", 1_000, withSizes: true, Stop)).Users.FirstOrDefault(one => one.User == user);
+        var copies = (await client.CopiesAsync(user, Stop))!;
+        var isLeft = (await client.ListLeftBehindAsync("", Stop))!.Users.Any(one => one.User == user);
+        var files = (await client.ListSetAsideAsync(Stop))!.Where(file => file.User == user).Select(file => (file.Octets, file.Ends is null));
+        var items = await client.ReadMailAsync(user, Stop).CountAsync(Stop);
         return $"{state.Serving} {state.HasMail} {state.Move} staged:{state.Staged?.Move}:{state.Staged?.Hold is null} {state.ActivatedMove} "
-            + $"{head.Hold is null} {string.Join(',', names)} {head.Subscriptions.Count} {string.Join(',', uids)} {listed}";
+            + $"{head.Hold is null} {string.Join(',', names)} {head.Subscriptions.Count} {string.Join(',', uids)} {listed} "
+            + $"old:{copies.Old?.Octets}:{isLeft} {copies.HasStagedMail} aside:{string.Join(',', files.Order())} items:{items}";
     }
 
     private sealed record Side(StoreMoveClient Client, string Address, Func<string, Task<bool>> DeliverAsync);

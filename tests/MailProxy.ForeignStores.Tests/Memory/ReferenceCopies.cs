@@ -20,14 +20,20 @@ internal sealed class ReferenceCopies(MemoryReferenceStore store)
         var lastValidity = names.Select(name => name.UidValidity).DefaultIfEmpty().Max();
         var hold = state.Move == move ? state.Hold : null;
         var scripts = stored.Scripts.Texts.IsEmpty ? null : stored.Scripts;
-        return new(user, store.Id, hold, lastValidity, names, [.. stored.Subscriptions], scripts, [], stored.Uidls);
+        var head = new ExportHead(user, store.Id, hold, lastValidity, names, [.. stored.Subscriptions], scripts, [], stored.Uidls);
+        return store.IsOlder ? head : head with { Run = store.Run, ActivatedMove = stored.Activated };
     }
 
-    public ExportUids Uids(string user, ulong number)
+    public StoredFolder Folder(string user, ulong number) => store.Disk[user].Folders.Values.FirstOrDefault(folder => folder.Id == number)
+        ?? throw new StoreMoveException(HttpStatusCode.NotFound, "There is no such mailbox.");
+
+    public byte[] Content(string user, ulong number, uint uid)
     {
-        var folder = store.Disk[user].Folders.Values.FirstOrDefault(folder => folder.Id == number)
-            ?? throw new StoreMoveException(HttpStatusCode.NotFound, "There is no such mailbox.");
-        return ExportUids.From(folder.Messages.Keys);
+        var message = Folder(user, number).Messages.GetValueOrDefault(uid)
+            ?? throw new StoreMoveException(HttpStatusCode.NotFound, "There is no such message.");
+        return store.Damaged.Contains(message.Body)
+            ? throw new StoreMoveException(HttpStatusCode.UnprocessableEntity, "It cannot be read.")
+            : Encoding.Latin1.GetBytes(message.Content);
     }
 
     public PullProgress Progress(string user, string move) =>
@@ -40,7 +46,9 @@ internal sealed class ReferenceCopies(MemoryReferenceStore store)
         var stage = store.Steps.BeginStage(user, request.Move, from.AbsoluteUri);
         if (store.Network.Reach(from.Host) is MemoryReferenceStore source && (stage.Source ?? source.Id) == source.Id)
         {
-            Write(user, stage with { Source = source.Id });
+            var head = source.Copies.Head(user, request.Move);
+            var run = stage.Source is null ? head.Run : stage.Run;
+            Write(user, stage with { Source = source.Id, Run = run, SourceActivated = head.ActivatedMove });
             _pulls[user] = Fetch(user, request, source);
         }
         else
@@ -51,10 +59,11 @@ internal sealed class ReferenceCopies(MemoryReferenceStore store)
         return Blank(request.Move, PullPhase.Running);
     }
 
-    public PushedMailbox ListPushed(string user, string move, ulong number, uint validity)
+    public PushedMailbox ListPushed(string user, string move, ulong number, uint validity, bool withDigests)
     {
         var copy = OpenPushed(user, move, number, validity);
-        var messages = copy.Messages.Select(one => new PushedMessage(one.Key, one.Value.ModSeq, one.Value.Flags));
+        var digests = withDigests ? store.Gate.Digest(copy) : null;
+        var messages = copy.Messages.Select(one => new PushedMessage(one.Key, one.Value.ModSeq, one.Value.Flags) { Digest = digests?[one.Key] });
         return new(copy.UidNext, copy.HighestModSeq, [.. messages]);
     }
 
@@ -70,6 +79,7 @@ internal sealed class ReferenceCopies(MemoryReferenceStore store)
             if (content is not null)
             {
                 RequireValid(record.InternalDate is not null, "a new message without its date");
+                Displace(user, number, copy, record.Uid);
                 message = new(store.Network.NextNumber(), Encoding.Latin1.GetString(content), "", record.InternalDate.Value);
             }
 
@@ -89,9 +99,9 @@ internal sealed class ReferenceCopies(MemoryReferenceStore store)
         RequireValid(names.Concat(end.Subscriptions).All(name => StoreLimits.NameOf(name) == name), "a name");
         RequireValid(names.Distinct().Count() == names.Count, "two folders with one name");
         RequireValid(end.Scripts?.IsValid != false && end.Uidls?.IsValid != false, "the scripts or the POP3 ids");
-        var head = new ExportHead(user, Pushed, end.Hold, 0, end.Names, end.Subscriptions, end.Scripts, null, end.Uidls);
-        Finish(user, head, end.Removed);
-        return store.Steps.State(user);
+        var scripts = end is { Hold: null, Scripts: null } ? StageOf(user).Head?.Scripts : end.Scripts;
+        var head = new ExportHead(user, Pushed, end.Hold, 0, end.Names, end.Subscriptions, scripts, null, end.Uidls);
+        return store.Steps.State(user, Finish(user, head, end.Removed, hasGaps: false));
     }
 
     private static PullProgress Blank(string move, PullPhase phase) => new(move, phase, null, 0, 0, 0, 0, 0, 0, 0, 0, null);
@@ -109,16 +119,18 @@ internal sealed class ReferenceCopies(MemoryReferenceStore store)
         var head = source.Copies.Head(user, request.Move);
         var progress = Blank(request.Move, PullPhase.Done);
         var removed = new Dictionary<ulong, uint[]>();
+        var hasRestarted = StageOf(user).Head is { } last && last.Run != head.Run;
         foreach (var (name, original) in source.Disk[user].Folders)
         {
-            // The real store trusts the counters too, also those of a source that was put back.
             var copy = Open(user, original.Id, original.UidValidity);
-            if (copy.UidNext == original.UidNext && copy.HighestModSeq == original.HighestModSeq)
+            var mayBePutBack = hasRestarted || original.UidNext < copy.UidNext || original.HighestModSeq < copy.HighestModSeq;
+            var since = mayBePutBack || copy is { UidNext: 1, HighestModSeq: 1 } ? 0 : copy.HighestModSeq;
+            if (!mayBePutBack && copy.UidNext == original.UidNext && copy.HighestModSeq == original.HighestModSeq)
             {
                 continue;
             }
 
-            foreach (var (uid, message) in original.Messages.Where(one => one.Value.ModSeq > copy.HighestModSeq))
+            foreach (var (uid, message) in original.Messages.Where(one => one.Value.ModSeq > since))
             {
                 if (source.Damaged.Contains(message.Body))
                 {
@@ -128,6 +140,7 @@ internal sealed class ReferenceCopies(MemoryReferenceStore store)
 
                 if (copy.Messages.GetValueOrDefault(uid)?.Content != message.Content)
                 {
+                    Displace(user, original.Id, copy, uid);
                     progress = progress with { Messages = progress.Messages + 1, Octets = progress.Octets + message.Content.Length };
                 }
 
@@ -143,11 +156,11 @@ internal sealed class ReferenceCopies(MemoryReferenceStore store)
             return progress with { Phase = PullPhase.Failed, Error = "Messages are damaged at the source." };
         }
 
-        Finish(user, head, removed);
-        return progress with { Hold = head.Hold };
+        var files = Finish(user, head, removed, hasGaps: progress.Damaged is not null).Files;
+        return progress with { Hold = head.Hold, SetAside = files.Count == 0 ? null : files };
     }
 
-    private void Finish(string user, ExportHead head, IReadOnlyDictionary<ulong, uint[]> removed)
+    private DeletionResult Finish(string user, ExportHead head, IReadOnlyDictionary<ulong, uint[]> removed, bool hasGaps)
     {
         var folders = ImmutableDictionary.CreateBuilder<ulong, StoredFolder>();
         foreach (var name in head.Names.Where(name => name.Mailbox != 0))
@@ -158,8 +171,22 @@ internal sealed class ReferenceCopies(MemoryReferenceStore store)
             folders[name.Mailbox] = copy with { UidNext = name.UidNext, HighestModSeq = name.HighestModSeq };
         }
 
-        Write(user, StageOf(user) with { Folders = folders.ToImmutable(), Head = head, Hold = head.Hold });
+        var after = StageOf(user) with { Folders = folders.ToImmutable(), Displaced = [], Head = head, Hold = head.Hold };
+        var result = store.Gate.ClearRemoved(user, after);
+        Write(user, after with { HasGaps = after.HasGaps || hasGaps });
+        return result;
     }
+
+    private void Displace(string user, ulong number, StoredFolder copy, uint uid)
+    {
+        if (copy.Messages.TryGetValue(uid, out var message))
+        {
+            Displace(user, number, new(store.Network.NextNumber(), copy.UidValidity) { Messages = copy.Messages.Clear().Add(uid, message) });
+        }
+    }
+
+    private void Displace(string user, ulong number, StoredFolder folder) =>
+        Write(user, StageOf(user) with { Displaced = StageOf(user).Displaced.Add((number, folder)) });
 
     private StoredFolder OpenPushed(string user, string move, ulong number, uint validity)
     {
@@ -172,6 +199,11 @@ internal sealed class ReferenceCopies(MemoryReferenceStore store)
     {
         if (StageOf(user).Folders.GetValueOrDefault(number)?.UidValidity != validity)
         {
+            if (StageOf(user).Folders.TryGetValue(number, out var other))
+            {
+                Displace(user, number, other);
+            }
+
             Write(user, number, new(store.Network.NextNumber(), validity));
         }
 

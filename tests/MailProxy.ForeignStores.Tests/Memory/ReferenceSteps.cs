@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace MailProxy.ForeignStores.Tests.Memory;
 
 /// <summary>The rules of the real store's <c>ChangeMoves</c>. A refusal is a <see cref="StoreMoveException"/>.</summary>
-internal sealed class ReferenceSteps(MemoryStore store)
+internal sealed class ReferenceSteps(MemoryReferenceStore store)
 {
     private readonly Dictionary<string, Lease> _holds = [];
 
@@ -33,7 +33,7 @@ internal sealed class ReferenceSteps(MemoryStore store)
     public UserMoveState State(string user)
     {
         var stored = Disk[user];
-        var staged = stored.Stage is { } stage ? new StagedMail(stage.Move, stage.From, stage.Hold) : null;
+        var staged = stored.Stage is { } stage ? new StagedMail(stage.Move, stage.From, stage.Hold, stage.HasGaps) : null;
         var state = new UserMoveState(
             user, store.Id, UserServing.Serving, !stored.Folders.IsEmpty, null, null, null, null, staged, stored.Activated);
         if (stored.Fence is { } fence)
@@ -48,6 +48,9 @@ internal sealed class ReferenceSteps(MemoryStore store)
 
         return state;
     }
+
+    public UserMoveState State(string user, DeletionResult result) =>
+        State(user) with { SetAside = result.Files.Count == 0 ? null : result.Files };
 
     public UserMoveState Hold(string user, HoldRequest request)
     {
@@ -81,7 +84,8 @@ internal sealed class ReferenceSteps(MemoryStore store)
         }
 
         _holds.Remove(user);
-        return Write(user, Disk[user] with { Fence = new(request.Move, request.Hold, request.To) });
+        DateTimeOffset? time = store.IsOlder ? null : store.Network.Time.GetUtcNow();
+        return Write(user, Disk[user] with { Fence = new(request.Move, request.Hold, request.To, false, time, request.HasGaps) });
     }
 
     public UserMoveState Unfence(string user, string move)
@@ -96,12 +100,19 @@ internal sealed class ReferenceSteps(MemoryStore store)
         return Write(user, Disk[user] with { Fence = null });
     }
 
-    public UserMoveState Purge(string user, string move)
+    public DeletionResult Purge(string user, string move, DeletionRequest? request)
     {
         var old = Disk[user];
         Require(old.Fence is not null, "The user has not left this store.");
         RequireNoOther(old.Fence.Move, move);
-        return Write(user, new() { Fence = old.Fence with { IsPurged = true }, Stage = old.Stage, Activated = old.Activated });
+        var result = store.Gate.ClearOld(user, request);
+        if (request is not { IsDryRun: true })
+        {
+            var fence = old.Fence with { IsPurged = true };
+            Disk[user] = new() { Fence = fence, Stage = old.Stage, Activated = old.Activated, SetAside = Disk[user].SetAside };
+        }
+
+        return result;
     }
 
     public StoredStage BeginStage(string user, string move, string from)
@@ -114,15 +125,28 @@ internal sealed class ReferenceSteps(MemoryStore store)
             Require(stored.Folders.IsEmpty && HoldOf(user) is null, "The user has mail here that no move left behind.");
         }
 
-        var stage = (stored.Stage ?? new(move, from, [])) with { From = from, Hold = null };
+        var stage = (stored.Stage ?? new(move, from, [])) with { From = from, Hold = null, Touched = store.Network.Time.GetUtcNow() };
         Disk[user] = stored with { Stage = stage };
         return stage;
     }
 
-    public UserMoveState DropStage(string user, string move)
+    public DeletionResult DropStage(string user, string move, LiveMail? source)
     {
         RequireNoOther(Disk[user].Stage?.Move, move);
-        return Write(user, Disk[user] with { Stage = null });
+        if (Disk[user].Stage is null)
+        {
+            return DeletionResult.None;
+        }
+
+        var result = store.Gate.ClearStaged(user, source);
+        Disk[user] = Disk[user] with { Stage = null };
+        return result;
+    }
+
+    public DeletionResult Prepare(string user, string move)
+    {
+        Require(Disk[user].Stage is { Head: not null } stage && stage.Move == move, "There is no staged copy.");
+        return store.Gate.ClearReplaced(user, move, isEarly: true);
     }
 
     public UserMoveState Activate(string user, ActivateRequest request)
@@ -139,8 +163,10 @@ internal sealed class ReferenceSteps(MemoryStore store)
         RequireNoOther(stage.Move, request.Move);
         Require(stage.Hold == request.Hold && stage.Head is not null, "The copy is not complete under this hold.");
         Require(stored.Fence is not null || stored.Folders.IsEmpty, "The user has mail here that no move left behind.");
+        var result = store.Gate.ClearReplaced(user, request.Move, isEarly: false);
         Disk[user] = new()
         {
+            SetAside = Disk[user].SetAside,
             Subscriptions = StoredUser.None.Subscriptions.Union(stage.Head.Subscriptions),
             Scripts = stage.Head.Scripts ?? UserScripts.None,
             Uidls = stage.Head.Uidls,
@@ -151,7 +177,7 @@ internal sealed class ReferenceSteps(MemoryStore store)
             Disk[user, name.Name] = stage.Folders[name.Mailbox] with { Use = (SpecialUse)name.SpecialUse };
         }
 
-        return State(user);
+        return State(user, result);
     }
 
     private static void Require([DoesNotReturnIf(false)] bool isAllowed, string otherwise)

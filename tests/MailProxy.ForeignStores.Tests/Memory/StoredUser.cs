@@ -20,13 +20,22 @@ internal sealed record StoredUser
     public StoredStage? Stage { get; init; }
 
     public string? Activated { get; init; }
+
+    public ImmutableList<StoredFile> SetAside { get; init; } = [];
 }
 
-internal sealed record StoredFence(string Move, string Hold, FenceTarget To, bool IsPurged = false);
+internal sealed record StoredFile(SetAsideFile File, byte[] Tar);
+
+internal sealed record StoredFence(
+    string Move, string Hold, FenceTarget To, bool IsPurged = false, DateTimeOffset? Time = null, bool HasGaps = false);
 
 /// <param name="Folders">By their numbers at the source.</param>
 /// <param name="Head">The names at the end of the last pass.</param>
 /// <param name="Source">The store from which the copy is pulled.</param>
 internal sealed record StoredStage(
     string Move, string From, ImmutableDictionary<ulong, StoredFolder> Folders, string? Hold = null, ExportHead? Head = null,
-    string? Source = null);
+    string? Source = null, string? Run = null, string? SourceActivated = null, bool HasGaps = false, DateTimeOffset Touched = default)
+{
+    /// <summary>What was in the way of the running pass.</summary>
+    public ImmutableList<(ulong Number, StoredFolder Folder)> Displaced { get; init; } = [];
+}
