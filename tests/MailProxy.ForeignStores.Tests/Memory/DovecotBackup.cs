@@ -15,7 +15,17 @@ internal sealed class DovecotBackup(MemoryStore source, MemoryDovecot target, st
     {
         bool IsIncluded(string name) => !excluded.Any(mask => FileSystemName.MatchesSimpleExpression(mask, name, false));
         source.Open(user, "INBOX");
+        foreach (var path in source.Disk[user].Folders.Keys)
+        {
+            source.Renumber(user, path);
+        }
+
+        // By IMAP, the public folders look like the user's own.
         var original = source.Disk[user];
+        if (!isNative)
+        {
+            original = original with { Folders = original.Folders.SetItems(source.Disk[MemoryStore.Public].Folders.Remove("INBOX")) };
+        }
 
         // Dovecot compares the trees of folders first, and then the messages of each folder.
         foreach (var (name, copy) in target.Disk[user].Folders.Where(one => IsIncluded(one.Key)))

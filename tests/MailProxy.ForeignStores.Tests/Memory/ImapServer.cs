@@ -8,11 +8,12 @@ internal sealed class ImapServer(MemoryStore store) : LineServer(store)
     private const string Done = "OK Done.";
     private const string Missing = "NO [NONEXISTENT] No such folder.";
 
+    private readonly HashSet<string> _seen = [];
     private SelectedFolder? _selected;
 
     protected override string Greeting => "* OK [CAPABILITY IMAP4rev1 SASL-IR AUTH=PLAIN] ready";
 
-    private string Capabilities => $"CAPABILITY IMAP4rev1 ID NAMESPACE UIDPLUS{(Store.HasModSeqs ? " CONDSTORE" : "")}";
+    private string Capabilities => $"CAPABILITY IMAP4rev1 ID NAMESPACE UIDPLUS ACL{(Store.HasModSeqs ? " CONDSTORE" : "")}";
 
     protected override string Describe(string line) => line.Split(' ', 2)[^1];
 
@@ -42,11 +43,16 @@ internal sealed class ImapServer(MemoryStore store) : LineServer(store)
         ["EXAMINE", var name] => Select(name, isReadOnly: true),
         ["CREATE", var name] => Create(name),
         ["DELETE", var name] => Delete(name),
+        ["RENAME", var name, var other] => Rename(name, other),
+        ["SUBSCRIBE", var name] => Subscribe(name),
+        ["GETACL", var name] => TellRights(name),
+        ["APPEND", ..] when Store.IsOverQuota => "NO [OVERQUOTA] The mailbox is full.",
         ["APPEND", var name, ['(', .. var flags, ')'], var date, var content] => Append(name, flags, date, content),
         _ when _selected is null => "BAD Unknown command, or no folder is selected.",
         ["UID", _, var uids, ..] when !SelectedFolder.IsUidSet(uids) => "BAD Invalid UIDs.",
         ["UID", "FETCH", var uids, ['(', .. var items, ')']] => _selected.Fetch(uids, items.Split(' '), Say),
-        ["UID", "STORE", var uids, "+FLAGS.SILENT", ['(', .. var flags, ')']] => _selected.AddFlags(uids, flags),
+        ["UID", "STORE", var uids, "+FLAGS.SILENT", ['(', .. var flags, ')']] => _selected.ChangeFlags(uids, flags, adds: true),
+        ["UID", "STORE", var uids, "-FLAGS.SILENT", ['(', .. var flags, ')']] => _selected.ChangeFlags(uids, flags, adds: false),
         ["UID", "EXPUNGE", var uids] => _selected.Expunge(uids),
         ["CLOSE"] => Close(_selected),
         _ => "BAD Unknown command.",
@@ -78,12 +84,14 @@ internal sealed class ImapServer(MemoryStore store) : LineServer(store)
         return path.Replace(Store.Separator, '/');
     }
 
-    private string? Find(string name) => PathOf(name) is { } path && Store.Disk.Has(User, path) ? path : null;
+    private string OwnerOf(string path) => Store.OwnerOf(User, path);
+
+    private string? Find(string name) => PathOf(name) is { } path && Store.Disk.Has(OwnerOf(path), path) ? path : null;
 
     private string List()
     {
         var folders = Store.Disk[User].Folders;
-        var paths = folders.Keys.Union(["INBOX"]).ToList();
+        var paths = folders.Keys.Union(["INBOX", .. Store.Disk[MemoryStore.Public].Folders.Keys]).ToList();
         foreach (var parent in paths.SelectMany(MailboxName.Parents).Except(paths))
         {
             Tell($"LIST (\\Noselect) \"{Store.Separator}\" {NameOf(parent)}");
@@ -115,7 +123,14 @@ internal sealed class ImapServer(MemoryStore store) : LineServer(store)
             return Missing;
         }
 
-        var folder = Store.Disk[User, path];
+        Store.Renumber(OwnerOf(path), path);
+        var folder = Store.Disk[OwnerOf(path), path];
+        if (Store.ChangesUidValidity && folder.Settled == 0 && _seen.Add(path))
+        {
+            folder = folder with { UidValidity = Store.Network.NextNumber() };
+            Store.Disk[OwnerOf(path), path] = folder;
+        }
+
         var values = Array.ConvertAll(items.Split(' '), item => item switch
         {
             "MESSAGES" => $"{item} {folder.Messages.Count}",
@@ -136,8 +151,14 @@ internal sealed class ImapServer(MemoryStore store) : LineServer(store)
             return Missing;
         }
 
-        _selected = new(Store, User, path, isReadOnly);
-        var folder = Store.Disk[User, path];
+        Store.Renumber(OwnerOf(path), path);
+        _selected = new(Store, OwnerOf(path), path, isReadOnly);
+        var folder = Store.Disk[OwnerOf(path), path];
+        if (Store.SettlesAtSelect && !isReadOnly)
+        {
+            Store.Disk[OwnerOf(path), path] = folder with { Settled = folder.UidNext };
+        }
+
         Tell($"{folder.Messages.Count} EXISTS");
         Tell($"OK [UIDVALIDITY {folder.UidValidity}] Valid.");
         return Tell($"OK [UIDNEXT {folder.UidNext}] Next.");
@@ -150,14 +171,14 @@ internal sealed class ImapServer(MemoryStore store) : LineServer(store)
             return "NO [CANNOT] Invalid name.";
         }
 
-        if (Store.Disk.Has(User, path))
+        if (Store.Disk.Has(OwnerOf(path), path))
         {
             return "NO [ALREADYEXISTS] The folder exists.";
         }
 
         // Dovecot creates the INBOX with the first other folder.
         Store.Open(User, "INBOX");
-        Store.Open(User, path);
+        Store.Open(OwnerOf(path), path);
         return Done;
     }
 
@@ -173,8 +194,51 @@ internal sealed class ImapServer(MemoryStore store) : LineServer(store)
             return "NO The INBOX cannot be deleted.";
         }
 
-        Store.Disk.Delete(User, path);
+        Store.Disk.Delete(OwnerOf(path), path);
         return Done;
+    }
+
+    private string Rename(string name, string other)
+    {
+        if (Find(name) is not { } path || PathOf(other) is not { } next)
+        {
+            return Missing;
+        }
+
+        if (path == "INBOX" || Store.Disk.Has(User, next) || OwnerOf(path) != User || OwnerOf(next) != User)
+        {
+            return "NO [CANNOT] The name is taken, or in another namespace.";
+        }
+
+        foreach (var (below, folder) in Store.Disk[User].Folders.Where(one => $"{one.Key}/".StartsWith($"{path}/", StringComparison.Ordinal)))
+        {
+            Store.Disk.Delete(User, below);
+            Store.Disk[User, next + below[path.Length..]] = folder;
+        }
+
+        return Done;
+    }
+
+    private string Subscribe(string name)
+    {
+        if (Find(name) is not { } path)
+        {
+            return Missing;
+        }
+
+        Store.Disk[User] = Store.Disk[User] with { Subscriptions = Store.Disk[User].Subscriptions.Add(path) };
+        return Done;
+    }
+
+    private string TellRights(string name)
+    {
+        if (Find(name) is not { } path)
+        {
+            return Missing;
+        }
+
+        var others = Store.Disk[OwnerOf(path), path].SharedWith is { } colleague ? $" {colleague} lrwsti" : "";
+        return Tell($"ACL {NameOf(path)} {User} lrwstipekxa{others}");
     }
 
     private string Append(string name, string flags, string date, string content)
@@ -196,7 +260,7 @@ internal sealed class ImapServer(MemoryStore store) : LineServer(store)
         }
 
         var message = new StoredMessage(Store.Network.NextNumber(), content, StoredMessage.Sorted(flags), time);
-        Store.Disk[User, path] = Store.Disk[User, path].Append(message);
+        Store.Disk[OwnerOf(path), path] = Store.Disk[OwnerOf(path), path].Append(message);
         return Done;
     }
 

@@ -13,6 +13,9 @@ internal class MemoryStore
     public const int Pop3Port = 110;
     public const int SievePort = 4190;
 
+    /// <summary>The owner of the folders below <c>Public/</c>. Every user sees them, and NAMESPACE does not name them.</summary>
+    public const string Public = ".public";
+
     private readonly Dictionary<string, int> _kicks = [];
     private int _restarts;
 
@@ -36,6 +39,26 @@ internal class MemoryStore
 
     /// <summary>The prefix of the user's own folders, such as <c>INBOX.</c>.</summary>
     public string Prefix { get; set; } = "";
+
+    /// <summary>Each look numbers the messages anew, without gaps.</summary>
+    public bool LendsUids { get; set; }
+
+    /// <summary>Each session that asks for a STATUS gets another UIDVALIDITY.</summary>
+    public bool ChangesUidValidity { get; set; }
+
+    /// <summary>As at Courier, a SELECT makes the present UIDs and the UIDVALIDITY last.</summary>
+    public bool SettlesAtSelect { get; set; }
+
+    /// <summary>The bodies of the messages whose files are gone. They are listed with GUID and size, and handed out empty.</summary>
+    public HashSet<string> Hollow { get; } = [];
+
+    /// <summary>The encoding in which the scripts were saved.</summary>
+    public Encoding ScriptEncoding { get; set; } = Encoding.UTF8;
+
+    /// <summary>Another store's disk, on which this store has its scripts, or null.</summary>
+    public MemoryDisk? ScriptDisk { get; set; }
+
+    public bool IsOverQuota { get; set; }
 
     public char Separator { get; set; } = '/';
 
@@ -80,6 +103,23 @@ internal class MemoryStore
     public virtual bool Admit(string user) => !IsDown;
 
     public virtual string UidlOf(string user, uint validity, uint uid) => UidlFormat(validity, uid);
+
+    public string OwnerOf(string user, string folder) =>
+        folder.StartsWith("Public/", StringComparison.Ordinal) && Disk.Users.ContainsKey(Public) ? Public : user;
+
+    /// <summary>Gives a folder the UIDs that the next look shows.</summary>
+    public void Renumber(string user, string path)
+    {
+        if (!LendsUids)
+        {
+            return;
+        }
+
+        var folder = Disk[user, path];
+        var lent = folder.Messages.Where(message => message.Key >= folder.Settled).ToList();
+        folder = folder with { Messages = folder.Messages.RemoveRange(lent.Select(message => message.Key)), UidNext = Math.Max(1, folder.Settled) };
+        Disk[user, path] = lent.Aggregate(folder, (all, message) => all.Append(message.Value));
+    }
 
     /// <summary>Returns a folder, and creates it if it is missing.</summary>
     public StoredFolder Open(string user, string folder)

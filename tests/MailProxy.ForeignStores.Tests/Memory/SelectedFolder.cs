@@ -55,7 +55,7 @@ internal sealed partial class SelectedFolder(MemoryStore store, string user, str
         return answer;
     }
 
-    public string AddFlags(string uids, string flags)
+    public string ChangeFlags(string uids, string flags, bool adds)
     {
         if (isReadOnly)
         {
@@ -64,7 +64,7 @@ internal sealed partial class SelectedFolder(MemoryStore store, string user, str
 
         foreach (var uid in Among(_known, uids).Where(Folder.Messages.ContainsKey))
         {
-            Folder = Folder.AddFlags(uid, flags);
+            Folder = adds ? Folder.AddFlags(uid, flags) : Folder.RemoveFlags(uid, flags);
         }
 
         return Done;
@@ -101,9 +101,10 @@ internal sealed partial class SelectedFolder(MemoryStore store, string user, str
         "UID" => $"UID {uid}",
         "FLAGS" => $"FLAGS ({message.Flags})",
         "MODSEQ" when store.HasModSeqs => $"MODSEQ ({message.ModSeq})",
+        "X-GUID" when store is MemoryDovecot => $"X-GUID {message.Guid:x32}",
         "RFC822.SIZE" => $"RFC822.SIZE {message.Content.Length}",
         "INTERNALDATE" => $"INTERNALDATE \"{ImapDate.Format(message.Date).Trim('"')}\"",
-        "BODY.PEEK[]" => Section("BODY[]", message.Content),
+        "BODY.PEEK[]" => Section("BODY[]", store.Hollow.Contains(message.Body) ? "" : message.Content),
         "BODY.PEEK[HEADER]" => Section("BODY[HEADER]", message.Header),
         "BODY.PEEK[]<0.2048>" => Section("BODY[]<0>", message.Content[..Math.Min(2_048, message.Content.Length)]),
         _ => null,

@@ -6,7 +6,9 @@ internal sealed class SieveServer(MemoryStore store) : LineServer(store)
 
     protected override string Greeting => "\"SASL\" \"PLAIN\"\r\n\"SIEVE\" \"fileinto\"\r\n\"VERSION\" \"1.0\"\r\nOK";
 
-    private UserScripts Scripts => Store.Disk[User].Scripts;
+    private MemoryDisk Disk => Store.ScriptDisk ?? Store.Disk;
+
+    private UserScripts Scripts => Disk[User].Scripts;
 
     protected override void Run(string command) => Say(Array.ConvertAll(WordsOf(command), Decode) switch
     {
@@ -25,9 +27,9 @@ internal sealed class SieveServer(MemoryStore store) : LineServer(store)
         _ => "NO \"Unknown command.\"",
     });
 
-    private static string Decode(string octets) => Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(octets));
+    private string Decode(string octets) => Store.ScriptEncoding.GetString(Encoding.Latin1.GetBytes(octets));
 
-    private static string Encode(string text) => Literal(Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(text)));
+    private string Encode(string text) => Literal(Encoding.Latin1.GetString(Store.ScriptEncoding.GetBytes(text)));
 
     private string? Refusal(string text) => Store.ScriptProblem(text) is { } problem ? $"NO {Encode(problem)}" : null;
 
@@ -43,7 +45,7 @@ internal sealed class SieveServer(MemoryStore store) : LineServer(store)
 
     private string Write(UserScripts scripts)
     {
-        Store.Disk[User] = Store.Disk[User] with { Scripts = scripts };
+        Disk[User] = Disk[User] with { Scripts = scripts };
         return "OK";
     }
 

@@ -9,6 +9,12 @@ internal sealed record StoredFolder(ulong Id, uint UidValidity)
 
     public SpecialUse Use { get; init; }
 
+    /// <summary>Who else may read and fill the folder, or null.</summary>
+    public string? SharedWith { get; init; }
+
+    /// <summary>The UIDNEXT that a SELECT has written down, or 0. See <see cref="MemoryStore.SettlesAtSelect"/>.</summary>
+    public uint Settled { get; init; }
+
     public ImmutableSortedDictionary<uint, StoredMessage> Messages { get; init; } =
         ImmutableSortedDictionary<uint, StoredMessage>.Empty;
 
@@ -23,6 +29,9 @@ internal sealed record StoredFolder(ulong Id, uint UidValidity)
         var all = StoredMessage.Sorted($"{message.Flags} {flags}");
         return all == message.Flags ? this : Set(uid, message with { Flags = all });
     }
+
+    public StoredFolder RemoveFlags(uint uid, string flags) =>
+        Set(uid, Messages[uid] with { Flags = string.Join(' ', Messages[uid].Flags.Split(' ').Except(flags.Split(' '))) });
 
     public StoredFolder Expunge(IEnumerable<uint> uids)
     {
