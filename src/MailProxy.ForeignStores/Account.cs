@@ -4,8 +4,17 @@ namespace MailProxy.ForeignStores;
 
 /// <summary>One user at one server. Errors name the store.</summary>
 /// <param name="name">The name by which the store knows the user.</param>
-internal sealed class Account(StoreLogins logins, StoreNode node, string name)
+/// <param name="doveadm">Null if the store has none, or the settings name no password for it.</param>
+internal sealed class Account(StoreLogins logins, StoreNode node, string name, Doveadm? doveadm)
 {
+    private readonly HiddenNamespaces? _hidden = doveadm is null ? null : new(doveadm, name);
+
+    public Doveadm? Doveadm => doveadm;
+
+    public StoreKind Kind { get; } = StoreKinds.Of(node);
+
+    public ContentReader Contents { get; } = new();
+
     public StoreNode Node => node;
 
     public string Name => name;
@@ -15,7 +24,15 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name)
     public bool HasSieve => node.Ports.ContainsKey(StoreService.Sieve);
 
     public Task<T> ByImapAsync<T>(Func<ImapSession, Task<T>> work, CancellationToken stop) =>
-        UseAsync(MailProtocol.Imap, "IMAP", wire => new ImapSession(new ImapClient(wire)), work, stop);
+        UseAsync(MailProtocol.Imap, "IMAP", wire => new ImapSession(new(wire), Kind == StoreKind.Dovecot) { Hidden = _hidden }, work, stop);
+
+    public Task ByImapAsync(Func<ImapSession, Task> work, CancellationToken stop) => ByImapAsync<bool>(
+        async session =>
+        {
+            await work(session);
+            return true;
+        },
+        stop);
 
     public Task<T> ByPop3Async<T>(Func<Pop3Client, Task<T>> work, CancellationToken stop) =>
         UseAsync(MailProtocol.Pop3, "POP3", wire => new Pop3Client(wire), work, stop);
@@ -26,27 +43,70 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name)
     public Task<Mailbox> ReadAsync(CancellationToken stop, bool withMessages = true) => ByImapAsync(session => session.ReadAsync(withMessages, stop), stop);
 
     /// <summary>Returns null if the store offers no ManageSieve.</summary>
-    public async Task<UserScripts?> ReadScriptsAsync(CancellationToken stop) => HasSieve ? await BySieveAsync(sieve => sieve.ReadAsync(stop), stop) : null;
+    public async Task<Scripts?> ReadScriptsAsync(CancellationToken stop) => HasSieve ? await BySieveAsync(sieve => sieve.ReadAsync(stop), stop) : null;
 
     /// <summary>Returns no ids if the store offers no POP3.</summary>
     public async Task<List<string>> ReadUidlsAsync(CancellationToken stop) => HasPop3 ? await ByPop3Async(pop3 => pop3.UidlsAsync(stop), stop) : [];
 
-    /// <summary>Reads the start of each message, to tell a copy from other mail.</summary>
-    /// <param name="from">Leaves out the messages below these UIDs; null for none.</param>
-    public async Task<List<MailFolder>> ReadDigestsAsync(IEnumerable<Folder> folders, CancellationToken stop, Watermarks? from = null)
+    /// <summary>Gives each of these messages its digest, unless it is gone or cannot be read.</summary>
+    public async Task DigestAsync(IEnumerable<Mail> mail, CancellationToken stop)
     {
-        await using var reader = await logins.OpenReaderAsync(node, name, stop);
-        var found = new List<MailFolder>();
-        foreach (var folder in folders)
+        var folders = mail.Where(one => one.Digest == 0).GroupBy(one => one.Folder.Name).Select(group => group.ToList()).ToList();
+        if (folders.Count == 0)
         {
-            var first = Math.Max(1, from?.Of(folder) ?? 1);
-            if (await reader.ReadAsync(folder.Name, first, stop) is { } read)
-            {
-                found.Add(read with { Guid = null, Name = folder.Path, Messages = read.Messages.Where(message => message.Key >= first).ToDictionary() });
-            }
+            return;
         }
 
-        return found;
+        await ByImapAsync(
+            async session =>
+            {
+                foreach (var messages in folders)
+                {
+                    var answer = await session.Imap.RunAsync($"EXAMINE {ImapClient.Quote(messages[0].Folder.Name)}", stop);
+                    if (answer.Status == "OK")
+                    {
+                        await Contents.DigestAsync(session, messages, stop);
+                    }
+                    else
+                    {
+                        messages.ForEach(one => one.IsUnreadable = true);
+                    }
+                }
+            },
+            stop);
+    }
+
+    /// <summary>Courier writes UIDs and UIDVALIDITY down only at a SELECT. Until then it makes them up at each look.</summary>
+    /// <exception cref="MoveException">A UIDVALIDITY changes all the same.</exception>
+    public async Task SettleUidsAsync(CancellationToken stop)
+    {
+        var settled = await ByImapAsync(
+            async session =>
+            {
+                foreach (var folder in (await session.ReadAsync(withMessages: false, stop)).Folders)
+                {
+                    if ((await session.Imap.RunAsync($"SELECT {ImapClient.Quote(folder.Name)}", stop)).Status == "OK")
+                    {
+                        await session.LeaveAsync(folder, stop);
+                    }
+                }
+
+                return await session.ReadAsync(withMessages: false, stop);
+            },
+            stop);
+        RequireSameValidities(settled, await ReadAsync(stop, withMessages: false));
+    }
+
+    /// <summary>Compares two looks between which the user can hardly have replaced a folder.</summary>
+    public void RequireSameValidities(Mailbox before, Mailbox after)
+    {
+        var validities = before.Folders.ToDictionary(folder => folder.Name, folder => folder.UidValidity);
+        if (after.Folders.FirstOrDefault(folder => validities.GetValueOrDefault(folder.Name, folder.UidValidity) != folder.UidValidity) is { } changed)
+        {
+            throw new MoveException(
+                $"the UIDVALIDITY of {PrintableText.Of(changed.Path)} changes from one look to the next, so no copy can keep its UIDs. "
+                + $"See whether {node.Id} can write its indexes, or move the user with --via");
+        }
     }
 
     private async Task<T> UseAsync<TClient, T>(

@@ -58,6 +58,29 @@ internal static class DovecotUsers
             && long.TryParse($"{row[field]}", NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
     }
 
+    /// <summary>Counts the messages of each folder that is on the disk. Unlike IMAP, this creates no INBOX. Returns null if it fails.</summary>
+    public static async Task<Dictionary<string, long>?> CountAsync(Doveadm doveadm, string user, CancellationToken stop)
+    {
+        JsonObject question = new() { ["user"] = user, ["field"] = new JsonArray("messages"), ["mailboxMask"] = new JsonArray("*") };
+        if ((await doveadm.RunAsync("mailboxStatus", question, stop)).Rows is not JsonArray rows)
+        {
+            return null;
+        }
+
+        var counts = new Dictionary<string, long>();
+        foreach (var row in rows)
+        {
+            if (row?["mailbox"] is not { } name || !long.TryParse($"{row["messages"]}", CultureInfo.InvariantCulture, out var count))
+            {
+                return null;
+            }
+
+            counts[$"{name}"] = count;
+        }
+
+        return counts;
+    }
+
     private static async Task<IReadOnlyList<string>?> FoldersAsync(Doveadm doveadm, string path, CancellationToken stop) =>
         (await doveadm.RunAsync("fsIterDirs", InFileSystem($"{path}/"), stop)).Rows is JsonArray rows
             ? [.. rows.Select(row => $"{row?["path"]}").Where(name => name is not ("lost+found" or ['.', ..]))] : null;

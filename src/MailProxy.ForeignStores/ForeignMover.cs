@@ -11,14 +11,18 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
     // The stores differ after the last pass if a session or a delivery was still ending at the old store.
     private const int LastPasses = 3;
 
-    private readonly StoreApiMover _stores = new(context.Clients, context.NodeOf, skipsDamaged: false, output);
     private Sides? _sides;
+    private Account? _target;
+    private LockCheck _requireLock = _ => throw new InvalidOperationException("The move has no lock.");
     private bool _isChecked;
     private bool _hasTriedUidls;
     private bool _hasKicked;
-    private bool _hasCompared;
     private string? _head;
-    private Mailbox? _old;
+    private CopyRecord? _copied;
+
+    private StoreApiMover Stores => field ??= new(context.Clients, context.NodeOf, skipsDamaged: false, output) { ReadSource = ReadSourceAsync };
+
+    public void UseLock(LockCheck requireLock) => _requireLock = requireLock;
 
     public async Task CheckAsync(MoveRecord move, CancellationToken cancellationToken)
     {
@@ -31,41 +35,38 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
     public async Task<MovePreview> PreviewAsync(MoveRecord move, CancellationToken cancellationToken)
     {
         var (source, target) = await RequireNoObstacleAsync(move, cancellationToken);
-        var mail = await source.ReadAsync(cancellationToken);
-        List<string> notes = [.. await target.ForetellAsync(mail, await source.ReadScriptsAsync(cancellationToken), cancellationToken)];
-        var isNative = target is DovecotTarget { IsNative: true };
-        notes.AddRange(mail.Foreign.Select(prefix => $"The folders in '{PrintableText.Of(prefix)}' are not the user's own, and are not copied."));
-        notes.AddRange(isNative || move.FromKind == StoreKind.Reference ? [] : ["Rights on folders and their annotations are not copied."]);
-        notes.AddRange(isNative || source.HasSieve ? [] : [$"Sieve scripts are not copied, because {move.From} registers no port for them."]);
-        notes.AddRange(await ForetellUidlsAsync(move, source, mail, isNative, cancellationToken) is { } uidls ? [uidls] : []);
-        var messages = mail.Folders.SelectMany(folder => folder.Messages);
-        return new(move.User, move.From, move.To, messages.Count(), messages.Sum(message => (long)message.Size), notes);
+        return await Forecast.OfMoveAsync(move, source, target, cancellationToken);
     }
 
-    public async Task<string?> FindDoubtAsync(MoveRecord move, CancellationToken cancellationToken) =>
-        move.FromKind == StoreKind.Reference && move.Step < MoveStep.Fencing && await _stores.IsFencedAsync(move, cancellationToken)
-            ? $"{move.From} has given the user away already"
-        : move is { Step: MoveStep.Finishing, ToKind: StoreKind.Dovecot } ? null
-        : await (await SidesAsync(move, cancellationToken)).Target.FindObstacleAsync(move, cancellationToken);
+    public async Task<string?> FindDoubtAsync(MoveRecord move, CancellationToken cancellationToken)
+    {
+        var (source, target) = await SidesAsync(move, cancellationToken);
+        return await new ForeignRecordCheck(context, move, source, TargetAccount(move, source), target).FindDoubtAsync(cancellationToken);
+    }
 
     public async Task CopyAsync(MoveRecord move, bool isLast, Action<CopyProgress> progress, CancellationToken cancellationToken)
     {
         if (move.FromKind == StoreKind.Reference && isLast)
         {
-            if (await _stores.IsFencedAsync(move, cancellationToken))
+            if (await Stores.IsFencedAsync(move, cancellationToken))
             {
                 return;
             }
 
             // The new store reads by IMAP, which the old one refuses while it holds the user itself. So that hold begins only with the fence.
-            await _stores.ReleaseSourceAsync(move, cancellationToken);
+            await Stores.ReleaseSourceAsync(move, cancellationToken);
         }
 
         // A resumed move checks again. Its record may come from a snapshot of Consul, and the new store may have served the user since.
-        var (_, target) = await RequireNoObstacleAsync(move, cancellationToken);
+        var (source, target) = await RequireNoObstacleAsync(move, cancellationToken);
+        if (move.FromKind == StoreKind.Imap)
+        {
+            await source.SettleUidsAsync(cancellationToken);
+        }
+
         if (isLast)
         {
-            await CopyLastAsync(move, target, progress, cancellationToken);
+            await CopyLastAsync(move, source, target, progress, cancellationToken);
             return;
         }
 
@@ -81,7 +82,7 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
     public async Task HoldSourceAsync(MoveRecord move, TimeSpan lease, CancellationToken cancellationToken)
     {
         var (source, _) = await SidesAsync(move, cancellationToken);
-        if (!_hasKicked && access.TryDoveadm(context, source.Node) is { } doveadm)
+        if (!_hasKicked && source.Doveadm is { } doveadm)
         {
             // This ends sessions that did not come through a proxy. Dovecot calls it an error if there are none.
             await doveadm.RunAsync("kick", new() { ["mask"] = new JsonArray(source.Name) }, cancellationToken);
@@ -89,22 +90,38 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
         }
     }
 
-    public Task ReleaseSourceAsync(MoveRecord move, CancellationToken cancellationToken) =>
-        move.FromKind == StoreKind.Reference ? _stores.ReleaseSourceAsync(move, cancellationToken) : Task.CompletedTask;
-
-    public async Task FenceSourceAsync(MoveRecord move, CancellationToken cancellationToken)
+    public async Task ReleaseSourceAsync(MoveRecord move, CancellationToken cancellationToken)
     {
-        if (move.FromKind == StoreKind.Reference && !await _stores.IsFencedAsync(move, cancellationToken))
+        if (move.FromKind == StoreKind.Reference)
         {
-            await _stores.HoldSourceAsync(move, new MoveTimes().Lease, cancellationToken);
-            var (head, hold) = await ReadHeadAsync(move, cancellationToken);
-            await _stores.FenceAsync(
-                move, head == _head && hold is not null ? hold : throw new MoveException($"{move.From} changed mail after the last copy"), cancellationToken);
+            await Stores.ReleaseSourceAsync(move, cancellationToken);
         }
     }
 
-    public Task UnfenceAsync(MoveRecord move, CancellationToken cancellationToken) =>
-        move.FromKind == StoreKind.Reference ? _stores.UnfenceAsync(move, cancellationToken) : Task.CompletedTask;
+    public async Task FenceSourceAsync(MoveRecord move, CancellationToken cancellationToken)
+    {
+        if (move.FromKind != StoreKind.Reference || await Stores.IsFencedAsync(move, cancellationToken))
+        {
+            return;
+        }
+
+        await Stores.HoldSourceAsync(move, new MoveTimes().Lease, cancellationToken);
+        var (head, hold) = await ReadHeadAsync(move, cancellationToken);
+        if (head != _head || hold is null)
+        {
+            throw new MoveException($"{move.From} changed mail after the last copy");
+        }
+
+        await Stores.FenceAsync(move, hold, cancellationToken);
+    }
+
+    public async Task UnfenceAsync(MoveRecord move, CancellationToken cancellationToken)
+    {
+        if (move.FromKind == StoreKind.Reference)
+        {
+            await Stores.UnfenceAsync(move, cancellationToken);
+        }
+    }
 
     public async Task ActivateAsync(MoveRecord move, CancellationToken cancellationToken) =>
         await (await SidesAsync(move, cancellationToken)).Target.ActivateAsync(move, cancellationToken);
@@ -126,83 +143,36 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
         }
 
         var (source, _) = await SidesAsync(move, cancellationToken);
-        var old = await source.ReadAsync(cancellationToken);
-        var count = await LateMail.AppendAsync(source, TargetAccount(move, source), old, Watermarks.Parse(text), cancellationToken);
-        _old = old;
-        var said = count == 0 ? null : $"{count} messages that reached {move.From} late were appended at {move.To}";
+        var old = await OldCopy.ReadAsync(source, cancellationToken);
+        var record = ChooseRecord(move, old, text);
+        var said = new List<string>();
+        if (await LateMail.TakeAsync(old, record, TargetAccount(move, source), cancellationToken) is > 0 and var count)
+        {
+            said.Add($"{count} messages that reached {move.From} late were appended at {move.To}");
+        }
+
         try
         {
-            await (move is { FromKind: StoreKind.Dovecot, Purge: false } && old.Folders.Any(folder => folder.Messages.Count > 0)
-                ? OldCopy.MarkAsync(source, old, context.Time, cancellationToken) : Task.CompletedTask);
-            return said;
+            await old.MarkAsync(record, context.Time.GetUtcNow(), cancellationToken);
         }
         catch (MoveException exception)
         {
-            return $"{said}{(said is null ? "" : "; ")}the old copy was not marked as old: {exception.Message}";
+            said.Add($"the old copy was not marked as old: {exception.Message}");
         }
+
+        return said.Count == 0 ? null : string.Join("; ", said);
     }
 
-    // The record of a resumed move may be from a restored Consul, and the new store's disk from a snapshot. So such a move compares again.
     public async Task PurgeAsync(MoveRecord move, CancellationToken cancellationToken)
     {
-        var (source, _) = await SidesAsync(move, cancellationToken);
-        var target = TargetAccount(move, source);
+        var copies = new UserCopies(move.User, context.ServerOf(move.From, move.User, move.FromServer), context.ServerOf(move.To, move.User, null));
         if (move.FromKind == StoreKind.Reference)
         {
-            await PurgeReferenceAsync(move, target, cancellationToken);
-            return;
+            await new ReferenceCopies(context).PurgeAsync(new(copies, false, _requireLock, output), cancellationToken);
         }
-
-        var old = _old ?? throw new MoveException("it was not searched for late mail");
-        await PurgeCheck.RequireScriptsAsync(await source.ReadScriptsAsync(cancellationToken), target, cancellationToken);
-        await (_hasCompared ? Task.CompletedTask : PurgeCheck.RequireMailAsync(source, old, target, cancellationToken));
-        var kept = await source.ByImapAsync(
-            async session =>
-            {
-                // Without the mark, a move by an outdated route would take the purged mail for expunged, and delete it at the new store too.
-                await OldCopy.CreateFolderAsync(session, old, cancellationToken);
-                var names = new List<string>();
-                foreach (var folder in old.Folders.OrderByDescending(folder => folder.Name.Length))
-                {
-                    names.AddRange(await session.DeleteAsync(folder, cancellationToken) ? [] : [PrintableText.Of(folder.Path)]);
-                    await (folder.Path == OldCopy.Mark ? OldCopy.CreateFolderAsync(session, old, cancellationToken) : Task.CompletedTask);
-                }
-
-                return names;
-            },
-            cancellationToken);
-        await (source.HasSieve ? source.BySieveAsync(sieve => sieve.MirrorAsync(new([], ""), cancellationToken), cancellationToken) : Task.CompletedTask);
-
-        // With mdbox, only this gives the space back.
-        await (access.TryDoveadm(context, source.Node)?.RequireAsync("purge", new() { ["user"] = source.Name }, cancellationToken) ?? Task.CompletedTask);
-        if (kept.Count > 0)
+        else if ((await access.Copies.PurgeAsync(context, new(copies, false, _requireLock, output), cancellationToken)).Left is [var left, ..])
         {
-            throw new MoveException($"mail that came just now is still in {string.Join(", ", kept)}. Find out who delivers to {move.From}");
-        }
-    }
-
-    private static async Task<string?> ForetellUidlsAsync(MoveRecord move, Account source, Mailbox mail, bool isNative, CancellationToken stop)
-    {
-        if (!source.HasPop3 || mail.Inbox is not { Messages.Count: > 0 } inbox)
-        {
-            return null;
-        }
-
-        const string Otherwise = "the move needs --accept-new-uidls, and mail programs that leave mail on the server fetch it again.";
-        try
-        {
-            var format = UidlMatch.FormatOf(inbox, await source.ReadUidlsAsync(stop));
-            var setting = format switch
-            {
-                "cyrus" => "pop3_uidl_format = %v.%u",
-                "own" => "pop3_uidl_format = %Xv.%Xu",
-                _ => isNative ? "the same pop3_uidl_format" : "the plugin pop3_migration",
-            };
-            return format == "dovecot" || move.ToKind == StoreKind.Reference ? null : $"POP3 ids are kept only if {move.To} has {setting}. Otherwise {Otherwise}";
-        }
-        catch (MoveException exception)
-        {
-            return $"The POP3 ids could not be read ({exception.Message}). If that stays so, {Otherwise}";
+            throw new MoveException(left);
         }
     }
 
@@ -226,43 +196,62 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
         }
     }
 
-    private async Task CopyLastAsync(MoveRecord move, ICopyTarget target, Action<CopyProgress> progress, CancellationToken stop)
+    private async Task CopyLastAsync(MoveRecord move, Account source, ICopyTarget target, Action<CopyProgress> progress, CancellationToken stop)
     {
-        for (var pass = 1; ; pass++)
+        LastLook? before = null;
+        for (var pass = 1; pass <= LastPasses; pass++)
         {
             await target.PassAsync(isLast: true, progress, stop);
-            _head = move.FromKind == StoreKind.Reference ? (await ReadHeadAsync(move, stop)).Head : null;
+            if (move.FromKind == StoreKind.Reference)
+            {
+                _head = (await ReadHeadAsync(move, stop)).Head;
+            }
+
             var uidls = FindLostUidlsAsync(target, isLast: true, stop);
-            var both = target.ReadBothAsync(stop);
-            await Task.WhenAll(uidls, both);
-            var (source, copy) = await both;
-            if (MailboxComparison.Compare(source, copy, withSizes: target is DovecotTarget { IsNative: true }) is not { } difference)
+            var comparing = target.CompareAsync(stop);
+            await Task.WhenAll(uidls, comparing);
+            var look = await comparing;
+            if (look.Difference is null)
             {
                 RequireYes(await uidls);
-                await context.Moves.WriteLastPassAsync(move.Id, Watermarks.Of(source).ToString(), stop);
-                _hasCompared = true;
+                await RecordAsync(move, look, target.CopiedScripts, stop);
                 return;
             }
 
-            if (pass == LastPasses)
+            if (before is not null)
             {
-                throw new MoveException($"the copy at {move.To} differs from {move.From}: {difference}");
+                source.RequireSameValidities(before.Source, look.Source);
             }
+
+            before = look;
         }
+
+        throw new MoveException($"the copy at {move.To} differs from {move.From}: {before!.Difference}");
     }
 
-    private async Task PurgeReferenceAsync(MoveRecord move, Account target, CancellationToken stop)
+    private async Task RecordAsync(MoveRecord move, LastLook look, IReadOnlyList<Script> scripts, CancellationToken stop)
     {
-        var node = context.ServerOf(move.From, move.User, null);
-        var head = await context.Clients.AskAsync(node, client => client.HeadAsync(move.User, move.Id, stop));
-        await PurgeCheck.RequireScriptsAsync(head.Scripts, target, stop);
-        if (!_hasCompared)
+        _copied = new(Watermarks.Of(look.Source), isListed: true) { Move = move.Id };
+        _copied.AddCopied(look.Mail);
+        _copied.AddCopied(scripts);
+        await context.Moves.WriteLastPassAsync(move.Id, _copied.Marks.ToString(), stop);
+    }
+
+    // The list of messages is too long for Consul. So a resumed move has only the watermarks, unless the mark was written.
+    private CopyRecord ChooseRecord(MoveRecord move, OldCopy old, string lastPass)
+    {
+        if (old.Record?.Move == move.Id)
         {
-            await PurgeCheck.RequireMailAsync(
-                head, mailbox => context.Clients.AskAsync(node, client => client.UidsAsync(move.User, move.Id, mailbox, stop)), target, stop);
+            return old.Record;
         }
 
-        await _stores.PurgeAsync(move, stop);
+        return _copied ?? new(Watermarks.Parse(lastPass), isListed: false) { Move = move.Id };
+    }
+
+    private async Task<LiveMail> ReadSourceAsync(MoveRecord move, CancellationToken stop)
+    {
+        var (source, _) = await SidesAsync(move, stop);
+        return await ForeignCopies.ReadLiveAsync(source, await source.ReadAsync(stop), stop);
     }
 
     private async Task<(string Head, string? Hold)> ReadHeadAsync(MoveRecord move, CancellationToken stop)
@@ -283,22 +272,31 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
         return sides;
     }
 
-    private Account TargetAccount(MoveRecord move, Account source) => access.AccountOf(context.ServerOf(move.To, move.User, null), source.Name);
+    private Account TargetAccount(MoveRecord move, Account source) =>
+        _target ??= access.AccountOf(context, context.ServerOf(move.To, move.User, null), source.Name);
 
     private async Task<Sides> SidesAsync(MoveRecord move, CancellationToken stop)
     {
         if (_sides is null)
         {
-            var user = await context.FindUserAsync(move.User, stop);
-            var source = access.AccountOf(context.ServerOf(move.From, move.User, move.FromServer), user.Login?.Name ?? user.Name);
-            var target = TargetAccount(move, source);
-            _sides = new(source, move.ToKind == StoreKind.Reference
-                ? new ReferenceTarget(source, move, context, _stores, access.ScriptProblem)
-                : new DovecotTarget(
-                    source, target, access.DoveadmOf(context, target.Node), access.TryDoveadm(context, source.Node), move.Epoch > 1, output, context.Time));
+            var source = await access.FindAccountAsync(context, context.ServerOf(move.From, move.User, move.FromServer), move.User, stop);
+            _sides = new(source, TargetOf(move, source));
         }
 
         return _sides;
+    }
+
+    private ICopyTarget TargetOf(MoveRecord move, Account source)
+    {
+        var target = TargetAccount(move, source);
+        if (move.ToKind == StoreKind.Reference)
+        {
+            return new ReferenceTarget(source, move, context, Stores, access.ScriptProblem);
+        }
+
+        var doveadm = access.DoveadmOf(context, target.Node);
+        var check = new MirrorCheck(source, target, move, context, stop => _requireLock(stop), output);
+        return new DovecotTarget(source, target, doveadm, check, isResumed: move.Epoch > 1, output, context.Time);
     }
 
     private sealed record Sides(Account Source, ICopyTarget Target);

@@ -14,11 +14,13 @@ internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? dovea
 
     public Func<string, string?> ScriptProblem => scriptProblem;
 
+    public IForeignCopies Copies => new ForeignCopies(this);
+
     public IStoreMover MoverFor(MoveContext context, MoveSettings settings, TextWriter output) => new ForeignMover(this, context, settings, output);
 
     public void RequireAccess(MoveContext context, StoreNode store, bool isTarget)
     {
-        AccountOf(store, "");
+        AccountOf(context, store, "");
         if (isTarget && StoreKinds.Of(store) == StoreKind.Dovecot)
         {
             DoveadmOf(context, store);
@@ -52,12 +54,19 @@ internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? dovea
     }
 
     /// <exception cref="MoveException">No command can log in at this store.</exception>
-    public Account AccountOf(StoreNode store, string user) => logins.NeedsUsersSecret(store)
+    public Account AccountOf(MoveContext context, StoreNode store, string user) => logins.NeedsUsersSecret(store)
         ? throw new MoveException(
             $"{store.Id} takes only the user's own password or token, which a move does not have. Give the proxies an account there, and register the store with login = master (docs/stores.md). Or give --via COMMAND.")
         : StoreKinds.Of(store) == StoreKind.Dovecot && HasWildcard(user)
         ? throw new MoveException($"doveadm takes * and ? for wildcards, so {user} cannot be moved. Rename this user first.")
-        : new(logins, store, user);
+        : new(logins, store, user, TryDoveadm(context, store));
+
+    /// <param name="user">The canonical name, which the store may not know.</param>
+    public async Task<Account> FindAccountAsync(MoveContext context, StoreNode store, string user, CancellationToken stop)
+    {
+        var found = await context.FindUserAsync(user, stop);
+        return AccountOf(context, store, found.Login?.Name ?? found.Name);
+    }
 
     /// <summary>Returns null if the store registers no port for doveadm, or the settings name no password.</summary>
     public Doveadm? TryDoveadm(MoveContext context, StoreNode store) => store.Candidates[0].Upkeep.Doveadm is { } port && doveadmPassword is not null

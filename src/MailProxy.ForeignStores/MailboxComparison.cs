@@ -28,6 +28,9 @@ internal static class MailboxComparison
             ? $"only the new store has {PrintableText.Of(extra.Path)}" : null;
     }
 
+    public static string OfContent(Mail mail) => $"{PrintableText.Of(mail.Folder.Path)}: UID {mail.Uid} has another content. "
+        + "The old store's UIDs shift, or a store changes messages";
+
     private static string? Compare(Folder folder, Folder? copy, bool withSizes)
     {
         if (copy is null || copy.UidValidity != folder.UidValidity)

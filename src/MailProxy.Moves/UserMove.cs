@@ -224,8 +224,11 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         }
     }
 
-    private Task<MoveResult> DriveAsync(IMoveHandle handle, IStoreMover stores, MoveSettings settings, Action<MoveProgress> progress, CancellationToken stop) =>
-        new MoveDriver(handle, stores, new MoveTimes { Hold = settings.Hold }, context.Time, progress) { Turns = settings.Turns }.RunAsync(stop);
+    private Task<MoveResult> DriveAsync(IMoveHandle handle, IStoreMover stores, MoveSettings settings, Action<MoveProgress> progress, CancellationToken stop)
+    {
+        stores.UseLock(_ => handle.Lost.IsCancellationRequested ? Task.FromCanceled(handle.Lost) : Task.CompletedTask);
+        return new MoveDriver(handle, stores, new MoveTimes { Hold = settings.Hold }, context.Time, progress) { Turns = settings.Turns }.RunAsync(stop);
+    }
 
     private MoveRecord Describe(string user, string from, string to, MoveSettings settings)
     {

@@ -6,7 +6,7 @@ public sealed class InterruptionTests
 {
     // The requests after which a store may be in another state.
     private static readonly string[] Changes =
-        [" PUT ", " POST ", " DELETE ", " GET push", " doveadm backup", " doveadm kick", " CREATE ", " UID STORE ", " UID EXPUNGE "];
+        [" PUT ", " POST ", " DELETE ", " GET push", " doveadm backup", " doveadm kick", " CREATE ", " RENAME ", " APPEND ", " UID STORE ", " UID EXPUNGE "];
 
     [Theory, ClassData(typeof(Pairs))]
     public Task A_move_that_is_stopped_after_any_change_can_be_resumed(Kind from, Kind to) => AtEachChangeAsync(from, to, async rig =>
@@ -68,7 +68,7 @@ public sealed class InterruptionTests
         await using var rig = await StartAsync(from, to);
         var (old, empty) = (rig.Old.Snapshot(), rig.New.Snapshot());
         await rig.DoAsync(Move with { Purge = true });
-        var requests = rig.Network.Requests.ToList();
+        var requests = rig.Network.Requests.Select(request => request.Split('{')[0]).ToList();
         var changes = Enumerable.Range(0, requests.Count - 1).Where(index => Changes.Any(requests[index].Contains)).ToList();
         Assert.InRange(changes.Count, 4, 100);
         foreach (var index in changes)

@@ -62,6 +62,11 @@ internal sealed class MoveRig : IAsyncDisposable
 
     public MemoryStore New { get; }
 
+    /// <summary>It exists only once something has been set aside.</summary>
+    public string SetAsideFolder { get; } = Path.Combine(Path.GetTempPath(), $"mailproxy-set-aside-{Guid.NewGuid():N}");
+
+    public TimeSpan NfsCacheTime { get; set; }
+
     public string Operator { get; set; } = "operator";
 
     /// <summary>The routes of the node that runs the operations. While this is null, each loads them as in a terminal.</summary>
@@ -187,6 +192,10 @@ internal sealed class MoveRig : IAsyncDisposable
         Network.Dispose();
         await _directory.DisposeAsync();
         await _agent.DisposeAsync();
+        if (System.IO.Directory.Exists(SetAsideFolder))
+        {
+            System.IO.Directory.Delete(SetAsideFolder, recursive: true);
+        }
     }
 
     // A move needs a proxy. This one has no sessions, and is never behind with the routes.
@@ -232,7 +241,7 @@ internal sealed class MoveRig : IAsyncDisposable
         var password = new Secret(Encoding.UTF8.GetBytes(MemoryStore.Password));
         var logins = new StoreLogins(new(), new(null, null), () => new("proxy", password), () => null, Patience, Clock) { Network = Network };
         var foreign = new ForeignStoreAccess(logins, () => MemoryStore.Password, ScriptCheck.ProblemOf);
-        return new(null, null, new([], "", logins.OpenReaderAsync), foreign) { Network = Network };
+        return new(null, null, new([], "", logins.OpenReaderAsync), foreign) { Network = Network, Deleting = new(SetAsideFolder, NfsCacheTime) };
     }
 }
 

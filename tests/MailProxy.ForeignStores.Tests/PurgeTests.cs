@@ -22,11 +22,13 @@ public sealed class PurgeTests
         Assert.Equal(rig.Old is MemoryDovecot, rig.Network.Requests.Contains("old doveadm purge"));
     }
 
-    [Fact]
-    public async Task Mail_that_comes_during_the_purge_stays_and_is_named()
+    [Theory]
+    [InlineData("old SELECT \"Work")]
+    [InlineData("old RENAME")]
+    public async Task Mail_that_comes_during_the_purge_stays_and_is_named(string request)
     {
         await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
-        rig.Network.Before("old SELECT", () => rig.Old.Deliver(Alice, "now", "Work"));
+        rig.Network.Before(request, () => rig.Old.Deliver(Alice, "now", "Work"));
 
         var (_, output) = await rig.RunAsync(Move with { Purge = true }, TestContext.Current.CancellationToken);
 
@@ -37,7 +39,7 @@ public sealed class PurgeTests
     [Theory]
     [InlineData(Kind.Imap)]
     [InlineData(Kind.Reference)]
-    public async Task Nothing_is_purged_if_the_new_store_has_refused_a_script(Kind from)
+    public async Task A_script_that_the_new_store_has_refused_is_not_purged(Kind from)
     {
         await using var rig = await StartAsync(from, Kind.Mdbox);
         rig.Old.Disk[Alice] = rig.Old.Disk[Alice] with { Scripts = Script };
@@ -46,7 +48,8 @@ public sealed class PurgeTests
         var (_, output) = await rig.RunAsync(Move with { Purge = true }, TestContext.Current.CancellationToken);
 
         Assert.Contains("new does not show its Sieve script 'main'", output);
-        Assert.Equal(("a b", Script), (rig.Old.Bodies(Alice), rig.Old.Disk[Alice].Scripts));
+        Assert.Equal(Script.Texts, rig.Old.Disk[Alice].Scripts.Texts);
+        Assert.Equal("a b", rig.New.Bodies(Alice));
     }
 
     [Theory]

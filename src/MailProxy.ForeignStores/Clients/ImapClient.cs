@@ -34,6 +34,9 @@ internal sealed class ImapClient(StoreWire wire) : IAsyncDisposable
         }
     }
 
+    /// <summary>RFC 5530 3: another session has expunged one of the messages. Any other failure means a message that cannot be read.</summary>
+    public static bool TellsOfExpunge(ImapResponse answer) => answer.Code.StartsWith("EXPUNGEISSUED", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Fetches messages of the selected folder without keeping them in memory. Messages that were expunged meanwhile are left out.</summary>
     /// <param name="open">Gets the length of the next message, and returns the stream for it.</param>
     /// <param name="take">Gets the message's other items, after its content.</param>
@@ -66,7 +69,10 @@ internal sealed class ImapClient(StoreWire wire) : IAsyncDisposable
     }
 
     /// <param name="folder">With one character for each octet.</param>
-    public async Task AppendAsync(string folder, string flags, DateTimeOffset date, ReadOnlyMemory<byte> message, CancellationToken stop)
+    public async Task AppendAsync(string folder, string flags, DateTimeOffset date, ReadOnlyMemory<byte> message, CancellationToken stop) =>
+        Require(await TryAppendAsync(folder, flags, date, message, stop), $"APPEND to {folder}");
+
+    public async Task<ImapResponse> TryAppendAsync(string folder, string flags, DateTimeOffset date, ReadOnlyMemory<byte> message, CancellationToken stop)
     {
         await wire.WriteAsync(
             string.Create(CultureInfo.InvariantCulture, $"M APPEND {Quote(folder)} ({flags}) \"{ImapDate.Format(date).Trim('"')}\" {{{message.Length}}}\r\n"), stop);
@@ -83,7 +89,7 @@ internal sealed class ImapClient(StoreWire wire) : IAsyncDisposable
             answer = await EndAsync("", _ => { }, stop);
         }
 
-        Require(answer, $"APPEND to {folder}");
+        return answer;
     }
 
     public ValueTask DisposeAsync() => wire.CloseAsync(stop => RunAsync("LOGOUT", stop));

@@ -4,7 +4,8 @@ using static MailProxy.ForeignStores.Clients.ImapClient;
 namespace MailProxy.ForeignStores.Clients;
 
 /// <summary>A move's IMAP session at one store. Every method throws <see cref="MoveException"/> if the store refuses or does not answer.</summary>
-internal sealed class ImapSession(ImapClient imap) : IAsyncDisposable
+/// <param name="hasGuids">True for a Dovecot.</param>
+internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsyncDisposable
 {
     private const int MaxFolders = 100_000;
 
@@ -12,6 +13,9 @@ internal sealed class ImapSession(ImapClient imap) : IAsyncDisposable
     private readonly Dictionary<string, string> _flags = [];
 
     public ImapClient Imap => imap;
+
+    /// <summary>Picks the folders that are not the user's own, although NAMESPACE does not say so.</summary>
+    public HiddenNamespaces? Hidden { get; init; }
 
     /// <summary>Sorts flags, so that two stores' texts can be compared.</summary>
     public static string FlagsOf(IEnumerable<string> flags) =>
@@ -29,9 +33,7 @@ internal sealed class ImapSession(ImapClient imap) : IAsyncDisposable
     /// <param name="withMessages">False to read only names and counters.</param>
     public async Task<Mailbox> ReadAsync(bool withMessages, CancellationToken stop)
     {
-        var hasModSeqs = false;
-        await imap.RunAsync("CAPABILITY", "CAPABILITY", data => hasModSeqs = data.Any(word => word.Is("CONDSTORE") || word.Is("QRESYNC")), stop);
-
+        var hasModSeqs = await OffersAsync(["CONDSTORE", "QRESYNC"], stop);
         var (spaces, own) = await ReadNamespacesAsync(stop);
         var prefixes = spaces.SelectMany(list => list.Items).Where(space => space.Items.Count > 1).Select(space => space.Items[0].Text).ToList();
 
@@ -50,7 +52,9 @@ internal sealed class ImapSession(ImapClient imap) : IAsyncDisposable
 
         var folders = new List<Folder>();
         var selectable = listed.Where(line => IsSelectable(line.Flags)).DistinctBy(line => line.Name).ToList();
-        foreach (var (flags, _, name) in selectable.Where(line => SpaceOf(line.Name) is null))
+        var personal = selectable.FindAll(line => SpaceOf(line.Name) is null);
+        var hidden = Hidden is null ? [] : await Hidden.FindAsync(own, [.. personal.Select(line => line.Name)], stop);
+        foreach (var (flags, _, name) in personal.Where(line => !hidden.Contains(line.Name)))
         {
             if (await ReadAsync(name, PathOf(name), hasModSeqs, withMessages, stop) is { } folder)
             {
@@ -60,10 +64,25 @@ internal sealed class ImapSession(ImapClient imap) : IAsyncDisposable
 
         var subscribed = (await ListAsync("LSUB", stop)).Where(line => !line.Flags.Has(@"\Noselect") && SpaceOf(line.Name) is null);
         var foreign = selectable.Select(line => SpaceOf(line.Name)).OfType<string>().Distinct().ToList();
-        return foreign.Find(prefix => spaces[0].Items.Any(space => space.Items is [var text, ..] && text.Text == prefix)
-            && !prefix.Contains("virtual", StringComparison.OrdinalIgnoreCase)) is { } second
-            ? throw new MoveException($"the user has folders in a second personal namespace, '{PrintableText.Of(second)}', which only --via can copy")
-            : new(own, separator, folders, [.. subscribed.Select(line => PathOf(line.Name)).Distinct()], foreign);
+        if (foreign.Find(prefix => spaces[0].Items.Any(space => space.Items is [var text, ..] && text.Text == prefix)
+            && !prefix.Contains("virtual", StringComparison.OrdinalIgnoreCase)) is { } second)
+        {
+            throw new MoveException($"the user has folders in a second personal namespace, '{PrintableText.Of(second)}', which only --via can copy");
+        }
+
+        foreign.AddRange(hidden.Select(name => own + name[own.Length..].Split(separator)[0]).Distinct());
+        return new(own, separator, folders, [.. subscribed.Select(line => PathOf(line.Name)).Distinct()], foreign)
+        {
+            Others = [.. selectable.Select(line => line.Name).Where(name => SpaceOf(name) is not null), .. hidden],
+        };
+    }
+
+    /// <summary>True if the store has one of these capabilities.</summary>
+    public async Task<bool> OffersAsync(string[] names, CancellationToken stop)
+    {
+        var isOffered = false;
+        await imap.RunAsync("CAPABILITY", "CAPABILITY", data => isOffered = data.Any(word => names.Any(word.Is)), stop);
+        return isOffered;
     }
 
     /// <summary>Returns how the store names folders, and opens none.</summary>
@@ -78,34 +97,43 @@ internal sealed class ImapSession(ImapClient imap) : IAsyncDisposable
     {
         byte[] content = [];
         DateTimeOffset? date = null;
-        Require(
-            await imap.FetchAsync(
-                uid.ToString(CultureInfo.InvariantCulture), length => Task.FromResult<Stream>(new MemoryStream(content = new byte[length])),
-                items => Task.FromResult(date = DateOf(items)), stop),
-            $"UID {uid}");
+        var answer = await imap.FetchAsync(
+            uid.ToString(CultureInfo.InvariantCulture), length => Task.FromResult<Stream>(new MemoryStream(content = new byte[length])),
+            items => Task.FromResult(date = DateOf(items)), stop);
+        if (TellsOfExpunge(answer))
+        {
+            return null;
+        }
+
+        Require(answer, $"UID {uid}");
         return date is null ? null : (content, date.Value);
     }
 
-    /// <summary>Deletes the messages that were listed, and the folder if nothing else is in it. Returns false if newer mail stays.</summary>
-    public async Task<bool> DeleteAsync(Folder folder, CancellationToken stop)
+    /// <summary>Opens a folder with the right to change it, and lists it anew. End with <see cref="LeaveAsync"/>.</summary>
+    public async Task<Folder> SelectAsync(Folder folder, CancellationToken stop)
     {
-        if (folder.Messages.Count > 0)
-        {
-            var uids = string.Create(CultureInfo.InvariantCulture, $"1:{folder.Messages[^1].Uid}");
-            foreach (var command in new[] { $"SELECT {Quote(folder.Name)}", $@"UID STORE {uids} +FLAGS.SILENT (\Deleted)", $"UID EXPUNGE {uids}", "CLOSE" })
-            {
-                Require(await imap.RunAsync(command, stop), folder.Path);
-            }
-        }
+        var status = await StatusAsync(folder.Name, "MESSAGES UIDVALIDITY UIDNEXT", stop)
+            ?? throw new MoveException($"{PrintableText.Of(folder.Path)} is gone");
+        Require(await imap.RunAsync($"SELECT {Quote(folder.Name)}", stop), folder.Path);
+        var now = folder with { UidValidity = status.NumberOf("UIDVALIDITY"), UidNext = status.NumberOf("UIDNEXT") };
+        return now with { Messages = status.NumberOf("MESSAGES") == 0 ? [] : await ListMessagesAsync(now, hasGuids, stop) };
+    }
 
-        if ((await StatusAsync(folder.Name, "MESSAGES", stop))?.NumberOf("MESSAGES") > 0)
-        {
-            return false;
-        }
+    /// <summary>Closes the open folder. It is first opened read-only, or else CLOSE would expunge (RFC 9051 6.4.1).</summary>
+    public async Task LeaveAsync(Folder folder, CancellationToken stop)
+    {
+        await ExamineAsync(folder, stop);
+        Require(await imap.RunAsync("CLOSE", stop), folder.Path);
+    }
 
-        // A store may refuse to delete a folder, as Dovecot does with one that it creates by itself. The folder is empty.
-        await (folder.Name == "INBOX" ? Task.CompletedTask : imap.RunAsync($"DELETE {Quote(folder.Name)}", stop));
-        return true;
+    /// <summary>Creates a folder, unless it exists.</summary>
+    public async Task CreateAsync(string name, CancellationToken stop)
+    {
+        var answer = await imap.RunAsync($"CREATE {Quote(name)}", stop);
+        if (answer.Status != "OK" && await StatusAsync(name, "MESSAGES", stop) is null)
+        {
+            Require(answer, $"the new folder {name}");
+        }
     }
 
     public ValueTask DisposeAsync() => imap.DisposeAsync();
@@ -131,8 +159,8 @@ internal sealed class ImapSession(ImapClient imap) : IAsyncDisposable
 
     private static ulong ModSeqOf(string? text) => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
-    // Returns null if the folder is gone.
-    private async Task<ImapData?> StatusAsync(string name, string items, CancellationToken stop)
+    /// <summary>Returns null if the folder is gone.</summary>
+    public async Task<ImapData?> StatusAsync(string name, string items, CancellationToken stop)
     {
         ImapData? status = null;
         var answer = await imap.RunAsync($"STATUS {Quote(name)} ({items})", "STATUS", data => status = data is [_, var list] ? list : status, stop);
@@ -153,18 +181,35 @@ internal sealed class ImapSession(ImapClient imap) : IAsyncDisposable
             return null;
         }
 
-        var messages = new List<Message>();
-        var folder = new Folder(name, path, status.NumberOf("UIDVALIDITY"), status.NumberOf("UIDNEXT"), ModSeqOf(status.ValueOf("HIGHESTMODSEQ")), messages);
+        var folder = new Folder(name, path, status.NumberOf("UIDVALIDITY"), status.NumberOf("UIDNEXT"), ModSeqOf(status.ValueOf("HIGHESTMODSEQ")), []);
         if (!withMessages || status.NumberOf("MESSAGES") == 0)
         {
             return folder;
         }
 
         await ExamineAsync(folder, stop);
-        Require(await imap.RunAsync($"UID FETCH 1:* (UID FLAGS RFC822.SIZE{(folder.HighestModSeq > 0 ? " MODSEQ" : "")})", "FETCH", Take, stop), path);
+        var messages = await ListMessagesAsync(folder, hasGuids, stop);
         Require(await imap.RunAsync("CLOSE", stop), path);
+        return folder with { Messages = messages };
+    }
+
+    private async Task<List<Message>> ListMessagesAsync(Folder folder, bool withGuids, CancellationToken stop)
+    {
+        var messages = new List<Message>();
+        var wanted = $"UID FLAGS RFC822.SIZE {(withGuids ? "X-GUID" : "INTERNALDATE")}{(folder.HighestModSeq > 0 ? " MODSEQ" : "")}";
+        var answer = await imap.RunAsync($"UID FETCH 1:* ({wanted})", "FETCH", Take, stop);
+        if (answer.Status == "BAD" && withGuids)
+        {
+            return await ListMessagesAsync(folder, withGuids: false, stop);
+        }
+
+        if (!TellsOfExpunge(answer))
+        {
+            Require(answer, folder.Path);
+        }
+
         messages.Sort((left, right) => left.Uid.CompareTo(right.Uid));
-        return folder;
+        return messages;
 
         // A response without a size only tells of flags that another session has changed.
         void Take(ImapData[] data)
@@ -173,7 +218,13 @@ internal sealed class ImapSession(ImapClient imap) : IAsyncDisposable
             {
                 var flags = FlagsOf(items.ItemOf("FLAGS")?.Items.Select(flag => flag.Text) ?? []);
                 var modSeq = ModSeqOf(items.ItemOf("MODSEQ")?.Items is [var number] ? number.Text : null);
-                messages.Add(new(uid, _flags.TryAdd(flags, flags) ? flags : _flags[flags], modSeq, items.NumberOf("RFC822.SIZE")));
+                var size = items.NumberOf("RFC822.SIZE");
+                var guid = items.ValueOf("X-GUID");
+                messages.Add(new(uid, _flags.TryAdd(flags, flags) ? flags : _flags[flags], modSeq, size)
+                {
+                    Guid = guid is null or "" or "NIL" ? 0 : MailDigest.Exact(Encoding.Latin1.GetBytes($"\0{guid} {size}")),
+                    Date = items.ValueOf("INTERNALDATE")?.GetHashCode(StringComparison.Ordinal) ?? 0,
+                });
             }
         }
     }

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Immutable;
 using MailProxy.Protocols;
 using MailProxy.Protocols.Sieve;
 
@@ -11,62 +10,50 @@ internal sealed class SieveClient(StoreWire wire) : IAsyncDisposable
     // Dovecot's default for the size of a script is 1 MiB.
     private static readonly SieveLimits Limits = new(Octets: 2 * 1024 * 1024, Tokens: 16);
 
-    public async Task<UserScripts> ReadAsync(CancellationToken stop)
+    public async Task<Scripts> ReadAsync(CancellationToken stop)
     {
-        var (texts, active) = (ImmutableDictionary<string, string>.Empty, "");
+        var all = new List<Script>();
+        var active = "";
         foreach (var line in await RequireAsync("LISTSCRIPTS", stop))
         {
             var name = line.Tokens[0].Text;
             active = line.Tokens.Count > 1 ? name : active;
-            texts = texts.SetItem(name, await RequireAsync($"GETSCRIPT {Literal(name)}", stop) is [var script, ..] ? script.Tokens[0].Text : "");
+            all.Add(new(name, await RequireAsync($"GETSCRIPT {Literal(name)}", stop) is [var script, ..] ? script.Tokens[0].Octets : []));
         }
 
-        return new(texts, active);
+        return new(all, active);
     }
 
     /// <summary>Returns why the store refuses a script, or null.</summary>
-    public async Task<string?> CheckAsync(string script, CancellationToken stop) => (await RunAsync($"CHECKSCRIPT {Literal(script)}", stop)).Refusal;
+    public async Task<string?> CheckAsync(Script script, CancellationToken stop) =>
+        (await RunAsync($"CHECKSCRIPT {Literal(script.Octets)}", stop)).Refusal;
 
-    /// <summary>Makes the store's scripts the same as these. Returns the names of those that it refuses.</summary>
-    public async Task<List<string>> MirrorAsync(UserScripts wanted, CancellationToken stop)
+    /// <summary>Stores a script under a name that is free. Returns why that failed, or null.</summary>
+    public async Task<string?> AddAsync(Script script, CancellationToken stop)
     {
-        var present = await ReadAsync(stop);
-        var refused = new List<string>();
-        foreach (var (name, text) in wanted.Texts.Where(script => present.Texts.GetValueOrDefault(script.Key) != script.Value))
+        if ((await RequireAsync("LISTSCRIPTS", stop)).Exists(line => line.Tokens[0].Text == script.Name))
         {
-            if (await CheckAsync(text, stop) is not null)
-            {
-                refused.Add(name);
-            }
-            else
-            {
-                await RequireAsync($"PUTSCRIPT {Literal(name)} {Literal(text)}", stop);
-            }
+            return "a script has this name already";
         }
 
-        var active = refused.Contains(wanted.Active) ? present.Active == wanted.Active ? present.Active : "" : wanted.Active;
-        if (active != present.Active)
-        {
-            await RequireAsync($"SETACTIVE {Literal(active)}", stop);
-        }
-
-        foreach (var name in present.Texts.Keys.Except(wanted.Texts.Keys))
-        {
-            await RequireAsync($"DELETESCRIPT {Literal(name)}", stop);
-        }
-
-        return refused;
+        return (await RunAsync($"PUTSCRIPT {Literal(script.Name)} {Literal(script.Octets)}", stop)).Refusal;
     }
+
+    /// <param name="name">Empty for none.</param>
+    public Task ActivateAsync(string name, CancellationToken stop) => RequireAsync($"SETACTIVE {Literal(name)}", stop);
 
     public ValueTask DisposeAsync() => wire.CloseAsync(stop => RunAsync("LOGOUT", stop));
 
-    private static string Literal(string text) =>
-        text.Length == 0 ? "\"\"" : string.Create(CultureInfo.InvariantCulture, $"{{{Encoding.UTF8.GetByteCount(text)}+}}\r\n{text}");
+    /// <summary>Returns an argument of a command, with one character for each octet.</summary>
+    public static string Literal(string text) => Literal(Encoding.UTF8.GetBytes(text));
+
+    private static string Literal(byte[] octets) =>
+        octets.Length == 0 ? "\"\"" : string.Create(CultureInfo.InvariantCulture, $"{{{octets.Length}+}}\r\n{Encoding.Latin1.GetString(octets)}");
 
     private static ReadStatus TryRead(in ReadOnlySequence<byte> buffer, out SieveLine? line, out SequencePosition end) =>
         SieveLineReader.TryRead(buffer, Limits, SieveLiteralForm.FromServer, out line, out end);
 
-    private async Task<List<SieveLine>> RequireAsync(string command, CancellationToken stop) => await RunAsync(command, stop) switch
+    public async Task<List<SieveLine>> RequireAsync(string command, CancellationToken stop) => await RunAsync(command, stop) switch
     {
         (var lines, null) => lines,
         (_, var refusal) => throw new MoveException($"{command.Split(' ')[0]}: {refusal}"),
@@ -74,7 +61,7 @@ internal sealed class SieveClient(StoreWire wire) : IAsyncDisposable
 
     private async Task<(List<SieveLine> Lines, string? Refusal)> RunAsync(string command, CancellationToken stop)
     {
-        await wire.WriteAsync(Encoding.UTF8.GetBytes($"{command}\r\n"), stop);
+        await wire.WriteAsync($"{command}\r\n", stop);
         var lines = new List<SieveLine>();
         while (true)
         {

@@ -3,17 +3,20 @@ namespace MailProxy.ForeignStores.Targets;
 /// <summary>The new store of one run of one move from another kind of store.</summary>
 internal interface ICopyTarget
 {
+    /// <summary>The scripts that the last pass has copied, octet for octet.</summary>
+    IReadOnlyList<Script> CopiedScripts { get; }
+
     /// <summary>Returns a sentence if the store has mail that the move would delete, or is not where the move's record says. Changes no mail.</summary>
     Task<string?> FindObstacleAsync(MoveRecord move, CancellationToken stop);
 
     /// <summary>Says what will not be kept, and what the user will notice.</summary>
-    Task<IReadOnlyList<string>> ForetellAsync(Mailbox source, UserScripts? scripts, CancellationToken stop);
+    Task<IReadOnlyList<string>> ForetellAsync(Mailbox source, Scripts? scripts, CancellationToken stop);
 
     /// <summary>Brings the copy up to date. The last pass includes the Sieve scripts.</summary>
     Task PassAsync(bool isLast, Action<CopyProgress> progress, CancellationToken stop);
 
-    /// <summary>Reads both stores after the last pass.</summary>
-    Task<(Mailbox Source, Mailbox Copy)> ReadBothAsync(CancellationToken stop);
+    /// <summary>Compares both stores after the last pass.</summary>
+    Task<LastLook> CompareAsync(CancellationToken stop);
 
     /// <summary>Returns a sentence if POP3 ids of the old store are not kept.</summary>
     Task<string?> FindLostUidlsAsync(CancellationToken stop);
@@ -23,3 +26,7 @@ internal interface ICopyTarget
     /// <summary>Gives up the copy. Returns false if the store serves the user already.</summary>
     Task<bool> DropAsync(MoveRecord move, CancellationToken stop);
 }
+
+/// <param name="Mail">The messages of <paramref name="Source"/>. Without a difference, each has a GUID or a digest.</param>
+/// <param name="Difference">A sentence without a full stop, or null.</param>
+internal sealed record LastLook(Mailbox Source, List<Mail> Mail, string? Difference);

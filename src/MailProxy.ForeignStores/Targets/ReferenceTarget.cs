@@ -16,9 +16,17 @@ internal sealed class ReferenceTarget(
     private const long BatchOctets = 32 * 1024 * 1024;
 
     private readonly UidlMatch _uidls = new(source);
+
+    // The digest of each pushed UID, by the number of its mailbox.
+    private readonly Dictionary<ulong, Dictionary<uint, UInt128>> _pushed = [];
+
+    // How often each folder was begun again, because its UIDs had come to stand for other messages.
+    private readonly Dictionary<string, int> _restarts = [];
     private string? _lostUidls;
     private CopyProgress _copied;
     private PushEnd? _end;
+
+    public IReadOnlyList<Script> CopiedScripts { get; private set; } = [];
 
     public async Task<string?> FindObstacleAsync(MoveRecord move, CancellationToken stop) => await AskAsync(client => client.GetAsync(of.User, stop)) switch
     {
@@ -28,22 +36,25 @@ internal sealed class ReferenceTarget(
         _ => null,
     };
 
-    public Task<IReadOnlyList<string>> ForetellAsync(Mailbox mail, UserScripts? scripts, CancellationToken stop)
+    public Task<IReadOnlyList<string>> ForetellAsync(Mailbox mail, Scripts? scripts, CancellationToken stop)
     {
         if (mail.Folders.FirstOrDefault(folder => StoreLimits.NameOf(folder.Path) is null) is { } odd)
         {
             throw new MoveException($"{of.To} cannot have a folder with the name '{PrintableText.Of(odd.Path)}'. Rename it first.");
         }
 
-        return scripts is not null && !StoreLimits.CanKeep(scripts)
+        return scripts is not null && !StoreLimits.CanKeep(scripts.ToTexts())
             ? throw new MoveException($"{of.User} has more or larger Sieve scripts than {of.To} can keep (docs/store-sieve.md). Delete some first.")
             : Task.FromResult<IReadOnlyList<string>>(
             [
                 .. Forecast.OfNames(mail, "", '/', _ => false),
-                .. from script in scripts?.Texts ?? []
-                   let why = scriptProblem(script.Value)
+                .. from script in scripts?.All ?? []
+                   let why = scriptProblem(script.Text)
                    where why is not null
-                   select Forecast.OfScript(script.Key, of.To, why),
+                   select Forecast.OfScript(script.Name, of.To, why),
+                .. from script in scripts?.All ?? []
+                   where !script.IsUtf8
+                   select $"The Sieve script '{PrintableText.Of(script.Name)}' is not UTF-8, and is read as ISO 8859-1. No purge deletes the original.",
             ]);
     }
 
@@ -54,25 +65,28 @@ internal sealed class ReferenceTarget(
         var mail = await source.ByImapAsync(
             async session =>
             {
-                var read = await session.ReadAsync(withMessages: true, stop);
+                var read = (await session.ReadAsync(withMessages: true, stop)).WithoutMark();
                 foreach (var folder in read.Folders)
                 {
-                    removed[NumberOf(folder)] = await CopyAsync(session, folder, progress, stop);
+                    var gone = await CopyAsync(session, folder, progress, stop);
+                    removed[NumberOf(folder)] = gone;
                 }
 
                 return read;
             },
             stop);
         var uidls = await ReadUidlsAsync(mail, stop);
+        var scripts = isLast ? await source.ReadScriptsAsync(stop) : null;
+        CopiedScripts = [.. (scripts ?? Scripts.None).All.Where(script => script.IsUtf8)];
         _end = new(
             isLast ? of.Id : null, NamesOf(mail), [.. mail.Subscriptions.Select(StoreLimits.NameOf).OfType<string>()], removed,
-            isLast ? await source.ReadScriptsAsync(stop) : null, uidls);
+            scripts?.ToTexts(), uidls);
         await AskAsync(client => client.EndPushAsync(of.User, of.Id, _end, stop));
     }
 
-    public async Task<(Mailbox Source, Mailbox Copy)> ReadBothAsync(CancellationToken stop)
+    public async Task<LastLook> CompareAsync(CancellationToken stop)
     {
-        var mail = await source.ReadAsync(stop);
+        var mail = (await source.ReadAsync(stop)).WithoutMark();
         var copies = new List<Folder>();
         foreach (var folder in mail.Folders.Where(folder => _end!.Removed.ContainsKey(NumberOf(folder))))
         {
@@ -87,7 +101,16 @@ internal sealed class ReferenceTarget(
 
         // Reading a folder's list marks the copy as incomplete.
         await AskAsync(client => client.EndPushAsync(of.User, of.Id, _end!, stop));
-        return (mail, mail with { Folders = copies });
+        var all = mail.AllMail();
+        if (MailboxComparison.Compare(mail, mail with { Folders = copies }, withSizes: false) is { } difference)
+        {
+            return new(mail, all, difference);
+        }
+
+        await source.DigestAsync(all, stop);
+        var numbers = mail.Folders.ToDictionary(folder => folder.Name, NumberOf);
+        var other = all.Find(one => one.Digest == 0 || one.Digest != _pushed[numbers[one.Folder.Name]].GetValueOrDefault(one.Uid));
+        return new(mail, all, other is null ? null : MailboxComparison.OfContent(other));
     }
 
     public Task<string?> FindLostUidlsAsync(CancellationToken stop) =>
@@ -100,10 +123,14 @@ internal sealed class ReferenceTarget(
     private static string Sorted(string flags) =>
         flags.Contains(' ', StringComparison.Ordinal) ? ImapSession.FlagsOf(flags.Split(' ')) : flags;
 
-    private static ulong NumberOf(Folder folder) =>
-        (BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(folder.Name))) >> 12) + 1;
+    // A folder that is begun again gets a new number. The store drops the earlier copy when the new one is there.
+    private ulong NumberOf(Folder folder)
+    {
+        var key = $"{folder.UidValidity} {_restarts.GetValueOrDefault(folder.Name)} {folder.Name}";
+        return (BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(key))) >> 12) + 1;
+    }
 
-    private static List<ExportedName> NamesOf(Mailbox mail)
+    private List<ExportedName> NamesOf(Mailbox mail)
     {
         var names = mail.Folders.Select(folder => new ExportedName(
             StoreLimits.NameOf(folder.Path) ?? folder.Path, (byte)folder.SpecialUse, NumberOf(folder), folder.UidValidity, folder.UidNext,
@@ -162,7 +189,13 @@ internal sealed class ReferenceTarget(
     // Returns the UIDs that only the copy has.
     private async Task<uint[]> CopyAsync(ImapSession session, Folder folder, Action<CopyProgress> progress, CancellationToken stop)
     {
-        var present = (await ListAsync(folder, stop)).Messages.ToDictionary(message => message.Uid);
+        // The folder is opened once, because a server may number its messages anew at each opening.
+        if (folder.Messages.Count > 0)
+        {
+            await session.ExamineAsync(folder, stop);
+        }
+
+        var present = await FindFittingCopyAsync(session, folder, stop);
         var changed = folder.Messages.Where(message => present.GetValueOrDefault(message.Uid) is { } copy
             && (copy.ModSeq != Math.Max(1, message.ModSeq) || !Sorted(copy.Flags).Equals(message.Flags, StringComparison.OrdinalIgnoreCase)));
         foreach (var batch in changed.Chunk(BatchMessages * 16))
@@ -186,23 +219,63 @@ internal sealed class ReferenceTarget(
         return [.. present.Keys.Except(folder.Messages.Select(message => message.Uid))];
     }
 
+    // Returns what the copy has, once each UID in it stands for the same content as at the old store.
+    private async Task<Dictionary<uint, PushedMessage>> FindFittingCopyAsync(ImapSession session, Folder folder, CancellationToken stop)
+    {
+        while (true)
+        {
+            var number = NumberOf(folder);
+            var copy = await ListAsync(folder, stop);
+            if (!_pushed.TryGetValue(number, out var pushed))
+            {
+                // An earlier run of this move may have pushed messages.
+                if (copy.Messages.Count > 0)
+                {
+                    copy = await AskAsync(client => client.DigestPushedAsync(of.User, of.Id, number, folder.UidValidity, stop));
+                }
+
+                pushed = copy.Messages.ToDictionary(message => message.Uid, message => message.Digest ?? 0);
+                _pushed[number] = pushed;
+            }
+
+            var present = copy.Messages.ToDictionary(message => message.Uid);
+            var common = folder.AllMail().FindAll(mail => present.ContainsKey(mail.Uid));
+            await source.Contents.DigestAsync(session, common, stop);
+            if (common.TrueForAll(mail => mail.Digest == 0 || mail.Digest == pushed.GetValueOrDefault(mail.Uid)))
+            {
+                return present;
+            }
+
+            _restarts[folder.Name] = _restarts.GetValueOrDefault(folder.Name) + 1;
+        }
+    }
+
     private async Task FetchAsync(ImapSession session, Folder folder, Dictionary<uint, Message> wanted, Stream body, CancellationToken stop)
     {
-        await session.ExamineAsync(folder, stop);
+        using var digest = new MailDigest();
+        await using var content = new DigestStream(digest, body);
+        var pushed = _pushed[NumberOf(folder)];
         var answer = await session.Imap.FetchAsync(
             string.Join(',', wanted.Keys),
             async length =>
             {
                 _copied = new(_copied.Messages + 1, _copied.Octets + length);
                 await WriteLengthAsync(body, length, stop);
-                return body;
+                return content;
             },
-            items => wanted.Remove(items.NumberOf("UID"), out var message)
-                ? WriteAsync(body, message, ImapSession.DateOf(items), stop) : throw new MoveException("the store sent a message that was not asked for"),
-            stop);
+            items =>
+            {
+                if (!wanted.Remove(items.NumberOf("UID"), out var message))
+                {
+                    throw new MoveException("the store sent a message that was not asked for");
+                }
 
-        // RFC 5530 3: the user has expunged one of the messages meanwhile. Any other failure means a message that cannot be read.
-        if (!answer.Code.StartsWith("EXPUNGEISSUED", StringComparison.OrdinalIgnoreCase))
+                pushed[message.Uid] = digest.End();
+                source.Contents.Remember(new(folder, message) { Digest = pushed[message.Uid] });
+                return WriteAsync(body, message, ImapSession.DateOf(items), stop);
+            },
+            stop);
+        if (!ImapClient.TellsOfExpunge(answer))
         {
             ImapClient.Require(answer, $"{folder.Path}, from UID {wanted.Keys.DefaultIfEmpty().Min()}");
         }

@@ -103,7 +103,7 @@ internal sealed class MemoryDovecot : MemoryStore
         return command switch
         {
             "backup" when (bool?)given["reverseSync"] == true => BackUp(user, given),
-            "expunge" when Texts(given["query"]) is ["mailbox", var folder, "all"] => ExpungeAll(user, folder),
+            "expunge" when Texts(given["query"]) is ["mailbox", var folder, "uid", ['1', ':', .. var last]] => ExpungeUpTo(user, folder, Number(last)),
             "fsDelete" => DeleteFiles(Texts(given["path"])),
             "fsIter" when $"{given["path"]}".Split('/') is ["", "home", var owner, "mail", .. var rest] => ListFiles(owner, rest),
             "fsIterDirs" when $"{given["path"]}" == "/home/" => Rows(Disk.Users.Keys.Select(path => new { path })),
@@ -111,6 +111,7 @@ internal sealed class MemoryDovecot : MemoryStore
             "logErrors" => ListErrors(Number(given["since"])),
             "mailboxPath" => Rows(Texts(given["mailbox"]).Select(folder => new { path = PathOf(user, folder) })),
             "mailboxStatus" when (bool?)given["totalSum"] == true && Texts(given["mailboxMask"]) is ["*"] => Weigh(user),
+            "mailboxStatus" when Texts(given["field"]) is ["messages"] && Texts(given["mailboxMask"]) is ["*"] => Count(user),
             "mailboxUpdate" => Update(user, given),
             "purge" => Rows(),
             "user" when Texts(given["userMask"]) is [var name] => name == "*" ? Error(NotPossible) : Home(name),
@@ -169,6 +170,13 @@ internal sealed class MemoryDovecot : MemoryStore
         return Rows(new { messages = $"{all.Count}", vsize = $"{all.Sum(message => message.Content.Length)}" });
     }
 
+    private JsonArray Count(string user)
+    {
+        Disk.Users = Disk.Users.SetItem(user, Disk[user]);
+        var folders = Disk[user].Folders.Concat(Disk[Public].Folders.Remove("INBOX"));
+        return Rows(folders.Select(folder => new { mailbox = folder.Key, messages = $"{folder.Value.Messages.Count}" }));
+    }
+
     private JsonArray Update(string user, JsonObject given)
     {
         var name = $"{given["mailbox"]}";
@@ -187,11 +195,11 @@ internal sealed class MemoryDovecot : MemoryStore
         return Rows();
     }
 
-    private JsonArray ExpungeAll(string user, string name)
+    private JsonArray ExpungeUpTo(string user, string name, long last)
     {
         if (Disk[user].Folders.TryGetValue(name, out var folder))
         {
-            Disk[user, name] = folder.Expunge(folder.Messages.Keys);
+            Disk[user, name] = folder.Expunge(folder.Messages.Keys.Where(uid => uid <= last));
         }
 
         return Rows();
@@ -199,6 +207,7 @@ internal sealed class MemoryDovecot : MemoryStore
 
     private string PathOf(string user, string folder) => (IsMaildir, folder) switch
     {
+        _ when OwnerOf(user, folder) == Public => $"/var/{folder}",
         (false, _) => $"/home/{user}/mail/mailboxes/{folder}/dbox-Mails",
         (true, "INBOX") => $"/home/{user}/mail",
         _ => $"/home/{user}/mail/.{folder}",

@@ -1,11 +1,14 @@
 using System.Security.Cryptography;
 
-namespace MailProxy.ForeignStores;
+namespace MailProxy.ForeignStores.Copies;
 
 /// <summary>The UIDNEXT that each of a user's folders had when it was copied. Messages from there on came later.</summary>
 internal sealed class Watermarks
 {
     private readonly List<(uint Validity, uint Next, string Name)> _folders = [];
+    private readonly Dictionary<(string Name, uint Validity), uint?> _found = [];
+
+    public bool HasInbox => _folders.Exists(one => one.Name == "INBOX");
 
     public static Watermarks Of(Mailbox mailbox)
     {
@@ -32,10 +35,19 @@ internal sealed class Watermarks
     }
 
     /// <summary>Returns the first UID that was not copied. A renamed folder is known by its UIDVALIDITY.</summary>
-    public uint Of(Folder folder)
+    public uint Of(Folder folder) => Find(folder) ?? 1;
+
+    /// <summary>Returns null if no folder had this UIDVALIDITY.</summary>
+    public uint? Find(Folder folder)
     {
-        var (key, alike) = (KeyOf(folder), _folders.FindAll(one => one.Validity == folder.UidValidity));
-        return alike.Exists(one => one.Name == key) ? alike.Find(one => one.Name == key).Next : alike.Select(one => one.Next).DefaultIfEmpty(1U).Min();
+        if (!_found.TryGetValue((folder.Name, folder.UidValidity), out var next))
+        {
+            var (key, alike) = (KeyOf(folder), _folders.FindAll(one => one.Validity == folder.UidValidity));
+            next = alike.Exists(one => one.Name == key) ? alike.Find(one => one.Name == key).Next : alike.Min(one => (uint?)one.Next);
+            _found[(folder.Name, folder.UidValidity)] = next;
+        }
+
+        return next;
     }
 
     /// <summary>True if this INBOX continues the one that was copied.</summary>

@@ -1,0 +1,76 @@
+namespace MailProxy.ForeignStores.Copies;
+
+/// <summary>
+/// What a move has copied. It tells a message that the user has deleted since from one that never reached the live store. It is
+/// never a reason to delete. As text it has the lines of <see cref="Watermarks"/>, <c>move=ID</c>, <c>listed</c>, and a line
+/// <c>=KEY</c> for each message and script. Moves up to commit e2ebe377 wrote, and read, only the watermarks.
+/// </summary>
+internal sealed class CopyRecord(Watermarks marks, bool isListed)
+{
+    private readonly HashSet<ulong> _keys = [];
+
+    public Watermarks Marks { get; set; } = marks;
+
+    /// <summary>False if only the watermarks say what was copied.</summary>
+    public bool IsListed => isListed;
+
+    /// <summary>The id of the move that took the user away, or an empty string.</summary>
+    public string Move { get; set; } = "";
+
+    public static CopyRecord Parse(string text)
+    {
+        var lines = text.Split('\n', StringSplitOptions.TrimEntries);
+        var record = new CopyRecord(Watermarks.Parse(text), lines.Contains("listed"));
+        foreach (var line in lines)
+        {
+            if (line is ['=', .. var digits] && ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, null, out var key))
+            {
+                record._keys.Add(key);
+            }
+            else if (line.Split('=') is ["move", var id] && id.All(char.IsAsciiLetterOrDigit))
+            {
+                record.Move = id;
+            }
+        }
+
+        return record;
+    }
+
+    /// <summary>Records messages that the live store had under the same UIDs.</summary>
+    public void AddCopied(IEnumerable<Mail> mail) => _keys.UnionWith(mail.SelectMany(one => KeysOf(one).Take(1)));
+
+    public void AddCopied(IEnumerable<Script> scripts) => _keys.UnionWith(scripts.Select(script => (ulong)script.Digest));
+
+    /// <summary>Records other messages that need not be brought over, such as late mail that has been.</summary>
+    public void AddSettled(IEnumerable<Mail> mail) => _keys.UnionWith(mail.SelectMany(one => SettledKeysOf(one).Take(1)));
+
+    /// <summary>A later message may have the same content as a copied one, so the UID counts too.</summary>
+    public bool WasCopied(Mail mail) => mail.Uid < (Marks.Find(mail.Folder) ?? uint.MaxValue) && KeysOf(mail).Any(_keys.Contains);
+
+    public bool WasCopied(Script script) => _keys.Contains((ulong)script.Digest);
+
+    public bool IsLate(Mail mail)
+    {
+        if (WasCopied(mail) || SettledKeysOf(mail).Any(_keys.Contains))
+        {
+            return false;
+        }
+
+        return isListed || mail.Uid >= Marks.Of(mail.Folder);
+    }
+
+    public override string ToString()
+    {
+        var text = new StringBuilder($"{Marks}move={Move}\r\n{(isListed ? "listed\r\n" : "")}");
+        foreach (var key in _keys)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"={key:x16}\r\n");
+        }
+
+        return text.ToString();
+    }
+
+    private static IEnumerable<ulong> KeysOf(Mail mail) => new[] { (ulong)mail.Message.Guid, (ulong)mail.Digest }.Where(key => key != 0);
+
+    private static IEnumerable<ulong> SettledKeysOf(Mail mail) => KeysOf(mail).Select(key => key ^ mail.Uid);
+}

@@ -1,0 +1,87 @@
+namespace MailProxy.ForeignStores.Copies;
+
+/// <inheritdoc/>
+internal sealed class ForeignCopies(ForeignStoreAccess access) : IForeignCopies
+{
+    public static async Task<LiveMail> ReadLiveAsync(Account live, Mailbox mailbox, CancellationToken stop)
+    {
+        var mail = mailbox.AllMail();
+        await live.DigestAsync(mail, stop);
+        var byFolder = mail.ToLookup(one => one.Folder.Name);
+        var folders = mailbox.Folders.Select(folder => new LiveFolder(
+            folder.Path, folder.UidValidity, folder.UidNext, byFolder[folder.Name].ToDictionary(one => one.Uid, one => one.Digest)));
+        var scripts = await live.ReadScriptsAsync(stop) ?? Scripts.None;
+        return new(live.Node.Id, [.. folders], [.. scripts.All.Select(script => script.Digest)]);
+    }
+
+    public async Task<OldCopyFacts?> FindAsync(MoveContext context, string user, StoreNode store, CancellationToken stop)
+    {
+        var account = await access.FindAccountAsync(context, store, user, stop);
+        var copy = await ReadAsync(account, stop);
+        var hasRecord = copy.Notes.Count > 0;
+        return copy.Mail.Count > 0 || hasRecord ? new(copy.Since, copy.Mail.Count, copy.Mail.Sum(mail => mail.Message.Size)) : null;
+    }
+
+    public async Task<LiveMail> ReadLiveAsync(MoveContext context, string user, StoreNode live, CancellationToken stop)
+    {
+        var account = await access.FindAccountAsync(context, live, user, stop);
+        var mailbox = await account.ReadAsync(stop);
+        OldCopy.RequireUnmarked(account, mailbox);
+        return await ReadLiveAsync(account, mailbox, stop);
+    }
+
+    public async Task<PurgeResult> PurgeAsync(MoveContext context, PurgeOrder order, CancellationToken stop)
+    {
+        var old = await access.FindAccountAsync(context, order.Copies.Old, order.Copies.User, stop);
+        var live = access.AccountOf(context, order.Copies.Live, old.Name);
+        return await new Purge(context, order, old, live).RunAsync(stop);
+    }
+
+    public async Task<MergeResult> MergeAsync(MoveContext context, UserCopies copies, bool all, CancellationToken stop)
+    {
+        var source = await access.FindAccountAsync(context, copies.Old, copies.User, stop);
+        var live = access.AccountOf(context, copies.Live, source.Name);
+        var old = await ReadAsync(source, stop);
+        var mailbox = await live.ReadAsync(stop);
+        var present = mailbox.AllMail();
+        await Task.WhenAll(source.DigestAsync(old.Mail, stop), live.DigestAsync(present, stop));
+
+        var lacking = Matching.FindUnpaired(old.Mail, present);
+        var record = all ? null : old.Record;
+        var scripts = (await source.ReadScriptsAsync(stop) ?? Scripts.None).All.Where(script => script.Digest != Probes.Script.Digest);
+        var result = await live.ByImapAsync(
+            async session =>
+            {
+                var adder = new MailAdder(live, session, mailbox, createsFolders: true) { Present = old.Mail.Count - lacking.Count };
+                await adder.CopyAsync(source, lacking.FindAll(mail => record is null || record.IsLate(mail)), stop);
+                foreach (var script in scripts.Where(script => record is null || (record.IsListed && !record.WasCopied(script))))
+                {
+                    await adder.AddAsync(script, stop);
+                }
+
+                return adder.Result;
+            },
+            stop);
+        if (result.Problems.Count == 0)
+        {
+            await old.SettleAsync(old.Mail, context.Time, stop);
+        }
+
+        return result;
+    }
+
+    public async Task<IReadOnlyList<MergeResult>> RestoreAsync(
+        MoveContext context, string user, StoreNode live, IReadOnlyList<IAsyncEnumerable<MailItem>> files, CancellationToken stop) =>
+        await new Restore(await access.FindAccountAsync(context, live, user, stop), user).RunAsync(files, stop);
+
+    // A look by IMAP would create an INBOX, which a later move to this store must replace.
+    private static async Task<OldCopy> ReadAsync(Account account, CancellationToken stop)
+    {
+        if (account.Doveadm is { } doveadm && await DovecotUsers.CountAsync(doveadm, account.Name, stop) is { } counts && counts.Values.Sum() == 0)
+        {
+            return OldCopy.Empty(account);
+        }
+
+        return await OldCopy.ReadAsync(account, stop);
+    }
+}

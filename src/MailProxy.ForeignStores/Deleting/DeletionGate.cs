@@ -1,0 +1,170 @@
+using System.Text.Json.Nodes;
+
+namespace MailProxy.ForeignStores.Deleting;
+
+/// <summary>
+/// Everything that deletes mail or scripts at a store that is no reference store goes through this class. Each method first
+/// asks <see cref="MayGo(Review, Mail)"/> for all that it could delete, and then <see cref="RequireRightAsync"/>.
+/// </summary>
+/// <param name="copy">The account in which mail is deleted.</param>
+internal sealed class DeletionGate(Account copy, TwoCopies twoCopies, SetAsideWriter setAside, LockCheck requireLock)
+{
+    private const int BatchMessages = 500;
+
+    /// <summary>Sets aside what the live store lacks. Throws if any of it does not look deleted by the user.</summary>
+    public async Task PrepareAsync(Review review, List<Mail> missing, List<Script> scripts, Fates fates, CancellationToken stop)
+    {
+        if (Objections.Find(setAside.User, review, missing, fates) is { } objection)
+        {
+            throw new MoveException(objection);
+        }
+
+        await setAside.WriteAsync(missing, scripts, fates, stop);
+    }
+
+    /// <summary>Runs <c>doveadm backup</c>, which may delete any message and script of the copy.</summary>
+    public async Task<DoveadmAnswer> MirrorAsync(Review review, JsonObject parameters, CancellationToken stop)
+    {
+        RequireReasonsForAll(review);
+        await RequireRightAsync(stop);
+        return await Deletions.MirrorAsync(copy.Doveadm!, parameters, stop);
+    }
+
+    /// <summary>Empties the INBOX, and makes Dovecot forget its UIDs. Returns false if it is no Maildir.</summary>
+    public async Task<bool> TryResetInboxAsync(Review review, CancellationToken stop)
+    {
+        RequireReasonsForAll(review);
+        await RequireRightAsync(stop);
+        return await Deletions.TryResetInboxAsync(copy.Doveadm!, copy.Name, review.Copy.Mailbox.Inbox?.UidNext ?? 1, stop);
+    }
+
+    /// <summary>Deletes a folder with all its mail, or nothing.</summary>
+    public async Task<Removal> DeleteFolderAsync(ImapSession session, Review review, Folder folder, CancellationToken stop)
+    {
+        var (now, mail) = await SelectAsync(session, folder, stop);
+        await session.LeaveAsync(now, stop);
+        if (!mail.TrueForAll(one => MayGo(review, one)))
+        {
+            return Removal.HasNewMail;
+        }
+
+        await RequireRightAsync(stop);
+        return await Deletions.DeleteFolderAsync(session, now, review.Copy.Mailbox.Prefix, stop);
+    }
+
+    /// <summary>Expunges the messages that may go, and returns them.</summary>
+    public async Task<List<Mail>> EmptyAsync(ImapSession session, Review review, Folder folder, CancellationToken stop)
+    {
+        var (now, mail) = await SelectAsync(session, folder, stop);
+        var going = mail.FindAll(one => MayGo(review, one));
+        foreach (var batch in going.Chunk(BatchMessages))
+        {
+            await RequireRightAsync(stop);
+            await Deletions.ExpungeAsync(session, batch, stop);
+        }
+
+        await session.LeaveAsync(now, stop);
+        return going;
+    }
+
+    /// <summary>Deletes those of the chosen scripts that may go. Returns those that stay.</summary>
+    /// <param name="live">The scripts that the live store has just handed out.</param>
+    public async Task<List<Script>> DeleteScriptsAsync(SieveClient sieve, Scripts live, Func<Script, bool> isChosen, CancellationToken stop)
+    {
+        var now = await sieve.ReadAsync(stop);
+        var chosen = now.All.Where(isChosen).ToList();
+        foreach (var script in chosen.Where(script => MayGo(live, script)))
+        {
+            await RequireRightAsync(stop);
+            await Deletions.DeleteScriptAsync(sieve, script.Name, isActive: script.Name == now.Active, stop);
+        }
+
+        return chosen.FindAll(script => !MayGo(live, script));
+    }
+
+    /// <summary>Makes mdbox give back the room of messages that have been expunged.</summary>
+    public async Task FreeRoomAsync(Doveadm doveadm, CancellationToken stop)
+    {
+        await RequireRightAsync(stop);
+        await Deletions.FreeRoomAsync(doveadm, copy.Name, stop);
+    }
+
+    /// <summary>The folder of a probe goes only if it is empty.</summary>
+    public static async Task RemoveProbeFolderAsync(ImapSession session, string prefix, CancellationToken stop)
+    {
+        if ((await session.StatusAsync(prefix + Probes.Name, "MESSAGES", stop))?.NumberOf("MESSAGES") == 0)
+        {
+            await Deletions.TryDeleteAsync(session, prefix + Probes.Name, stop);
+        }
+    }
+
+    /// <summary>A probe is known by its content.</summary>
+    public static async Task RemoveProbeMessagesAsync(ImapSession session, Folder inboxBefore, CancellationToken stop)
+    {
+        var now = await session.SelectAsync(inboxBefore, stop);
+        var newest = now.AllMail().FindAll(mail => mail.Uid >= inboxBefore.UidNext);
+        await new ContentReader().DigestAsync(session, newest, stop);
+        foreach (var probe in newest.Where(mail => mail.Digest == Probes.MessageDigest))
+        {
+            await Deletions.ExpungeAsync(session, [probe], stop);
+        }
+    }
+
+    /// <inheritdoc cref="RemoveProbeMessagesAsync"/>
+    public static async Task RemoveProbeScriptAsync(SieveClient sieve, CancellationToken stop)
+    {
+        if ((await sieve.ReadAsync(stop)).Find(Probes.Name)?.Digest == Probes.Script.Digest)
+        {
+            await Deletions.DeleteScriptAsync(sieve, Probes.Name, isActive: false, stop);
+        }
+    }
+
+    private bool MayGo(Review review, Mail mail)
+    {
+        // The store that serves the user has it.
+        if (review.LiveHas(mail))
+        {
+            return true;
+        }
+
+        // It is set aside, in a file that has been synced.
+        if (setAside.Has(mail))
+        {
+            return true;
+        }
+
+        // It is no mail, but a record or a probe that MailProxy wrote.
+        return review.Copy.Notes.Contains(mail.Digest) || mail.Digest == Probes.MessageDigest;
+    }
+
+    private bool MayGo(Scripts live, Script script) => live.Has(script) || setAside.Has(script) || script.Digest == Probes.Script.Digest;
+
+    private void RequireReasonsForAll(Review review)
+    {
+        var mayMailGo = review.Copy.Mail.TrueForAll(mail => MayGo(review, mail));
+        var mayScriptsGo = review.CopyScripts.All.All(script => MayGo(review.LiveScripts, script));
+        if (!mayMailGo || !mayScriptsGo)
+        {
+            throw new MoveException($"the mail at {copy.Node.Id} changed while it was set aside. Repeat the command");
+        }
+    }
+
+    private async Task RequireRightAsync(CancellationToken stop)
+    {
+        if (!twoCopies.IsProven)
+        {
+            throw new InvalidOperationException("The stores were not proven to be two copies.");
+        }
+
+        await requireLock(stop);
+    }
+
+    // The folder is read in the session that deletes, because mail may have come since the review.
+    private async Task<(Folder Now, List<Mail> Mail)> SelectAsync(ImapSession session, Folder folder, CancellationToken stop)
+    {
+        var now = await session.SelectAsync(folder, stop);
+        var mail = now.AllMail();
+        await copy.Contents.DigestAsync(session, mail, stop);
+        return (now, mail);
+    }
+}

@@ -1,0 +1,91 @@
+namespace MailProxy.ForeignStores.Deleting;
+
+/// <summary>Why the live store lacks a message of a copy.</summary>
+internal enum Fate
+{
+    Deleted, // The user has most likely deleted it. It is set aside for 30 days.
+    Unsure, // The user may have deleted it. It is set aside until an operator decides.
+    Lost, // It was copied, but the live mailbox does not continue the copy. Nothing is deleted.
+    NeverThere, // Nothing says that the live store ever had it. Nothing is deleted.
+    Unreadable, // It cannot be set aside. Nothing is deleted.
+}
+
+/// <summary>Guesses each <see cref="Fate"/>. Whatever the guess, a message is set aside before it is deleted.</summary>
+/// <param name="record">Null if the copy has none.</param>
+internal sealed class Fates(Mailbox live, CopyRecord? record)
+{
+    private readonly Dictionary<string, (uint UidNext, HashSet<uint> Uids)?> _originals = [];
+
+    /// <summary>True if a pass may have copied mail since the record was made.</summary>
+    public bool IsRecordBehind { get; init; }
+
+    /// <summary>True if the routes lead to an old copy. What that lacks was purged, or came later.</summary>
+    public bool IsRouteOutdated { get; init; }
+
+    public Fate Of(Mail mail)
+    {
+        if (mail.Digest == 0)
+        {
+            return Fate.Unreadable;
+        }
+
+        if (IsRouteOutdated)
+        {
+            return Fate.NeverThere;
+        }
+
+        var original = OriginalOf(mail.Folder);
+        var isExpunged = original is { } folder && mail.Uid < folder.UidNext && !folder.Uids.Contains(mail.Uid);
+        if (record is null || record.IsLate(mail))
+        {
+            var mayBeCopy = record is null || IsRecordBehind;
+            return mayBeCopy && isExpunged ? Fate.Unsure : Fate.NeverThere;
+        }
+
+        var mark = record.Marks.Of(mail.Folder);
+        if (record.Marks.HasInbox && !record.Marks.IsContinuedBy(live.Inbox))
+        {
+            return Fate.Lost;
+        }
+
+        // A folder that is gone has no counters that could tell. Late mail has got a UID that is not recorded.
+        if (original is null || mail.Uid >= mark)
+        {
+            return Fate.Unsure;
+        }
+
+        if (original.Value.UidNext < mark)
+        {
+            return Fate.Lost;
+        }
+
+        if (!record.WasCopied(mail))
+        {
+            return Fate.Unsure;
+        }
+
+        return isExpunged ? Fate.Deleted : Fate.Lost;
+    }
+
+    public Fate Of(Script script)
+    {
+        // An INBOX that never had mail is continued by any other, also by that of an empty disk.
+        var isContinued = record is not null && live.Inbox is { } inbox && record.Marks.Find(inbox) <= inbox.UidNext;
+        return isContinued && !IsRouteOutdated && record!.WasCopied(script) ? Fate.Deleted : Fate.Unsure;
+    }
+
+    private (uint UidNext, HashSet<uint> Uids)? OriginalOf(Folder copy)
+    {
+        if (!_originals.TryGetValue(copy.Name, out var original))
+        {
+            if (live.CopyOf(copy) is { } folder && folder.UidValidity == copy.UidValidity)
+            {
+                original = (folder.UidNext, [.. folder.Messages.Select(message => message.Uid)]);
+            }
+
+            _originals[copy.Name] = original;
+        }
+
+        return original;
+    }
+}

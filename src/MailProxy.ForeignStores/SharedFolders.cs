@@ -1,0 +1,40 @@
+namespace MailProxy.ForeignStores;
+
+/// <summary>Finds the folders that a user shares with others, by their rights (RFC 4314).</summary>
+internal static class SharedFolders
+{
+    /// <summary>Returns who else may read or fill each shared folder, as printable text.</summary>
+    public static async Task<Dictionary<Folder, string>> FindAsync(ImapSession session, Mailbox mailbox, string user, CancellationToken stop)
+    {
+        var shared = new Dictionary<Folder, string>();
+        if (!await session.OffersAsync(["ACL"], stop))
+        {
+            return shared;
+        }
+
+        foreach (var folder in mailbox.WithoutMark().Folders)
+        {
+            var others = new List<string>();
+            var answer = await session.Imap.RunAsync(
+                $"GETACL {ImapClient.Quote(folder.Name)}", "ACL", data => others.AddRange(OthersOf(data, user)), stop);
+            if (others.Count > 0)
+            {
+                shared[folder] = PrintableText.Of(string.Join(", ", others));
+            }
+            else if (answer.Status != "OK" && folder.Messages.Count > 0)
+            {
+                shared[folder] = "unknown users (its rights cannot be read)";
+            }
+        }
+
+        return shared;
+    }
+
+    // Cyrus leaves its default domain out of names. A name that begins with a dash takes rights away.
+    private static IEnumerable<string> OthersOf(ImapData[] data, string user) =>
+        from pair in data.Skip(1).Chunk(2)
+        where pair.Length == 2 && pair[1].Text.AsSpan().ContainsAny('r', 'i')
+        let name = Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(pair[0].Text))
+        where !name.StartsWith('-') && !new[] { "owner", user, user.Split('@')[0] }.Contains(name, StringComparer.OrdinalIgnoreCase)
+        select name;
+}
