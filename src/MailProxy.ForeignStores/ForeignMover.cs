@@ -20,7 +20,11 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
     private string? _head;
     private CopyRecord? _copied;
 
-    private StoreApiMover Stores => field ??= new(context.Clients, context.NodeOf, skipsDamaged: false, output) { ReadSource = ReadSourceAsync };
+    private StoreApiMover Stores => field ??= new(context.Clients, context.NodeOf, skipsDamaged: false, output)
+    {
+        ReadSource = ReadSourceAsync,
+        SetAside = new(context),
+    };
 
     public void UseLock(LockCheck requireLock) => _requireLock = requireLock;
 
@@ -161,19 +165,6 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
         }
 
         return said.Count == 0 ? null : string.Join("; ", said);
-    }
-
-    public async Task PurgeAsync(MoveRecord move, CancellationToken cancellationToken)
-    {
-        var copies = new UserCopies(move.User, context.ServerOf(move.From, move.User, move.FromServer), context.ServerOf(move.To, move.User, null));
-        if (move.FromKind == StoreKind.Reference)
-        {
-            await new ReferenceCopies(context).PurgeAsync(new(copies, false, _requireLock, output), cancellationToken);
-        }
-        else if ((await access.Copies.PurgeAsync(context, new(copies, false, _requireLock, output), cancellationToken)).Left is [var left, ..])
-        {
-            throw new MoveException(left);
-        }
     }
 
     private static async Task<string?> FindLostUidlsAsync(ICopyTarget target, bool isLast, CancellationToken stop)

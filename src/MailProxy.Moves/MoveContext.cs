@@ -19,6 +19,7 @@ internal sealed class MoveContext(
     // A proxy's router will not do. It keeps routes, homes and stores that Consul and the directory no longer have, and a
     // move from the wrong store would leave the user's mail behind.
     private readonly RoutingService _routing = new(consul, NullLoggerFactory.Instance, time);
+    private SetAsideBook? _setAside;
     private bool _isStarted;
 
     /// <summary>The routes of the proxy that runs the command, which spare loading them. Null in a terminal.</summary>
@@ -37,6 +38,8 @@ internal sealed class MoveContext(
     public IForeignStores Foreign => stores.Foreign;
 
     public DeletingSettings Deleting => stores.Deleting;
+
+    public SetAsideBook SetAside => LazyInitializer.EnsureInitialized(ref _setAside, () => new(this, caller.Notes));
 
     public string Operator => caller.Name;
 
@@ -165,5 +168,5 @@ internal sealed record StoreReach(X509Certificate2? ClientCertificate, X509Certi
 
 /// <param name="Name">The operator's name, which is written into the locks and records of moves.</param>
 /// <param name="Notes">Receives the reason for a long wait.</param>
-/// <param name="Unattended">Not null if each recorded move must be compared with the stores before it is resumed.</param>
+/// <param name="Unattended">Not null if a node resumes moves by itself. Each must then fit the job and the pin, and both stores must answer.</param>
 internal sealed record MoveCaller(string Name, TextWriter Notes, Jobs.JobRights? Unattended = null);

@@ -1,3 +1,5 @@
+using MailProxy.Moves.OldCopies;
+
 namespace MailProxy.Moves;
 
 /// <summary>
@@ -13,6 +15,9 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
     private bool _isCopyLeft;
 
     public PullTurns? Turns { get; init; }
+
+    /// <summary>Deletes the old copy. A move with <see cref="MoveRecord.Purge"/> needs it.</summary>
+    public Func<MoveRecord, CancellationToken, Task<PurgeResult>>? Purge { get; init; }
 
     /// <exception cref="OperationCanceledException">The command was stopped. The move can be resumed.</exception>
     /// <exception cref="MoveException">At the moment, the move can neither continue nor be undone. The exception's message tells the operator what to
@@ -122,7 +127,8 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
             }
             catch (MoveException e) when (actions[next] == MoveAction.Purge)
             {
-                progress(new(handle.Move.Step, Elapsed, $"the old copy at {handle.Move.From} was not deleted: {e.Message}") { IsRemark = true });
+                var again = $"To try again: mailproxy user purge {ShellWord.Of(handle.Move.User)} --from {handle.Move.From}";
+                progress(new(handle.Move.Step, Elapsed, $"the old copy at {handle.Move.From} was not deleted: {e.Message.TrimEnd('.')}. {again}") { IsRemark = true });
             }
             catch (MoveException e) when (actions[next] != MoveAction.Forget && time.GetElapsedTime(began) < times.Hold)
             {
@@ -211,7 +217,9 @@ internal sealed class MoveDriver(IMoveHandle handle, IStoreMover stores, MoveTim
                 break;
             case MoveAction.Purge when move.Purge:
                 Report($"deleting the old copy at {move.From}");
-                await stores.PurgeAsync(move, cancellationToken);
+                var purged = await Purge!(move, cancellationToken);
+                var isPlain = purged is { Brought: 0, SetAside: 0, Left.Count: 0 };
+                progress(new(move.Step, Elapsed, PurgeReport.Describe(purged, isDryRun: false)) { IsRemark = !isPlain });
                 break;
             case MoveAction.Unfence:
                 await stores.UnfenceAsync(move, cancellationToken);

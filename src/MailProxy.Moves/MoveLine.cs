@@ -11,7 +11,15 @@ public sealed record MoveStepLine(string Step, double Seconds, string? Text, lon
 
 /// <param name="Done">True if the user was moved.</param>
 /// <param name="Store">Where the user lives now.</param>
-public sealed record MoveEnd(bool Done, string User, string Store, string? Reason, double HeldSeconds, long Messages, long Octets) : MoveLine;
+public sealed record MoveEnd(bool Done, string User, string Store, string? Reason, double HeldSeconds, long Messages, long Octets) : MoveLine
+{
+    /// <summary>The files in which mail was set aside, or null if there are none.</summary>
+    public IReadOnlyList<SetAsideFile>? SetAsideFiles { get; init; }
+}
+
+/// <summary>The record of a move was discarded, and the user is pinned to <paramref name="Store"/>.</summary>
+/// <param name="Found">What each store has of the user.</param>
+public sealed record MoveDiscarded(bool Done, string User, string Store, IReadOnlyList<string> Found) : MoveLine;
 
 /// <summary>What the move of one user is going to do. The sizes are null if the old store does not tell them.</summary>
 /// <param name="Notes">What will not be kept, and what the user will notice.</param>
@@ -44,7 +52,11 @@ public sealed record BulkMoveFailure(string Failed, string From, string To, stri
 
 public sealed record BulkMoveEnd(
     bool Done, int Moved, long Octets, double Seconds, double LongestHoldSeconds, IReadOnlyList<UnmovedUser> Failed, IReadOnlyCollection<string> Remarks)
-    : MoveLine;
+    : MoveLine
+{
+    /// <summary>The files in which mail was set aside, or null if there are none.</summary>
+    public IReadOnlyList<SetAsideFile>? SetAsideFiles { get; init; }
+}
 
 /// <param name="Halfway">The users whose moves are under way or interrupted.</param>
 public sealed record DrainStatus(

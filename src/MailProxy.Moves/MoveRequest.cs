@@ -12,6 +12,7 @@ internal enum MoveRequestKind
     Abort,
     Status,
     DryRun,
+    Discard,
 }
 
 /// <param name="Via">The command that copies the mail, or null if the stores copy it themselves.</param>

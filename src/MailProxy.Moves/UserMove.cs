@@ -1,5 +1,6 @@
 using MailProxy.Directory;
 using MailProxy.Moves.Copying;
+using MailProxy.Moves.OldCopies;
 using MailProxy.Moves.Pins;
 
 namespace MailProxy.Moves;
@@ -71,15 +72,22 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         // Undoing a move copies nothing, so the command may then be empty.
         var stores = MoverFor(unfinished, unfinished.Via is null ? null : settings.Via ?? "", settings);
         await using var handle = await context.Moves.TakeOverAsync(unfinished.Id, context.Operator, stop);
+        var wanted = handle.Move with { Undo = handle.Move.Undo || (isAbort && MoveMachine.MayUndo(handle.Move.Step)) };
+        void Say(string text) => progress(new(wanted.Step, TimeSpan.Zero, text));
+        string? failure = null;
         if (context.Unattended is { } rights)
         {
             var fault = (handle.Move.Via, handle.Move.Server, handle.Move.IsForeign) != (unfinished.Via, unfinished.Server, unfinished.IsForeign)
                 ? $"The record of the move of {unfinished.User} has changed."
-                : await Jobs.JobRemains.CompareAsync(context, handle.Move, rights, stop);
+                : await Jobs.JobRemains.CompareAsync(context, wanted, rights, stop);
             if (fault is not null)
             {
                 throw new MoveException(fault);
             }
+        }
+        else
+        {
+            failure = await new StaleRecord(context).RefuseAsync(wanted, settings.Hold, Say, stop);
         }
 
         if (unfinished.Via is not null)
@@ -87,18 +95,25 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
             await GuardedCopy.EndLeftoversAsync(handle.Move, context.Time);
         }
 
-        if (isAbort && !handle.Move.Undo)
+        if (isAbort && !wanted.Undo)
         {
-            if (!MoveMachine.MayUndo(handle.Move.Step))
-            {
-                throw new MoveException(
-                    $"{handle.Move.To} serves {handle.Move.User} already, so the move cannot be undone. Finish it with --resume, then move the user back to {handle.Move.From}.");
-            }
-
-            await handle.WriteAsync(handle.Move with { Undo = true }, stop);
+            throw new MoveException(
+                $"{handle.Move.To} serves {handle.Move.User} already, so the move cannot be undone. Finish it with --resume, then move the user back to {handle.Move.From}.");
         }
 
-        return await DriveAsync(handle, stores, settings, progress, stop);
+        if (failure is not null)
+        {
+            Say($"{failure}; the move is undone");
+            wanted = wanted with { Undo = true };
+        }
+
+        if (wanted != handle.Move)
+        {
+            await handle.WriteAsync(wanted, stop);
+        }
+
+        var result = await DriveAsync(handle, stores, settings, progress, stop);
+        return failure is not null && result.Outcome == MoveOutcome.Undone ? result with { Reason = failure } : result;
     }
 
     /// <summary>
@@ -188,6 +203,12 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
                 new MoveProgress(move.Step, TimeSpan.Zero, $"another command, of {move.Operator}, has locked this move; waiting for its lock to end"));
         }
 
+        if (request.Kind == MoveRequestKind.Discard)
+        {
+            await new StaleRecord(context).DiscardAsync(move, request.To!, report, stop);
+            return 0;
+        }
+
         var isAbort = request.Kind == MoveRequestKind.Abort;
         var result = await ResumeAsync(move, isAbort, request.Settings, ProgressOf(move.Server, report), stop);
         await RetirePinAsync(move.User, move.To, result.Outcome == MoveOutcome.Moved && move.Server is null, stop);
@@ -226,8 +247,37 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
 
     private Task<MoveResult> DriveAsync(IMoveHandle handle, IStoreMover stores, MoveSettings settings, Action<MoveProgress> progress, CancellationToken stop)
     {
-        stores.UseLock(_ => handle.Lost.IsCancellationRequested ? Task.FromCanceled(handle.Lost) : Task.CompletedTask);
-        return new MoveDriver(handle, stores, new MoveTimes { Hold = settings.Hold }, context.Time, progress) { Turns = settings.Turns }.RunAsync(stop);
+        stores.UseLock(cancel => RequireLockAsync(handle, cancel));
+        var driver = new MoveDriver(handle, stores, new MoveTimes { Hold = settings.Hold }, context.Time, progress)
+        {
+            Turns = settings.Turns,
+            Purge = new UserPurge(context, copierOutput).RunAsync,
+        };
+        return driver.RunAsync(stop);
+    }
+
+    private async Task RequireLockAsync(IMoveHandle handle, CancellationToken stop)
+    {
+        var move = handle.Move;
+        if (!await HasRouteAsync(move, stop))
+        {
+            throw new MoveException($"the pin of {move.User} was changed during the move. See: mailproxy route {ShellWord.Of(move.User)}");
+        }
+
+        await handle.RequireLockAsync(stop);
+    }
+
+    private async Task<bool> HasRouteAsync(MoveRecord move, CancellationToken stop)
+    {
+        var pin = await context.Moves.PinAsync(move.User, stop);
+        if (pin?.Move is { } id)
+        {
+            return id == move.Id && pin.Store == move.From;
+        }
+
+        // The pin of the last step names no move. And a move whose pin was changed can be undone, if the user is still at the old store.
+        var route = await FreshRoute.ReadAsync(context, move.User, stop);
+        return move.Step == MoveStep.Finishing ? route.Store == move.To : move.Undo && route.Store == move.From;
     }
 
     private MoveRecord Describe(string user, string from, string to, MoveSettings settings)
@@ -250,7 +300,11 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
         : move.Server is not null ? new NoMover()
         : via is not null ? new CommandMover(via, context, copierOutput)
         : move.IsForeign ? context.Foreign.MoverFor(context, settings, copierOutput)
-        : new StoreApiMover(context.Clients, context.NodeOf, settings.SkipDamaged, copierOutput) { WaitsBy = settings.Turns is null ? null : context.Time };
+        : new StoreApiMover(context.Clients, context.NodeOf, settings.SkipDamaged, copierOutput)
+        {
+            WaitsBy = settings.Turns is null ? null : context.Time,
+            SetAside = new(context),
+        };
 
     // The user's pin (per-user route) normally contains the id of the move. If somebody has changed the pin, the move is looked up in the list of all moves.
     private async Task<MoveListing?> FindMoveAsync(string user, CancellationToken stop)

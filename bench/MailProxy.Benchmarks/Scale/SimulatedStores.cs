@@ -53,6 +53,4 @@ internal sealed class SimulatedStores : IForeignStores, IStoreMover
     public Task FenceSourceAsync(MoveRecord move, CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task UnfenceAsync(MoveRecord move, CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task PurgeAsync(MoveRecord move, CancellationToken cancellationToken) => Task.CompletedTask;
 }

@@ -22,6 +22,9 @@ public readonly record struct FileOwner(uint User, uint Group)
     /// <summary>Makes this user and group the owners of a file. Returns false if the process has no right to change the file's owners.</summary>
     public bool TryOwn(string path) => Of(path) == this || Change(path, User, Group) == 0;
 
+    /// <summary>The same, but a symbolic link is not followed.</summary>
+    public bool TryOwnEntry(string path) => ChangeEntry(path, User, Group) == 0;
+
     /// <summary>Gives a file this group, but does not change its user. Returns false if the process has no right to change the file's group.</summary>
     public bool TryOwnByGroup(string path) => Change(path, uint.MaxValue, Group) == 0;
 
@@ -35,4 +38,8 @@ public readonly record struct FileOwner(uint User, uint Group)
     [DllImport("libc", EntryPoint = "chown", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Change([MarshalAs(UnmanagedType.LPUTF8Str)] string path, uint user, uint group);
+
+    [DllImport("libc", EntryPoint = "lchown", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int ChangeEntry([MarshalAs(UnmanagedType.LPUTF8Str)] string path, uint user, uint group);
 }

@@ -189,6 +189,8 @@ internal sealed class RelocationQueue(
             await RequireUnmovedAsync(user, user.UnfinishedMove is null ? home : (await context.RereadAsync(user.User, stop))?.Home, stop);
         }
 
+        await context.Routes.RequireNotOfflineAsync(user.To, stop);
+
         // Only reference stores and doveadm list their users with sizes.
         var isUnsized = user.Octets == 0 && request.Settings.Via is null && room.Knows(user.To)
             && context.NodeOf(user.From) is { } from && StoreKinds.Of(from) == StoreKind.Imap;

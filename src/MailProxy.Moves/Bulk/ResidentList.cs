@@ -134,7 +134,7 @@ internal sealed class ResidentList(MoveContext context, string? file)
     private Task<StoreUserPage> PageAsync(string store, string after, int limit, bool withSizes, string since, CancellationToken stop) =>
         context.Clients.AskAsync(NodeOf(store), client => client.ListUsersAsync(after, limit, withSizes, stop, since));
 
-    private static async Task<IEnumerable<string>> ReadFileAsync(string file, CancellationToken stop)
+    public static async Task<IEnumerable<string>> ReadFileAsync(string file, CancellationToken stop)
     {
         try
         {

@@ -25,6 +25,11 @@ internal sealed class SlotShift(MoveContext context, ResidentList residents)
         IReadOnlyList<SlotMove> moves, int slotCount, IReadOnlyDictionary<string, int>? weights, CancellationToken stop)
     {
         RequireUnchanged((await context.Routes.Slots.ReadAsync(stop)).Table, slotCount, moves);
+        foreach (var taker in moves.Select(move => move.To).Distinct(StringComparer.Ordinal))
+        {
+            await context.Routes.RequireNotOfflineAsync(taker, stop);
+        }
+
         var targets = moves.ToDictionary(move => move.Slot, move => move.To);
         var givers = moves.Select(move => move.From).OfType<string>().Distinct(StringComparer.Ordinal).ToList();
         var users = new Dictionary<string, Relocation>(StringComparer.Ordinal);

@@ -17,6 +17,9 @@ internal sealed record JobRecord(
     /// <summary>Null unless the job moves many users.</summary>
     public BulkMoveProgress? Progress { get; init; }
 
+    /// <summary>The files in which the job has set mail aside, or null if there are none.</summary>
+    public IReadOnlyList<SetAsideFile>? SetAsideFiles { get; init; }
+
     /// <summary>Returns the name that the job writes into its plan and its moves. A node that takes the job up finds them by this name.</summary>
     public string Driver() => $"{Operator} (job {Id})";
 }

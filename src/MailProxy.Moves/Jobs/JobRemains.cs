@@ -21,33 +21,23 @@ internal sealed class JobRemains(MoveContext context, PlanListing? plan, IReadOn
         (await context.Routes.Plans.ListAsync(stop)).FirstOrDefault(listing => listing.Plan.Operator == job.Driver()),
         [.. (await context.Moves.ListAsync(stop)).Where(listing => listing.Move.Operator == job.Driver())]);
 
-    /// <summary>Returns a sentence if the stores cannot have come to their states by this move up to its recorded step.</summary>
-    internal static string? Compare(MoveRecord move, UserMoveState source, UserMoveState target)
-    {
-        var isFenced = source.Serving == UserServing.Fenced;
-        var isActive = target.ActivatedMove == move.Id;
-        var fault = isFenced && source.Move != move.Id ? $"{move.From} has given the user to {source.To?.Store} by another move"
-            : isFenced && move.Step < MoveStep.Fencing ? $"{move.From} has given the user away already"
-            : isActive && move.Step < MoveStep.Activating ? $"{move.To} serves the user already"
-            : isActive && target.Serving == UserServing.Fenced ? $"the user has left {move.To} again"
-            : !isActive && move.Step == MoveStep.Finishing ? $"{move.To} does not know this move"
-            : !isActive && target is { Serving: UserServing.Serving, HasMail: true } ? $"{move.To} has other mail of the user"
-            : !isFenced && move.Step >= MoveStep.Activating && !move.Undo ? $"{move.From} serves the user again"
-            : null;
-        return fault is null ? null : $"The move of {move.User} is recorded at step {MoveText.NameOf(move.Step)}, but {fault}.";
-    }
-
     /// <summary>Compares a move with the user's pin and with both stores. Returns the first difference as a sentence, or null.</summary>
     public static async Task<string?> CompareAsync(MoveContext context, MoveRecord move, JobRights rights, CancellationToken stop)
     {
         // A proxy's token may write the records of moves, but not the pins.
         var (pin, wanted) = (await context.Moves.PinAsync(move.User, stop), MoveMachine.PinOf(move));
-        return move.Via is not null || (move.Purge && !rights.MayPurge) || (pin?.Store, pin?.Moving, pin?.Move) != (wanted.Store, wanted.Moving, wanted.Move)
-            ? $"The record of the move of {move.User} does not fit the job or the user's pin."
-            : move.Server is not null ? null
-            : move.IsForeign ? await context.Foreign.MoverFor(context, new(null, false, default), TextWriter.Null).FindDoubtAsync(move, stop) is { } doubt
-                ? $"The move of {move.User} is recorded at step {MoveText.NameOf(move.Step)}, but {doubt}." : null
-            : Compare(move, await StateAsync(context, move.From, move.User, stop), await StateAsync(context, move.To, move.User, stop));
+        if (move.Via is not null || (move.Purge && !rights.MayPurge) || (pin?.Store, pin?.Moving, pin?.Move) != (wanted.Store, wanted.Moving, wanted.Move))
+        {
+            return $"The record of the move of {move.User} does not fit the job or the user's pin.";
+        }
+
+        var verdict = await RecordComparison.RunAsync(context, move, stop);
+        if (verdict is { Fault: null, Silence: { } silence })
+        {
+            throw silence;
+        }
+
+        return verdict.Fault is null ? null : $"{verdict.Fault} {RecordComparison.HowToDiscard(move)}.";
     }
 
     /// <summary>Compares each of the job's moves. Returns the first difference as a sentence, or null.</summary>
@@ -85,9 +75,6 @@ internal sealed class JobRemains(MoveContext context, PlanListing? plan, IReadOn
 
         return null;
     }
-
-    private static Task<UserMoveState> StateAsync(MoveContext context, string store, string user, CancellationToken stop) =>
-        context.Clients.AskAsync(context.NodeOf(store) ?? throw new MoveException($"Consul lists no store {store}."), client => client.GetAsync(user, stop));
 }
 
 /// <summary>What a node may do to a recorded move while no operator watches.</summary>

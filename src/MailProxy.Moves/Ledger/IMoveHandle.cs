@@ -9,6 +9,9 @@ internal interface IMoveHandle : IAsyncDisposable
     /// <summary>Cancelled when this command loses its lock. After that, another command can take over the move.</summary>
     CancellationToken Lost { get; }
 
+    /// <summary>Asks Consul, and throws <see cref="MoveException"/> unless this command still has the lock.</summary>
+    Task RequireLockAsync(CancellationToken cancellationToken);
+
     /// <summary>Writes the move's record and the user's pin (per-user route) to Consul in one transaction.</summary>
     Task WriteAsync(MoveRecord next, CancellationToken cancellationToken);
 

@@ -13,6 +13,15 @@ internal sealed class MoveHandle(RetryingConsul consul, MoveRecord move, ConsulL
 
     public CancellationToken Lost => lease.Lost;
 
+    public async Task RequireLockAsync(CancellationToken cancellationToken)
+    {
+        var record = await consul.GetAsync(_keys.Move(Move.Id), cancellationToken);
+        if (record?.Session != lease.Id)
+        {
+            throw new MoveException($"this command has lost its lock on the move of {Move.User}");
+        }
+    }
+
     public async Task WriteAsync(MoveRecord next, CancellationToken cancellationToken)
     {
         await consul.RunAsync(() => TryWriteAsync(next, isTouch: false, cancellationToken), cancellationToken);

@@ -16,6 +16,8 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
     {
     }
 
+    public MailLocks Locks { get; } = new(consul);
+
     public static MoveException AlreadyMoving(MoveListing other) => new(
         $"{other.Move.User} is already being moved from {other.Move.From} to {other.Move.To}: by {other.Move.Operator}, since {other.Move.Started:yyyy-MM-dd HH:mm:ss} UTC, "
         + $"step: {MoveText.NameOf(other.Move.Step)}{(other.Move.Undo ? ", being undone" : "")}. "
@@ -43,7 +45,7 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
     ];
 
     /// <summary>Writes the move's record, its lock and the user's pin (per-user route) in one transaction.</summary>
-    /// <exception cref="MoveException">The user is being moved already, or is on hold.</exception>
+    /// <exception cref="MoveException">The user is being moved already, is on hold, or has one of <see cref="Locks"/>.</exception>
     public async Task<IMoveHandle> BeginAsync(MoveRecord move, CancellationToken cancellationToken)
     {
         var pin = await PinAsync(move.User, cancellationToken);
@@ -152,8 +154,14 @@ internal sealed class MoveLedger(RetryingConsul consul, TimeSpan patience) : IDi
             [
                 new TxnKvOperation { Verb = "lock", Key = _keys.Move(move.Id), Value = MoveText.Write(move), Session = lease.Id },
                 new TxnKvOperation { Verb = "cas", Key = _keys.Pin(move.User), Value = PinParser.Write(MoveMachine.PinOf(move)), Index = index },
+                new TxnKvOperation { Verb = "check-not-exists", Key = _keys.MailLock(move.User) },
             ],
             cancellationToken);
+        if (errors.Any(failed => failed.OpIndex == 2))
+        {
+            await Locks.RequireFreeAsync(move.User, cancellationToken);
+        }
+
         return errors is [{ OpIndex: > 0 } error, ..]
             ? throw new ConsulException(ConsulFault.Temporary, $"the move could not be recorded: {error.What}") : errors.Count == 0;
     }

@@ -10,4 +10,5 @@ namespace MailProxy.Moves.Ledger;
 [JsonSerializable(typeof(Room.StoreRoom))]
 [JsonSerializable(typeof(PlanDocument))]
 [JsonSerializable(typeof(JobRecord))]
+[JsonSerializable(typeof(SetAsideFile[]))]
 internal sealed partial class MovesJson : JsonSerializerContext;

@@ -1,4 +1,5 @@
 using System.Text;
+using MailProxy.Routing;
 
 namespace MailProxy.Moves.Ledger;
 
@@ -27,6 +28,24 @@ internal sealed class RouteLedgers(RetryingConsul consul) : IDisposable
 
     public Room.RoomLedger Rooms { get; } = new(consul);
 
+    public SetAsideHints SetAside { get; } = new(consul);
+
+    /// <summary>Returns the store that a domain's key names, or null if it has no key.</summary>
+    public async Task<string?> StoreOfDomainAsync(string domain, CancellationToken stop)
+    {
+        if (await consul.GetAsync(consul.Keys.Domains + domain, stop) is not { } pair)
+        {
+            return null;
+        }
+
+        if (!OperatorText.TryReadWord(pair.Value, out var store, out _) || StoreId.Problem(store) is not null)
+        {
+            throw new MoveException($"Consul key {pair.Key} names no store. Correct it first.");
+        }
+
+        return store;
+    }
+
     /// <summary>Returns the index of a domain's key, or 0 if it has none. Throws if the token may not change the key.</summary>
     public async Task<ulong> ReadDomainAsync(string domain, bool isChanging, CancellationToken stop)
     {
@@ -42,6 +61,16 @@ internal sealed class RouteLedgers(RetryingConsul consul) : IDisposable
         if ((await consul.GetAsync(key, stop))?.Value?.SequenceEqual(value) != true)
         {
             throw new MoveException($"Somebody has changed {key} meanwhile, so it was left alone. The users who have moved are pinned to {store}.");
+        }
+    }
+
+    /// <summary>Throws if an operator has set the store offline, which may happen long after a plan was made.</summary>
+    public async Task RequireNotOfflineAsync(string store, CancellationToken stop)
+    {
+        var there = await consul.GetAsync(consul.Keys.StoreState(store), stop);
+        if (there is not null && OperatorStateParser.TryParse(there.Value, out var state, out _) && state == StoreState.Offline)
+        {
+            throw new MoveException($"{store} was set offline, so it takes no users. Repeat the command when it is online, or without that store.");
         }
     }
 

@@ -10,6 +10,9 @@ internal sealed class LocalSetAside(MoveContext context)
         $"{file.Messages} messages and {file.Scripts} scripts of {file.User} at {file.Store} are set aside in {file.Machine}:{file.Path}, "
         + (file.Ends is { } ends ? $"until {ends:yyyy-MM-dd}" : "until you decide");
 
+    /// <summary>Adds a file that a store has written to the command's result.</summary>
+    public void Note(SetAsideFile file) => context.SetAside.Note(file);
+
     /// <inheritdoc cref="SetAsideFolder.WriteAsync"/>
     /// <exception cref="MoveException">The file was not written.</exception>
     public async Task<SetAsideFile?> WriteAsync(
@@ -20,16 +23,32 @@ internal sealed class LocalSetAside(MoveContext context)
             throw new MoveException("mail must be set aside first. Name a folder for it in Admin:SetAsideFolder");
         }
 
+        SetAsideFile? file;
+        var isNewFolder = !Path.Exists(context.Deleting.SetAsideFolder);
         try
         {
             var folder = new SetAsideFolder(context.Deleting.SetAsideFolder, Floor, context.Time);
-            return await folder.WriteAsync(user, store, isDeletedByUser, items, stop);
+            file = await folder.WriteAsync(user, store, isDeletedByUser, items, stop);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             throw new MoveException(
                 $"mail could not be set aside: {exception.Message.TrimEnd('.')}. Mend that, or name another Admin:SetAsideFolder", exception);
         }
+        finally
+        {
+            if (isNewFolder)
+            {
+                SetAsideBook.HandOver(context.Deleting.SetAsideFolder);
+            }
+        }
+
+        if (file is not null)
+        {
+            await context.SetAside.AddAsync(file);
+        }
+
+        return file;
     }
 }
 

@@ -16,10 +16,11 @@ internal sealed class ReferenceOldCopy(StoreApiClients clients, StoreNode store,
     public static string MergeCommand(string user, string store) =>
         $"mailproxy user merge {ShellWord.Of(user)} --from {ShellWord.Of(store)} --all";
 
-    public static async Task ReportAsync(IReadOnlyList<SetAsideFile>? files, TextWriter notes)
+    public static async Task ReportAsync(IReadOnlyList<SetAsideFile>? files, TextWriter notes, LocalSetAside? setAside)
     {
         foreach (var file in files ?? [])
         {
+            setAside?.Note(file);
             await notes.WriteLineAsync(PrintableText.Of(LocalSetAside.Describe(file), limit: 2_000) + ".");
         }
     }
@@ -54,7 +55,7 @@ internal sealed class ReferenceOldCopy(StoreApiClients clients, StoreNode store,
         try
         {
             var result = await clients.AskLongAsync(store, user, RequireLock, ask, stop);
-            await ReportAsync(result.Files, notes);
+            await ReportAsync(result.Files, notes, SetAside);
             if (result.Damaged > 0)
             {
                 await notes.WriteLineAsync($"Damaged in the old copy of {user} at {store.Id}: {result.Damaged} messages.");
@@ -96,7 +97,7 @@ internal sealed class ReferenceOldCopy(StoreApiClients clients, StoreNode store,
             throw NeedsUpgrade();
         }
 
-        await ReportAsync([file], notes);
+        await ReportAsync([file], notes, SetAside);
         return result with { Files = [file] };
     }
 

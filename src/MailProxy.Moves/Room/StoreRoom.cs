@@ -5,11 +5,14 @@ namespace MailProxy.Moves.Room;
 /// <param name="FreeOctets">At a Dovecot: its registered capacity, less <paramref name="Octets"/>.</param>
 public sealed record StoreRoom(long? Users, long? Octets, long? FreeOctets, DateTimeOffset Measured)
 {
+    /// <summary>The size of the old copies: the mail of users who live elsewhere.</summary>
+    public long? OldOctets { get; init; }
+
     /// <summary>Asks a reference store.</summary>
     internal static async Task<StoreRoom> AskAsync(StoreApiClients clients, StoreNode store, TimeProvider time, CancellationToken stop)
     {
         var totals = await clients.AskAsync(store, client => client.TotalsAsync(stop));
-        return new(totals.Users, totals.Octets, totals.FreeOctets, time.GetUtcNow());
+        return new(totals.Users, totals.Octets, totals.FreeOctets, time.GetUtcNow()) { OldOctets = totals.OldOctets };
     }
 
     /// <summary>At a Dovecot, this opens the mailbox of every user.</summary>
@@ -22,8 +25,10 @@ public sealed record StoreRoom(long? Users, long? Octets, long? FreeOctets, Date
 
         var residents = await new Bulk.ResidentList(context, null).ReadAsync(store.Id, withSizes: false, stop);
         var names = await context.Foreign.ListUsersAsync(context, store, stop) ?? [.. residents.Select(resident => resident.User)];
-        var octets = (await context.Foreign.WeighAsync(context, store, names, stop))?.Sum(user => user.Octets);
-        return new StoreRoom(residents.Count, octets, null, context.Time.GetUtcNow()).Within(store);
+        var sizes = await context.Foreign.WeighAsync(context, store, names, stop);
+        var octets = sizes?.Sum(user => user.Octets);
+        var old = sizes?.ExceptBy(residents.Select(resident => resident.User), user => user.User).Sum(user => user.Octets);
+        return new StoreRoom(residents.Count, octets, null, context.Time.GetUtcNow()) { OldOctets = old }.Within(store);
     }
 
     /// <summary>Takes the free space from the capacity that the store has registered now.</summary>

@@ -49,7 +49,4 @@ internal interface IStoreMover
 
     /// <summary>Brings over what reached an old store without a fence after the last copy. Returns a text for the operator, or null.</summary>
     Task<string?> TakeLateMailAsync(MoveRecord move, CancellationToken cancellationToken) => Task.FromResult<string?>(null);
-
-    /// <summary>Deletes the user's mail at the old store. The old store already refuses the user permanently.</summary>
-    Task PurgeAsync(MoveRecord move, CancellationToken cancellationToken);
 }

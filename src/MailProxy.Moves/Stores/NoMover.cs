@@ -18,6 +18,4 @@ internal class NoMover : IStoreMover
     public Task ActivateAsync(MoveRecord move, CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task<bool> DropCopyAsync(MoveRecord move, CancellationToken cancellationToken) => Task.FromResult(true);
-
-    public Task PurgeAsync(MoveRecord move, CancellationToken cancellationToken) => Task.CompletedTask;
 }

@@ -120,7 +120,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
             throw new MoveException($"{move.To} could not copy: {pull.Error}");
         }
 
-        await ReferenceOldCopy.ReportAsync(pull.SetAside, damaged);
+        await ReferenceOldCopy.ReportAsync(pull.SetAside, damaged, SetAside);
         if (!isLast)
         {
             await PrepareAsync(move, cancellationToken);
@@ -185,7 +185,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         }
 
         var state = await AskLongAsync(move, (client, stop) => client.ActivateAsync(move.User, new(move.Id, hold), stop), cancellationToken);
-        await ReferenceOldCopy.ReportAsync(state.SetAside, damaged);
+        await ReferenceOldCopy.ReportAsync(state.SetAside, damaged, SetAside);
     }
 
     public async Task<bool> DropCopyAsync(MoveRecord move, CancellationToken cancellationToken)
@@ -207,9 +207,6 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
 
         return true;
     }
-
-    public Task PurgeAsync(MoveRecord move, CancellationToken cancellationToken) =>
-        AskAsync(move.From, client => client.PurgeLeftBehindAsync(move.User, move.Id, cancellationToken));
 
     /// <summary>Deletes a copy that an earlier move has left at the new store.</summary>
     public async Task DropOtherCopyAsync(MoveRecord move, CancellationToken cancellationToken)
@@ -257,7 +254,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
 
         var request = new DeletionRequest(staged.Move, source);
         var result = await AskLongAsync(move, (client, token) => client.DropStagedAsync(move.User, request, token), stop);
-        await ReferenceOldCopy.ReportAsync(result.Files, damaged);
+        await ReferenceOldCopy.ReportAsync(result.Files, damaged, SetAside);
     }
 
     // A store up to commit e2ebe377 does not show a staged copy. Its content is known only while the source still has

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+
 namespace MailProxy.Routing.Consul;
 
 /// <summary>The names of the keys that MailProxy reads and writes in Consul.</summary>
@@ -20,6 +22,12 @@ internal sealed record ConsulKeys(string Prefix)
     public string Acks(string id) => $"{Moves}{id}/acks/";
 
     public string LastPass(string id) => $"{Moves}{id}/last-pass";
+
+    /// <summary>Exists while a command purges, merges or restores the user's mail. The digest fits into every Consul's URLs.</summary>
+    public string MailLock(string user) => $"{Moves}.locks/{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(user)))}";
+
+    /// <summary>The folder that names the set-aside files which wait for an operator.</summary>
+    public string SetAside => $"{Plans}.set-aside/";
 
     public string Rooms => $"{Prefix}/room/";
 

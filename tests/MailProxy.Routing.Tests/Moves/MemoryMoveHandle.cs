@@ -13,6 +13,8 @@ internal sealed class MemoryMoveHandle(MoveWorld world) : IMoveHandle
 
     public IReadOnlyList<string> Unconfirmed { get; set; } = [];
 
+    public Task RequireLockAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
     public Task WriteAsync(MoveRecord next, CancellationToken cancellationToken)
     {
         world.Step($"write {next.Step}{(next.Undo ? " undo" : "")}", () =>

@@ -249,7 +249,7 @@ public sealed class MoveDriverTests
         return await new MoveDriver(
             handle, world, Times with { Hold = TimeSpan.FromMilliseconds(isAbort ? 1 : 20_000) }, TimeProvider.System,
             _ => { })
-            .RunAsync(CancellationToken.None);
+        { Purge = (_, _) => world.PurgeAsync() }.RunAsync(CancellationToken.None);
     }
 
     private static void AssertLivesAt(MoveWorld world, string store)

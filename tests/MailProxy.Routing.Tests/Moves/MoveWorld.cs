@@ -1,4 +1,5 @@
 using MailProxy.Moves;
+using MailProxy.Moves.OldCopies;
 using MailProxy.Moves.Stores;
 using MailProxy.Routing.Rules;
 using Xunit;
@@ -170,7 +171,11 @@ internal sealed class MoveWorld : IStoreMover
         return TargetMail is null;
     }
 
-    public Task PurgeAsync(MoveRecord move, CancellationToken cancellationToken) => DoAsync("purge", () => SourceMail.Clear());
+    public async Task<PurgeResult> PurgeAsync()
+    {
+        await DoAsync("purge", () => SourceMail.Clear());
+        return new(0, 0, 0, 0, [], []);
+    }
 
     private Task DoAsync(string what, Action change)
     {

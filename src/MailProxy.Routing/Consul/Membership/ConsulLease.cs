@@ -43,12 +43,12 @@ internal sealed class ConsulLease : IAsyncDisposable
     /// Creates the session of an operator's command. When this session ends, Consul keeps its keys, so that another command can continue the work.
     /// </summary>
     /// <exception cref="ConsulException">Consul did not create a session.</exception>
-    public static async Task<ConsulLease> OfCommandAsync(IConsulClient consul, string name, TimeProvider time, CancellationToken cancellationToken)
-    {
-        var created = time.GetTimestamp();
-        var id = await consul.Session.CreateAsync(Definition(name, "release", CommandTtl), cancellationToken);
-        return new ConsulLease(consul, id, CommandTtl, created, time);
-    }
+    public static Task<ConsulLease> OfCommandAsync(IConsulClient consul, string name, TimeProvider time, CancellationToken cancellationToken) =>
+        CreateAsync(consul, Definition(name, "release", CommandTtl), time, cancellationToken);
+
+    /// <summary>The same for keys that are only locks. Consul deletes them when the session ends.</summary>
+    public static Task<ConsulLease> OfLockAsync(IConsulClient consul, string name, TimeProvider time, CancellationToken cancellationToken) =>
+        CreateAsync(consul, Definition(name, "delete", CommandTtl), time, cancellationToken);
 
     /// <summary>
     /// Describes a new session for Consul. The session has no lock delay (a pause before a lost lock can be taken again). None is needed, because each
@@ -76,6 +76,13 @@ internal sealed class ConsulLease : IAsyncDisposable
             // Consul did not answer, but will end the session after the TTL.
             await _lost.CancelAsync();
         }
+    }
+
+    private static async Task<ConsulLease> CreateAsync(IConsulClient consul, SessionDefinition session, TimeProvider time, CancellationToken stop)
+    {
+        var created = time.GetTimestamp();
+        var id = await consul.Session.CreateAsync(session, stop);
+        return new ConsulLease(consul, id, CommandTtl, created, time);
     }
 
     private async Task RenewAsync()

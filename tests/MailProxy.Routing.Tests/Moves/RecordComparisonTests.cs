@@ -1,12 +1,11 @@
 using MailProxy.MoveApi;
 using MailProxy.Moves;
-using MailProxy.Moves.Jobs;
 using Xunit;
 
 namespace MailProxy.Routing.Tests.Moves;
 
 /// <summary>Which states of two stores fit the recorded step of a move.</summary>
-public sealed class JobRemainsTests
+public sealed class RecordComparisonTests
 {
     [Theory]
     [InlineData("Copying", "serves", "empty", null)]
@@ -25,7 +24,7 @@ public sealed class JobRemainsTests
     public void A_record_is_compared_with_both_stores(string step, string source, string target, string? fault)
     {
         var move = new MoveRecord("m1", "ann@example.org", "store-1", "store-2", Enum.Parse<MoveStep>(step), DateTimeOffset.UnixEpoch, "bob");
-        var found = JobRemains.Compare(move, State(source), State(target));
+        var found = RecordComparison.Compare(move, State(source), State(target));
         Assert.True(fault is null ? found is null : found?.Contains(fault, StringComparison.Ordinal) == true, found);
     }
 

@@ -1,0 +1,127 @@
+namespace MailProxy.Moves;
+
+/// <summary>
+/// Compares the record of an interrupted move with both stores. The record is only a hint, because Consul or a store may have been restored.
+/// </summary>
+internal static class RecordComparison
+{
+    /// <summary>Changes nothing. For an abort, pass the record with <see cref="MoveRecord.Undo"/>.</summary>
+    public static async Task<RecordVerdict> RunAsync(MoveContext context, MoveRecord move, CancellationToken stop)
+    {
+        // The stores know nothing of these moves. A copy command has a check of its own.
+        if (move.Via is not null || move.Server is not null)
+        {
+            return new(null, null);
+        }
+
+        var source = await AskAsync(context, move.From, move.FromKind, move.User, stop);
+        var target = await AskAsync(context, move.To, move.ToKind, move.User, stop);
+        var fault = Compare(move, source.State, target.State);
+        var silence = target.Silence ?? source.Silence;
+        if (fault is null && move.IsForeign)
+        {
+            try
+            {
+                var mover = context.Foreign.MoverFor(context, new(null, false, default), TextWriter.Null);
+                fault = Sentence(move, await mover.FindDoubtAsync(move, stop));
+            }
+            catch (MoveException exception)
+            {
+                silence ??= exception;
+            }
+        }
+
+        if (fault is not null)
+        {
+            fault += $" {await DescribeAsync(context, source, move.User, stop)}; {await DescribeAsync(context, target, move.User, stop)}.";
+        }
+
+        return new(fault, silence);
+    }
+
+    /// <summary>Returns a sentence if the stores cannot have come to their states by this move up to its recorded step.</summary>
+    /// <param name="source">Null, as <paramref name="target"/>, for a store that has not told its state.</param>
+    public static string? Compare(MoveRecord move, UserMoveState? source, UserMoveState? target)
+    {
+        var fault = source is null ? null : FenceFault(move, source);
+        fault ??= target is null ? null : TargetFault(move, target);
+
+        // Undoing a move removes the fence, but never after the new store has served the user.
+        var needsFence = move.Step >= MoveStep.Activating && (!move.Undo || target?.ActivatedMove == move.Id);
+        if (needsFence && source is { Serving: not UserServing.Fenced })
+        {
+            fault ??= $"{move.From} serves the user again";
+        }
+
+        return Sentence(move, fault);
+    }
+
+    /// <summary>Names the way out of a contradiction.</summary>
+    public static string HowToDiscard(MoveRecord move) =>
+        $"To discard the record{(MoveMachine.IsHeld(move.Step) ? " and end the hold" : "")}, name the store that has the user's current mail: "
+        + $"mailproxy user move {ShellWord.Of(move.User)} STORE --discard";
+
+    private static string? Sentence(MoveRecord move, string? fault) =>
+        fault is null ? null : $"The move of {move.User} is recorded at step {MoveText.NameOf(move.Step)}, but {fault.TrimEnd('.')}.";
+
+    private static string? FenceFault(MoveRecord move, UserMoveState source)
+    {
+        if (source.Serving != UserServing.Fenced)
+        {
+            return null;
+        }
+
+        if (source.Move != move.Id)
+        {
+            return $"{move.From} has given the user to {source.To?.Store} by another move";
+        }
+
+        return move.Step < MoveStep.Fencing ? $"{move.From} has given the user away already" : null;
+    }
+
+    private static string? TargetFault(MoveRecord move, UserMoveState target)
+    {
+        if (target.ActivatedMove == move.Id)
+        {
+            if (target.Serving == UserServing.Fenced)
+            {
+                return $"the user has left {move.To} again";
+            }
+
+            return move.Step < MoveStep.Activating ? $"{move.To} serves the user already" : null;
+        }
+
+        if (move.Step == MoveStep.Finishing)
+        {
+            return $"{move.To} does not know this move";
+        }
+
+        return target is { Serving: UserServing.Serving, HasMail: true } ? $"{move.To} has other mail of the user" : null;
+    }
+
+    private static async Task<Side> AskAsync(MoveContext context, string store, StoreKind kind, string user, CancellationToken stop)
+    {
+        if (kind != StoreKind.Reference)
+        {
+            return new(store, null, null);
+        }
+
+        try
+        {
+            return new(store, await context.Clients.AskAsync(context.ServerOf(store, user, null), client => client.GetAsync(user, stop)), null);
+        }
+        catch (MoveException exception)
+        {
+            return new(store, null, exception);
+        }
+    }
+
+    private static async Task<string> DescribeAsync(MoveContext context, Side side, string user, CancellationToken stop) =>
+        side.Silence is null ? (await StoreHolding.AskAsync(context, side.Store, user, stop)).Text : $"{side.Store} does not answer";
+
+    private sealed record Side(string Store, UserMoveState? State, MoveException? Silence);
+}
+
+/// <param name="Fault">The contradiction and what each store has, or null.</param>
+/// <param name="Silence">Why a store was not compared, or null.</param>
+internal sealed record RecordVerdict(string? Fault, MoveException? Silence);
