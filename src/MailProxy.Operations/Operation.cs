@@ -98,6 +98,7 @@ internal enum Effect
 internal enum Interruption
 {
     EndsProcess,
+    Stops, // The command stops, and can be repeated. A second Ctrl-C ends the process.
     StopsMove, // The command stops, and says how the move can be resumed. A second Ctrl-C ends the process.
     FinishesMoves, // The command finishes the moves that have begun. A second Ctrl-C leaves them unfinished, and a third ends the process.
 }

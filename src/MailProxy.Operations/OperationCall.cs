@@ -20,6 +20,11 @@ internal sealed record OperationCall
     /// <summary>Asks for a password with a prompt, and returns it in UTF-8, or null if none was given.</summary>
     public Func<string, byte[]?> ReadPassword { get; init; } = _ => null;
 
+    /// <summary>True if the operator runs this process, and so may name any of this machine's files.</summary>
+    public bool IsInTerminal { get; init; }
+
+    public OldCopies.WrittenFiles SetAside { get; } = new();
+
     /// <summary>Not null while a node continues or cleans up a job by itself.</summary>
     public Moves.Jobs.JobRights? Unattended { get; init; }
 

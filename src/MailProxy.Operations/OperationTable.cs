@@ -1,6 +1,8 @@
+using MailProxy.Moves.OldCopies;
 using MailProxy.Operations.Jobs;
 using MailProxy.Operations.Mail;
 using MailProxy.Operations.Moving;
+using MailProxy.Operations.OldCopies;
 using MailProxy.Operations.Pins;
 using MailProxy.Operations.Proxies;
 using MailProxy.Operations.Sessions;
@@ -69,7 +71,15 @@ internal static class OperationTable
             new ApiRoute("GET", "/users/{user}/move/preview", "Say what a move would copy, and what it would not keep.")
             { Needs = ["store"], Flag = "dry-run", Returns = [typeof(MovePreview)], Reports = [typeof(MoveProblem)] },
             OneMove("/users/{user}/move/resume", "Continue a move that was interrupted.", "accept-new-uidls") with { Flag = "resume" },
-            OneMove("/users/{user}/move/abort", "Undo a move that was interrupted.") with { Flag = "abort" })),
+            OneMove("/users/{user}/move/abort", "Undo a move that was interrupted.") with { Flag = "abort" },
+            OneMove("/users/{user}/move/discard", "Discard the record of a move that the stores contradict.") with
+            { Needs = ["store"], Flag = "discard", Returns = [typeof(MoveDiscarded)] })),
+        Moving(Interruption.Stops, Operation.Of<PurgeUserRequest, Ended>(
+            "user purge", "Delete the old copies that a user's moves have left. What the live mailbox lacks is brought over or set aside first.",
+            Effect.Changes, OldCopyOperations.PurgeUserAsync, Purge("/users/{user}/purge", "Delete a user's old copies.", "from"))),
+        Moving(Interruption.Stops, Operation.Of<MergeUserRequest, Ended>(
+            "user merge", "Add mail from another store that the user's live mailbox lacks. Nothing is deleted.", Effect.Changes, OldCopyOperations.MergeAsync,
+            Merge("/users/{user}/merge", "Add mail from another store that the live mailbox lacks.", "all") with { Needs = ["from"] })),
         Operation.Of<HoldUserRequest, HoldAnswer>(
             "user hold", "Let a user's new logins and mail wait until 'user release', for work on the mailbox. Open sessions go on.",
             Effect.Changes, UserOperations.SetHoldAsync,
@@ -140,6 +150,16 @@ internal static class OperationTable
         Moving(Interruption.FinishesMoves, Operation.Of<DrainStoreRequest, Ended>(
             "stores drain", "Move every user away from a store. May be interrupted at any time; a second run continues.", Effect.Changes, MoveOperations.DrainStoreAsync,
             ManyMoves("/stores/{store}/drain", "Move every user away from a store.", "to", "weights", "by"))),
+        Moving(Interruption.Stops, Operation.Of<PurgeStoreRequest, Ended>(
+            "stores purge", "Delete the old copies of users who have left a store. May be interrupted at any time; a second run continues.",
+            Effect.Changes, OldCopyOperations.PurgeStoreAsync,
+            Purge("/stores/{store}/purge", "Delete the old copies at a store.", "parallel") with { Needs = ["older-than"] })),
+        Operation.Of<SetAsideRequest, SetAsideAnswer>(
+            "set-aside", "List the mail that moves and purges have set aside, or bring it back.", Effect.Looks, OldCopyOperations.ListAsync,
+            new ApiRoute("GET", "/set-aside", "List the files with mail that moves and purges have set aside.", "user")),
+        Moving(Interruption.Stops, Operation.Of<RestoreSetAsideRequest, Ended>(
+            "set-aside restore", "Bring a user's set-aside mail back into the live mailbox, without doubles. The files stay.", Effect.Changes,
+            OldCopyOperations.RestoreAsync, Merge("/users/{user}/set-aside/restore", "Bring a user's set-aside mail back.", "file"))),
 
         Operation.Of<ServersRequest, ServersAnswer>(
             "servers", "List the servers of stores that share their mailboxes, or take one out of use.", Effect.Looks, ServerOperations.ListAsync,
@@ -181,7 +201,7 @@ internal static class OperationTable
             "pins prune", "Remove each plain pin without which every proxy would send the user to the same store.", Effect.Changes, PinOperations.PruneAsync,
             new ApiRoute("POST", "/pins/prune", "Remove the pins that another rule has made needless.", "write", "dry-run")),
         Operation.Of<JobsRequest, JobsAnswer>(
-            "jobs", "List the moves, drains and rebalances that nodes run for the admin API, or follow or stop one.", Effect.Looks, JobOperations.ListAsync,
+            "jobs", "List the moves, drains, rebalances and purges that nodes run for the admin API, or follow or stop one.", Effect.Looks, JobOperations.ListAsync,
             new ApiRoute("GET", "/jobs", "List the jobs, the newest first.")),
         InLines(Operation.Of<FollowJobRequest, Ended>(
             "jobs follow", "Show a job's progress until it ends. The exit code is 0 if it is done.", Effect.Looks, JobOperations.FollowAsync,
@@ -200,6 +220,15 @@ internal static class OperationTable
 
     private static ApiRoute OneMove(string path, string summary, params string[] options) =>
         new("POST", path, summary, options) { Returns = [typeof(MoveEnd)], Reports = MoveReports };
+
+    private static ApiRoute Purge(string path, string summary, string option) => new("POST", path, summary, option, "dry-run")
+    {
+        Returns = [typeof(PurgeEnd)],
+        Reports = [typeof(PurgeProgress), typeof(PurgedCopy), typeof(PurgeFailure), typeof(MoveProblem)],
+    };
+
+    private static ApiRoute Merge(string path, string summary, string option) =>
+        new("POST", path, summary, option) { Returns = [typeof(MergeEnd)], Reports = [typeof(MoveProblem)] };
 
     // With dry-run, the last report is the plan.
     private static ApiRoute ManyMoves(string path, string summary, params string[] options) =>

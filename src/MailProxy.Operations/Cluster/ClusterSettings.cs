@@ -32,6 +32,9 @@ internal sealed class ClusterSettings
     /// <summary>Reads the token and certificates for the proxies' admin APIs. The argument is the time limit of a request.</summary>
     public required Func<TimeSpan, AdminClientSettings> LoadAdminAccess { get; init; }
 
+    /// <summary>Returns false if this machine has no folder with set-aside mail.</summary>
+    public Func<bool> HasSetAsideFolder { get; init; } = () => true;
+
     /// <summary>Reads the certificates for the stores.</summary>
     public required Func<StoreReach> LoadStoreReach { get; init; }
 }

@@ -23,6 +23,8 @@ internal sealed class ClusterView(ConfigurationFile file, Func<ClusterSettings> 
 
     public ProxyNodes Proxies => _proxies ??= new ProxyNodes(Settings, notes, Time);
 
+    public OldCopies.KnownSetAside SetAside => running?.SetAside ?? new();
+
     /// <summary>False while the proxy's directory is not ready, as in the first seconds after a start.</summary>
     public bool IsReady => running?.Directory.Unreadiness is null;
 
@@ -87,4 +89,6 @@ internal sealed record ConfigurationFile(string Path, bool IsNamed);
 internal sealed record RunningParts(IDirectoryProvider Directory, IRoutingSource Routing)
 {
     public Stores.KnownRooms? Rooms { get; init; }
+
+    public OldCopies.KnownSetAside SetAside { get; } = new();
 }

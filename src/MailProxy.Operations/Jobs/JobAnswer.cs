@@ -1,4 +1,6 @@
+using MailProxy.MoveApi;
 using MailProxy.Moves.Jobs;
+using MailProxy.Moves.OldCopies;
 
 namespace MailProxy.Operations.Jobs;
 
@@ -14,13 +16,26 @@ public sealed record JobAnswer(string Id, string Command, string State, string O
     /// <summary>How many users are moved and left, and the time that is left. Null unless the job moves many users.</summary>
     public BulkMoveProgress? Progress { get; init; }
 
+    /// <summary>The files in which the job has set mail aside, or null if there are none.</summary>
+    public IReadOnlyList<SetAsideFile>? SetAsideFiles { get; init; }
+
     internal static JobAnswer Of(JobListing listing)
     {
         var job = listing.Job;
         var line = OperationTable.All.FirstOrDefault(known => known.Command == job.Command) is { } operation && operation.Bind(job.Parameters) is { } request
             ? operation.WordsOf(request) : job.Command;
-        return new(job.Id, line, listing.IsInterrupted ? Interrupted : job.State, job.Operator, job.Node, job.Started, job.Last) { Progress = job.Progress };
+        return new(job.Id, line, listing.IsInterrupted ? Interrupted : job.State, job.Operator, job.Node, job.Started, job.Last)
+        {
+            Progress = job.Progress,
+            SetAsideFiles = job.SetAsideFiles,
+        };
     }
 
-    internal override string ToText() => string.Join('\n', $"Job {Id} at {Node}: {State}. {Last}".Split('\n').Select(ControlCharacters.Escape)).TrimEnd();
+    internal override string ToText()
+    {
+        // Whoever follows a job gets its files once, at the end.
+        var files = State == JobStates.Running ? [] : SetAsideFiles ?? [];
+        var lines = $"Job {Id} at {Node}: {State}. {Last}".Split('\n').Concat(files.Select(LocalSetAside.Describe));
+        return string.Join('\n', lines.Select(ControlCharacters.Escape)).TrimEnd();
+    }
 }

@@ -19,7 +19,7 @@ internal static class JobOperations
         for (JobAnswer? told = null; ; await Task.Delay(LookEvery, call.Cluster.Time, call.Stop))
         {
             var job = JobAnswer.Of(await FindAsync(ledger, request.Job, call.Stop));
-            if (job != told)
+            if (job.ToText() != told?.ToText() || job.Progress != told.Progress)
             {
                 call.Report(told = job);
             }
@@ -60,8 +60,11 @@ internal static class JobOperations
         }
     }
 
-    private static async Task CloseAsync(OperationCall call, JobHandle handle) => await handle.WriteAsync(
-        handle.Job with { State = JobStates.Stopped, Last = $"Stopped by {call.Operator}.{await JobRecovery.SettleAsync(handle.Job, call)}" }, call.Stop);
+    private static async Task CloseAsync(OperationCall call, JobHandle handle)
+    {
+        var last = $"Stopped by {call.Operator}.{await JobRecovery.SettleAsync(handle.Job, call)}";
+        await handle.WriteAsync(call.SetAside.Complete(handle.Job) with { State = JobStates.Stopped, Last = last }, call.Stop);
+    }
 
     private static JobLedger Open(OperationCall call) => call.Cluster.Settings.Routing.Mode == RoutingMode.Consul
         ? new(call.Cluster.Settings.Consul, call.Cluster.Time)

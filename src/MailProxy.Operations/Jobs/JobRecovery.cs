@@ -1,5 +1,6 @@
 using MailProxy.Moves.Jobs;
 using MailProxy.Operations.Moving;
+using MailProxy.Operations.OldCopies;
 
 namespace MailProxy.Operations.Jobs;
 
@@ -10,6 +11,7 @@ internal static class JobRecovery
     private static readonly TimeSpan GreatestAge = TimeSpan.FromHours(1);
 
     private const string Advice = "Was Consul restored? Compare routes and stores, then stop the job and repeat the command.";
+    private const string TooOld = $"No node has run this job for more than an hour. {Advice}";
 
     /// <summary>Returns the job as it is afterwards, or null if a lock of its last node has not ended yet.</summary>
     /// <param name="onResume">Called before the job's work goes on.</param>
@@ -24,7 +26,7 @@ internal static class JobRecovery
         }
 
         async Task<JobRecord?> EndAsync(string state, string reason) =>
-            await handle.WriteAsync(job with { State = state, Last = reason }, call.Stop) ? handle.Job : null;
+            await handle.WriteAsync(call.SetAside.Complete(job) with { State = state, Last = reason }, call.Stop) ? handle.Job : null;
 
         if (RequestOf(job) is not { } request)
         {
@@ -33,6 +35,29 @@ internal static class JobRecovery
 
         var own = call with { Unattended = RightsOf(request) };
         var isOld = time.GetUtcNow() - job.Seen > GreatestAge;
+        async Task<JobRecord?> GoOnAsync(Request next)
+        {
+            onResume();
+            await handle.WriteAsync(job with { Node = call.Cluster.Settings.Own.Node, Seen = time.GetUtcNow() }, call.Stop);
+            await new JobRunner(handle, own, time).RunAsync(running => OperationTable.For(request).RunAsync(running, next));
+            return handle.Job;
+        }
+
+        if (request is MoveUserRequest { Discard: true })
+        {
+            return await EndAsync(JobStates.Stopped, $"{job.Node} has died or stopped. If the record is still there, repeat the command.");
+        }
+
+        if (request is OldCopyRequest)
+        {
+            if (await handle.FindStopperAsync(call.Stop) is { } stopper)
+            {
+                return await EndAsync(JobStates.Stopped, $"Stopped by {stopper}.");
+            }
+
+            return isOld ? await EndAsync(JobStates.NeedsOperator, TooOld) : await GoOnAsync(request);
+        }
+
         JobRemains remains;
         try
         {
@@ -57,7 +82,7 @@ internal static class JobRecovery
                 return await EndAsync(JobStates.NeedsOperator, $"{fault} {Advice}");
             }
 
-            if ((isOld ? $"No node has run this job for more than an hour. {Advice}" : await DoubtAsync(context, remains, request, call.Stop)) is { } doubt)
+            if ((isOld ? TooOld : await DoubtAsync(context, remains, request, call.Stop)) is { } doubt)
             {
                 // The moves agree with both their stores, so their users need not wait for the operator.
                 return await EndAsync(JobStates.NeedsOperator, doubt + await SettleAsync(job, call));
@@ -68,12 +93,9 @@ internal static class JobRecovery
             return await EndAsync(isOld ? JobStates.NeedsOperator : JobStates.Running, exception.Message + await SettleAsync(job, call, onlyHeld: true));
         }
 
-        onResume();
-        await handle.WriteAsync(job with { Node = call.Cluster.Settings.Own.Node, Seen = time.GetUtcNow() }, call.Stop);
         var again = request is MoveUserRequest one
             ? Again(one, one.User, one.Abort) : (Request)((BulkRequest)request with { Resume = remains.Plan is not null });
-        await new JobRunner(handle, own, time).RunAsync(running => OperationTable.For(request).RunAsync(running, again));
-        return handle.Job;
+        return await GoOnAsync(again);
     }
 
     /// <summary>
@@ -83,8 +105,15 @@ internal static class JobRecovery
     public static async Task<string> SettleAsync(JobRecord job, OperationCall call, bool onlyHeld = false)
     {
         var request = RequestOf(job);
+        if (request is MoveUserRequest { Discard: true })
+        {
+            // A refusal to discard a record must not undo its move instead.
+            return "";
+        }
+
         var own = call with { Operator = job.Driver(), Unattended = RightsOf(request), Report = _ => { } };
         await using var context = call.Cluster.OpenMoves(job.Driver(), own.Unattended);
+        context.SetAside.Note = call.SetAside.Add;
         foreach (var move in (await JobRemains.ReadAsync(context, job, call.Stop)).Moves.Where(move => !onlyHeld || MoveMachine.IsHeld(move.Step)))
         {
             await MoveOperations.MoveOneOfManyAsync(own, context, Again(request as MoveUserRequest, move.User, MoveMachine.MayUndo(move.Step)));

@@ -86,7 +86,8 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
             try
             {
                 _stopper ??= await handle.FindStopperAsync(ended);
-                var isDue = _last != handle.Job.Last || time.GetUtcNow() - handle.Job.Seen >= WriteEvery;
+                var hasNewFiles = call.SetAside.Complete(handle.Job) != handle.Job;
+                var isDue = hasNewFiles || _last != handle.Job.Last || time.GetUtcNow() - handle.Job.Seen >= WriteEvery;
                 if ((isDue && !await WriteAsync(JobStates.Running, ended)) || _stopper is not null)
                 {
                     await finish.CancelAsync();
@@ -120,7 +121,7 @@ internal sealed class JobRunner(JobHandle handle, OperationCall call, TimeProvid
     }
 
     private Task<bool> WriteAsync(string state, CancellationToken stop) => handle.WriteAsync(
-        handle.Job with
+        call.SetAside.Complete(handle.Job) with
         {
             State = state,
             Node = call.Cluster.Settings.Own.Node,

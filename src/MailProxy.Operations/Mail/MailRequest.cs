@@ -25,9 +25,9 @@ public sealed record MailRequest : Request<MailAnswer>
     /// <summary>Returns null for a text that is neither. A time without a zone is local, and one without a date is the latest such time.</summary>
     internal static DateTimeOffset? TimeOf(string? text, DateTimeOffset now)
     {
-        if (text is [.. var digits, 's' or 'm' or 'h' or 'd'] && ushort.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var count))
+        if (AgeOf(text) is { } age)
         {
-            return now.AddSeconds(-(double)count * text[^1] switch { 's' => 1, 'm' => 60, 'h' => 3_600, _ => 86_400 });
+            return now - age;
         }
 
         return !DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeLocal, out var time) ? null

@@ -48,7 +48,8 @@ internal static class MoveOperations
     private static bool IsRefusal(Exception exception) =>
         exception is OperationException or CertificateFileException or ConsulException or MoveException;
 
-    private static MoveOutput OutputOf(OperationCall call) => new((text, line) => call.Report(new MoveAnswer(line, text)), call.Remarks, call.Notes);
+    public static MoveOutput OutputOf(OperationCall call) =>
+        new((text, line) => call.Report(new MoveAnswer(call.SetAside.Complete(line), text)), call.Remarks, call.Notes);
 
     private static Task<Ended> MoveSlotsAsync(OperationCall call, SlotRequest slots, BulkMoveRequest request) =>
         MoveManyAsync(call, (context, report) => new SlotRebalance(context, slots, request, report).RunAsync(call.Stop, call.Abandon));
@@ -69,11 +70,12 @@ internal static class MoveOperations
         }
     }
 
-    private static async Task<Ended> RunAsync(OperationCall call, CommandReport report, Func<MoveContext, Task<int>> run)
+    public static async Task<Ended> RunAsync(OperationCall call, CommandReport report, Func<MoveContext, Task<int>> run)
     {
         try
         {
             await using var context = call.Cluster.OpenMoves(call.Operator, call.Unattended);
+            context.SetAside.Note = call.SetAside.Add;
             return new(await run(context) == 0);
         }
         catch (Exception exception) when (IsRefusal(exception))
@@ -89,6 +91,11 @@ internal static class MoveOperations
         try
         {
             return await move.RunAsync(request, report, call.Stop);
+        }
+        catch (MoveException exception) when (exception.IsAboutStaleRecord)
+        {
+            report.Problem(exception.Message);
+            return 1;
         }
         catch (MoveException exception)
         {

@@ -14,6 +14,9 @@ public sealed record MoveUserRequest : Request<Ended>
     [Option("Undo a move that was interrupted.")]
     public bool Abort { get; init; }
 
+    [Option("Discard the record of a move that the stores contradict, and pin the user to STORE. No store is changed.")]
+    public bool Discard { get; init; }
+
     [Option("Show how far a move is.")]
     public bool Status { get; init; }
 
@@ -44,6 +47,8 @@ public sealed record MoveUserRequest : Request<Ended>
 
     internal override string? Problem() => new[] { Resume, Abort, Status }.Count(flag => flag) switch
     {
+        var kinds when Discard && (kinds > 0 || Store is null || DryRun || Purge || Via is not null || Server is not null) =>
+            "With --discard, give only the user and the STORE that has the user's current mail.",
         > 1 => "Give only one of --resume, --abort and --status.",
         0 when Store is null => "Name the STORE to move to, or give --resume, --abort or --status.",
         var kinds when Server is not null && (kinds == 1 || Via is not null || Purge) => "--server copies and deletes nothing, and is given only when a move begins.",
@@ -55,7 +60,7 @@ public sealed record MoveUserRequest : Request<Ended>
     internal MoveRequest ToMove() => new(
         User, Store,
         Resume ? MoveRequestKind.Resume : Abort ? MoveRequestKind.Abort : Status ? MoveRequestKind.Status
-        : DryRun ? MoveRequestKind.DryRun : MoveRequestKind.Begin,
+        : Discard ? MoveRequestKind.Discard : DryRun ? MoveRequestKind.DryRun : MoveRequestKind.Begin,
         new MoveSettings(Via, Purge, TimeSpan.FromSeconds(Timeout), Server, SkipDamaged) { AcceptsNewUidls = AcceptNewUidls });
 }
 

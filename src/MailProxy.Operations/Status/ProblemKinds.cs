@@ -73,6 +73,10 @@ internal static class ProblemKinds
     public static ProblemKind JobStuck { get; } = new(
         "job_stuck", Warning, "Job {0} stands still", "Users whose move has begun may be on hold.", "Remove the cause, or run: mailproxy jobs stop {0}");
 
+    public static ProblemKind MailSetAside { get; } = new(
+        "mail_set_aside", Warning, "Mail is set aside until you decide", "Its users may miss it.",
+        "See 'mailproxy set-aside'. Run 'mailproxy set-aside restore USER', or delete the file.");
+
     public static ProblemKind HeavySender { get; } = new(
         "heavy_sender", Critical, "{0} sends to many strangers", "If the account is stolen, other sites will soon refuse everybody's mail.",
         "Look at 'mailproxy mail --from {0}'. To stop it: mailproxy user lock {0}");

@@ -1,3 +1,4 @@
+using MailProxy.MoveApi;
 using MailProxy.Moves.Jobs;
 using MailProxy.Moves.Room;
 using MailProxy.Operations.Mail;
@@ -21,11 +22,13 @@ internal static class ProblemList
     private static readonly TimeSpan TakeUpPatience = TimeSpan.FromMinutes(2);
 
     public static StatusAnswer Of(
-        IReadOnlyList<NodeAnswer<NodeFindings>> answers, IReadOnlyList<JobListing> jobs, IReadOnlyDictionary<string, StoreRoom> rooms, DateTimeOffset now)
+        IReadOnlyList<NodeAnswer<NodeFindings>> answers, IReadOnlyList<JobListing> jobs, IReadOnlyDictionary<string, StoreRoom> rooms, DateTimeOffset now,
+        IReadOnlyList<SetAsideFile>? setAside = null)
     {
         var nodes = answers.Values();
         var seen = nodes.SelectMany(node => Isolate(node, nodes).Select(finding => (Finding: finding, Node: (string?)node.Node)))
             .Concat(OfSilence(answers).Concat(OfSenders(nodes)).Concat(OfJobs(jobs, now)).Concat(OfRooms(rooms)).Select(finding => (finding, (string?)null)))
+            .Concat(OfSetAside(setAside ?? []).Select(finding => (finding, (string?)null)))
             .ToLookup(one => (one.Item1.Kind, one.Item1.Subject));
         bool Has(ProblemKind kind, string subject) => seen.Contains((kind.Name, subject));
         bool IsExplained(string kind, string store) =>
@@ -83,6 +86,17 @@ internal static class ProblemList
         let since = listing.IsDriven ? job.Advanced ?? job.Seen : job.Seen
         where job.State == JobStates.NeedsOperator || (job.State == JobStates.Running && now - since > (listing.IsDriven ? JobPatience : TakeUpPatience))
         select JobStuck.At(job.Id, $"'{job.Command}' is {(listing.IsInterrupted ? "run by no node" : job.State)}. {job.Last.Split('\n')[0]}", since);
+
+    private static IEnumerable<Finding> OfSetAside(IReadOnlyList<SetAsideFile> files)
+    {
+        var waiting = files.Where(file => file is { Ends: null, Restored: null }).ToList();
+        if (waiting.Count > 0)
+        {
+            var named = string.Join(", ", waiting.Take(MostNames).Select(file => $"{file.User} in {file.Machine}:{file.Path}"));
+            var more = waiting.Count > MostNames ? $", and {waiting.Count - MostNames} more files" : "";
+            yield return MailSetAside.At("", named + more, waiting.Min(file => file.Time));
+        }
+    }
 
     private static IEnumerable<Finding> OfRooms(IReadOnlyDictionary<string, StoreRoom> rooms) =>
         from room in rooms

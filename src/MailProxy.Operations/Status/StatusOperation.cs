@@ -15,10 +15,11 @@ internal static class StatusOperation
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, timeout.Token);
         var asking = call.Cluster.Proxies.AskAnyAsync(AskAsync, call.Stop);
         var (jobs, rooms) = (JobsAsync(call.Cluster, limit.Token), RoomsAsync(call.Cluster, limit.Token));
-        await Task.WhenAll(jobs, rooms).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var setAside = call.Cluster.SetAside.ReadAsync(call, limit.Token);
+        await Task.WhenAll(jobs, rooms, setAside).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return ProblemList.Of(
             await asking, jobs.IsCompletedSuccessfully ? await jobs : [], rooms.IsCompletedSuccessfully ? await rooms : new Dictionary<string, StoreRoom>(),
-            call.Cluster.Time.GetUtcNow());
+            call.Cluster.Time.GetUtcNow(), setAside.IsCompletedSuccessfully ? await setAside : []);
     }
 
     // A proxy answers before its probes of hung servers have ended, so it is asked again.

@@ -12,7 +12,8 @@ public sealed record MeasureAnswer(IReadOnlyDictionary<string, StoreRoom> Stores
 {
     internal override string ToText() => Stores.Count == 0 ? "There is nothing to measure: reference stores tell their figures themselves." : string.Join(
         '\n', Stores.Select(one => $"{one.Key}: {one.Value.Users} users, {RoomOperations.Size(one.Value.Octets) ?? "unknown size"}, "
-            + $"{RoomOperations.Size(one.Value.FreeOctets) ?? "unknown space"} free"));
+            + $"{RoomOperations.Size(one.Value.FreeOctets) ?? "unknown space"} free"
+            + (one.Value.OldOctets > 0 ? $", {RoomOperations.Size(one.Value.OldOctets)} in old copies" : "")));
 }
 
 public sealed record SuggestRequest : Request<SuggestAnswer>;

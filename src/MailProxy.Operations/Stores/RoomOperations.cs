@@ -24,7 +24,7 @@ internal static class RoomOperations
         async Task AskAsync()
         {
             var reach = cluster.Settings.LoadStoreReach();
-            using var clients = new StoreApiClients(reach.ClientCertificate, reach.Authorities);
+            using var clients = new StoreApiClients(reach.ClientCertificate, reach.Authorities, reach.Network);
             await Task.WhenAll(byKind[true].Where(store => store.State != StoreState.Offline).Select(
                 async store => rooms[store.Id] = await StoreRoom.AskAsync(clients, store, cluster.Time, limit.Token)));
         }

@@ -6,7 +6,7 @@ public sealed record StoresAnswer(IReadOnlyList<StoreAnswer> Stores, IReadOnlyLi
 
     internal override string ToText()
     {
-        var table = new TextTable("STORE", "ADDRESS", "PORTS", "HEALTH", "OPERATOR", "SESSIONS", "USERS", "MAIL", "FREE", "DETAIL");
+        var table = new TextTable("STORE", "ADDRESS", "PORTS", "HEALTH", "OPERATOR", "SESSIONS", "USERS", "MAIL", "FREE", "OLD", "DETAIL");
         foreach (var store in Stores)
         {
             table.Add(
@@ -19,6 +19,7 @@ public sealed record StoresAnswer(IReadOnlyList<StoreAnswer> Stores, IReadOnlyLi
                 store.Room?.Users?.ToString(CultureInfo.InvariantCulture),
                 RoomOperations.Size(store.Room?.Octets),
                 RoomOperations.Size(store.Room?.FreeOctets),
+                RoomOperations.Size(store.Room?.OldOctets),
                 string.Join("; ", store.Unreachable.Prepend(store.Detail).Where(text => text.Length > 0)));
         }
 

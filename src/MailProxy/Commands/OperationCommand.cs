@@ -109,6 +109,7 @@ internal sealed class OperationCommand : Command
         var call = new OperationCall
         {
             Operator = Operator,
+            IsInTerminal = true,
             Cluster = cluster,
             Report = printer.Print,
             Notes = errors,

@@ -37,6 +37,20 @@ public sealed class AdminOptions
     /// </summary>
     public string DoveadmPasswordFile { get; set; } = "";
 
+    /// <summary>
+    /// Folder in which moves and purges set mail aside before they delete it at a store that is no reference store. It may have the last copy of a message,
+    /// so in a container it must be on a volume that lasts. Empty: set-aside beside Routing:LastGood:File. Without that file: /var/lib/mailproxy/set-aside
+    /// for a configuration below /etc, and otherwise set-aside beside the configuration.
+    /// </summary>
+    public string SetAsideFolder { get; set; } = "";
+
+    /// <summary>
+    /// How long it may take until one store sees what another has written to the same disk, as with NFS. A move waits so long if it must rule out that two
+    /// stores share their files.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:00", "01:00:00")]
+    public TimeSpan NfsCacheTime { get; set; } = TimeSpan.FromSeconds(90);
+
     /// <summary>PEM file with the certificate for the host in Url, and the intermediate certificates. Not set: no TLS.</summary>
     public string? Certificate { get; set; }
 

@@ -43,8 +43,23 @@ internal static class ClusterConfiguration
                 admin.Authorities.Length == 0 ? null : PemFiles.LoadCertificates(admin.Authorities),
                 admin.OperatorCertificate.Length == 0 ? null : PemFiles.LoadWithKey(admin.OperatorCertificate, admin.OperatorKey),
                 patience),
+            HasSetAsideFolder = () => System.IO.Directory.Exists(SetAsideFolderOf(config, file)),
             LoadStoreReach = () => LoadStoreReach(config, file),
         };
+    }
+
+    public static string SetAsideFolderOf(ProxyConfig config, string file)
+    {
+        if (config.Admin.SetAsideFolder.Length > 0)
+        {
+            return config.Admin.SetAsideFolder;
+        }
+
+        var neighbour = Path.GetFullPath(config.Routing.LastGood.File is { Length: > 0 } routes ? routes : file);
+
+        // Neither the service nor a container may write below /etc, and 'apt purge' deletes the configuration's folder.
+        var parent = neighbour.StartsWith("/etc/", StringComparison.Ordinal) ? "/var/lib/mailproxy" : Path.GetDirectoryName(neighbour);
+        return Path.Join(parent, "set-aside");
     }
 
     private static StoreReach LoadStoreReach(ProxyConfig config, string file)
@@ -60,7 +75,10 @@ internal static class ClusterConfiguration
             DevBanner.IsOwnProgram ? [Environment.ProcessPath!] : [Environment.ProcessPath!, DevBanner.Library], Path.GetFullPath(file),
             logins.OpenReaderAsync);
         var foreign = new ForeignStoreAccess(logins, secret.Length == 0 ? null : ReadSecret, ScriptCheck.ProblemOf);
-        return new StoreReach(tls.ClientCertificate, tls.Authorities, copying, foreign);
+        return new StoreReach(tls.ClientCertificate, tls.Authorities, copying, foreign)
+        {
+            Deleting = new(SetAsideFolderOf(config, file), config.Admin.NfsCacheTime),
+        };
 
         string ReadSecret() => PasswordFile.FindProblem(secret) is { } problem
             ? throw new MoveException($"Admin:DoveadmPasswordFile: {problem}.") : PasswordFile.Read(secret);

@@ -16,9 +16,11 @@ public sealed class ApiExampleTests(SampleServer server) : IClassFixture<SampleS
     private static readonly Dictionary<string, string> Parameters = new()
     {
         ["domain"] = "example.org",
+        ["from"] = "store-1",
         ["id"] = "1",
         ["job"] = "1",
         ["node"] = "proxy-1",
+        ["older-than"] = "7d",
         ["part"] = "ali",
         ["range"] = "0-99",
         ["server"] = "mail-1",

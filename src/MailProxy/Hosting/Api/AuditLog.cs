@@ -15,7 +15,7 @@ internal sealed class AuditLog(IRouter router, IDirectoryProvider directory, Aud
         var subject = operation.Parameters is [{ Rules: ArgumentAttribute } first, ..] ? first.ValueIn(request) as string : null;
         return (operation.Command.Split(' ')[0], subject) switch
         {
-            _ when request is Operations.Users.LockRequest => null,
+            _ when request is Operations.Users.LockRequest or Operations.OldCopies.OldCopyRequest => null,
             ("user", { } user) => await StoreOfAsync(user),
             ("stores", { } store) => router.Stores.FirstOrDefault(known => known.Id == store)?.State.ToString().ToLowerInvariant(),
             _ => null,

@@ -35,11 +35,12 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
         return result.Task;
     }
 
-    /// <summary>Begins to take up the jobs of nodes that have died, and to offer the stores' room as metrics.</summary>
+    /// <summary>Begins to take up the jobs of nodes that have died, to delete ended set-aside files, and to offer the stores' room as metrics.</summary>
     public void Start(ILogger logger)
     {
         _rooms = new(() => Open(TextWriter.Null), time);
         _running[Task.Run(() => new JobWatch(() => Open(TextWriter.Null), logger, time).RunAsync(_finish.Token))] = true;
+        _running[Task.Run(() => new Operations.OldCopies.SetAsideWatch(Open, logger, time).RunAsync(_finish.Token))] = true;
     }
 
     /// <summary>Tells running commands to start no new work.</summary>

@@ -1,0 +1,140 @@
+using MailProxy.Moves.Bulk;
+
+namespace MailProxy.Moves.OldCopies;
+
+/// <summary>Runs <c>user purge</c> or <c>stores purge</c>. A copy that cannot be purged does not stop the others.</summary>
+internal sealed class PurgeRun(MoveContext context, bool isDryRun, PurgeReport report)
+{
+    private readonly UserPurge _purge = new(context, report.CopierOutput);
+
+    /// <param name="from">Null for every store but the user's.</param>
+    /// <returns>The exit code.</returns>
+    public async Task<int> OfUserAsync(string name, string? from, CancellationToken stop)
+    {
+        await StartAsync(stop);
+        var user = (await context.FindUserAsync(name, stop)).Name;
+        var live = await _purge.FindLiveAsync(user, null, stop);
+        List<string> stores = from is null
+            ? [.. context.Router.Stores.Select(store => store.Id).Where(id => id != live.Store.Id).Order(StringComparer.Ordinal)]
+            : [context.RequireStore(from).Id];
+        foreach (var store in stores)
+        {
+            await TryAsync(user, store, () => PurgeAsync(user, store, _ => true, stop));
+        }
+
+        return report.End(from is null && report.HasFailures ? ["To ask only one store, add --from STORE."] : []);
+    }
+
+    /// <param name="age">Zero for all copies, also those of unknown age.</param>
+    /// <param name="file">A file with the only users to look at, or null.</param>
+    /// <returns>The exit code.</returns>
+    public async Task<int> OfStoreAsync(string store, TimeSpan age, string? file, int parallel, CancellationToken stop)
+    {
+        await StartAsync(stop);
+        var node = context.RequireStore(store);
+        var remarks = new List<string>();
+        var users = file is null ? await ListAsync(node, remarks, stop) : [.. await ResidentList.ReadFileAsync(file, stop)];
+        var latest = context.Time.GetUtcNow() - age;
+        bool IsDue(OldCopyFacts facts) => age == TimeSpan.Zero || facts.Since <= latest;
+
+        report.Expect(users.Count);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = parallel, CancellationToken = stop };
+        await Parallel.ForEachAsync(users, options, async (name, cancel) =>
+        {
+            await TryAsync(name, store, async () =>
+            {
+                var user = file is null ? name : (await context.FindUserAsync(name, cancel)).Name;
+                await LookAtAsync(user, node, IsDue, cancel);
+            });
+            report.Looked();
+        });
+        return report.End(remarks);
+    }
+
+    private async Task StartAsync(CancellationToken stop)
+    {
+        await context.StartAsync(stop);
+        if (!isDryRun)
+        {
+            await context.SetAside.TidyOnceAsync(stop);
+        }
+    }
+
+    private async Task<IReadOnlyList<string>> ListAsync(StoreNode store, List<string> remarks, CancellationToken stop)
+    {
+        // This list is made from the old copies themselves, so the directory could add nothing.
+        if (StoreKinds.Of(store) == StoreKind.Reference)
+        {
+            return await new ReferenceCopies(context).ListAsync(store, stop);
+        }
+
+        context.Foreign.RequireAccess(context, store, isTarget: false);
+        var own = await context.Foreign.ListUsersAsync(context, store, stop);
+        var known = await context.ListDirectoryAsync(stop);
+        if (own is null && known is null)
+        {
+            throw new MoveException($"Neither {store.Id} nor the directory can list users. Give --users FILE.");
+        }
+
+        if (own is null || known is null)
+        {
+            var silent = own is null ? store.Id : "the directory";
+            remarks.Add($"The list of users may be incomplete, because {silent} cannot list them. Name others with --users FILE.");
+        }
+
+        return [.. (own ?? []).Union(known ?? [], StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+    }
+
+    // This only spares most users the lock. UserPurge asks everything again.
+    private async Task LookAtAsync(string user, StoreNode store, Func<OldCopyFacts, bool> isDue, CancellationToken stop)
+    {
+        if (ConsulKey.Problem(user) is { } problem)
+        {
+            throw new MoveException($"This name cannot be a key in Consul: {problem}.");
+        }
+
+        if (StoreKinds.Of(store) != StoreKind.Reference)
+        {
+            var route = await FreshRoute.ReadAsync(context, user, stop);
+            var isArriving = route.Pin is { Move: not null } pin && pin.Moving == store.Id;
+            if (route.Store == store.Id || isArriving)
+            {
+                return;
+            }
+        }
+
+        if (await _purge.FindAsync(user, store.Id, stop) is not { } facts)
+        {
+            return;
+        }
+
+        if (isDue(facts))
+        {
+            await PurgeAsync(user, store.Id, isDue, stop);
+        }
+        else
+        {
+            report.Kept(facts);
+        }
+    }
+
+    private async Task PurgeAsync(string user, string store, Func<OldCopyFacts, bool> isDue, CancellationToken stop)
+    {
+        if (await _purge.RunAsync(user, store, isDue, isDryRun, stop) is { } result)
+        {
+            report.Purged(user, store, result);
+        }
+    }
+
+    private async Task TryAsync(string user, string store, Func<Task> work)
+    {
+        try
+        {
+            await work();
+        }
+        catch (MoveException exception)
+        {
+            report.Failed(new(user, store, exception.Message));
+        }
+    }
+}

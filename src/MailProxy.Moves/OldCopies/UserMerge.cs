@@ -1,0 +1,150 @@
+using MailProxy.Routing;
+
+namespace MailProxy.Moves.OldCopies;
+
+/// <summary>Runs <c>user merge</c> and <c>set-aside restore</c>, which add what the live mailbox lacks. Each returns the exit code.</summary>
+internal sealed class UserMerge(MoveContext context, CommandReport report)
+{
+    private readonly ReferenceCopies _reference = new(context);
+    private readonly List<MergeResult> _results = [];
+    private readonly List<string> _restored = [];
+    private readonly List<string> _problems = [];
+
+    public Task<int> MergeAsync(string name, string from, bool all, CancellationToken stop) =>
+        RunAsync(name, live => MergeAsync(live.With(context, context.RequireStore(from).Id, null), all, stop), stop);
+
+    /// <param name="named">The name or path of one file, or null for all files of the user.</param>
+    /// <param name="mayReadAnyFile">False if only listed files may be read, as for a client of the admin API.</param>
+    public Task<int> RestoreAsync(string name, string? named, bool mayReadAnyFile, CancellationToken stop) =>
+        RunAsync(name, live => RestoreAsync(live, named, mayReadAnyFile, stop), stop);
+
+    private static string PlaceOf(SetAsideFile file) => PrintableText.Of($"{file.Machine}:{file.Path}", int.MaxValue);
+
+    private static FoundFile Choose(SetAsideSearch search, string user, string named, bool mayReadAnyFile)
+    {
+        var listed = search.Files.FirstOrDefault(found => named == found.File.Name || named == found.File.Path || named == PlaceOf(found.File));
+        if (listed is { IsElsewhere: false })
+        {
+            return listed;
+        }
+
+        if (mayReadAnyFile && File.Exists(named))
+        {
+            var path = Path.GetFullPath(named);
+            var file = new SetAsideFile(user, "", default, null) { Name = Path.GetFileName(path), Machine = Environment.MachineName, Path = path };
+            return new(file, null, IsElsewhere: false);
+        }
+
+        return listed ?? throw new MoveException(string.Join(
+            '\n', [$"There is no set-aside file '{PrintableText.Of(named)}'. To list all: mailproxy set-aside", .. search.NotAsked]));
+    }
+
+    private async Task<int> RunAsync(string name, Func<LiveMailbox, Task> add, CancellationToken stop)
+    {
+        await context.StartAsync(stop);
+        var user = (await context.FindUserAsync(name, stop)).Name;
+        await using var lease = await context.Moves.Locks.TakeAsync(user, context.Operator, report.CopierOutput, stop);
+        var live = await LiveMailbox.FindAsync(context, user, null, stop);
+        await add(live);
+
+        var end = new MergeEnd(
+            _problems.Count == 0, user, live.Store.Id, _results.Sum(one => one.Added), _results.Sum(one => one.Present), _restored, _problems);
+        string[] lines =
+        [
+            $"{end.Added} messages and scripts were added for {user} at {end.Store}; {end.Present} were there already.",
+            .. _restored.Select(place => $"  restored, and kept: {place}"),
+            .. _problems.Select(problem => $"  not done: {problem}"),
+        ];
+        report.Tell(string.Join('\n', lines), end);
+        return end.Done ? 0 : 1;
+    }
+
+    private async Task MergeAsync(UserCopies copies, bool all, CancellationToken stop)
+    {
+        if (StoreKinds.Of(copies.Old) != StoreKind.Reference)
+        {
+            _results.Add(await context.Foreign.Copies.MergeAsync(context, copies, all, stop));
+        }
+        else if (all || !await IsFencedAsync(copies, stop))
+        {
+            var mail = _reference.ReadAsync(copies.User, copies.Old, stop);
+            _results.AddRange(await context.Foreign.Copies.RestoreAsync(context, copies.User, copies.Live, [mail], stop));
+        }
+        else
+        {
+            await report.CopierOutput.WriteLineAsync(
+                $"{copies.Old.Id} has taken no mail for {copies.User} since the move. To add what the live mailbox has lost or deleted since, give --all.");
+        }
+
+        _problems.AddRange(_results.SelectMany(result => result.Problems));
+    }
+
+    private async Task<bool> IsFencedAsync(UserCopies copies, CancellationToken stop)
+    {
+        var state = await context.Clients.AskAsync(copies.Old, client => client.GetAsync(copies.User, stop));
+        return state.Serving == UserServing.Fenced;
+    }
+
+    private async Task RestoreAsync(LiveMailbox live, string? named, bool mayReadAnyFile, CancellationToken stop)
+    {
+        var search = await SetAsideSearch.RunAsync(context, context.Router.Stores, stop);
+        var files = named is null ? search.Of(live.User) : [Choose(search, live.User, named, mayReadAnyFile)];
+        if (named is null)
+        {
+            _problems.AddRange(search.NotAsked);
+        }
+
+        foreach (var found in files.Where(found => found.IsElsewhere))
+        {
+            _problems.Add($"{PlaceOf(found.File)} is out of reach. Run this command there, or copy the file here and give --file PATH.");
+        }
+
+        var readable = files.Where(found => !found.IsElsewhere).ToList();
+        if (readable.Count == 0)
+        {
+            report.Say($"No set-aside file of {live.User} was found here or at the stores.");
+            return;
+        }
+
+        var mail = readable.ConvertAll(found => found.ReadAsync(_reference, stop));
+        _results.AddRange(await context.Foreign.Copies.RestoreAsync(context, live.User, live.Store, mail, stop));
+
+        // Mail that went to a store which the user has left meanwhile is not restored.
+        await live.RequireRouteAsync(context, stop);
+        foreach (var (found, result) in readable.Zip(_results))
+        {
+            await NoteAsync(live.User, found, result, stop);
+        }
+    }
+
+    private async Task NoteAsync(string user, FoundFile found, MergeResult result, CancellationToken stop)
+    {
+        var place = PlaceOf(found.File);
+        if (result.Problems.Count > 0)
+        {
+            _problems.AddRange(result.Problems.Select(problem => $"{place}: {problem}"));
+            return;
+        }
+
+        if (result is { Added: 0, Present: 0 })
+        {
+            _problems.Add($"{place} has no mail of {user}.");
+            return;
+        }
+
+        _restored.Add(place);
+        try
+        {
+            if (found.Keeper is { } store)
+            {
+                await _reference.NoteRestoredAsync(store, found.File.Name, stop);
+            }
+
+            await context.SetAside.NoteRestoredAsync(found.File.Name, stop);
+        }
+        catch (Exception exception) when (exception is MoveException or IOException or UnauthorizedAccessException)
+        {
+            await report.CopierOutput.WriteLineAsync($"Warning: {place} was not noted as restored: {exception.Message}");
+        }
+    }
+}

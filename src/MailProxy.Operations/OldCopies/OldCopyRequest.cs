@@ -1,0 +1,41 @@
+namespace MailProxy.Operations.OldCopies;
+
+/// <summary>A request that keeps no record of its work, because it asks the routes and stores afresh. To continue it, repeat it.</summary>
+public abstract record OldCopyRequest : Request<Ended>;
+
+public sealed record PurgeUserRequest : OldCopyRequest
+{
+    [Argument("USER", "The canonical name, or an address.")]
+    public required string User { get; init; }
+
+    [Option("The store with the old copy. Default: every store but the one at which the user lives.", Placeholder = "STORE")]
+    public string? From { get; init; }
+
+    [Option("Say how much would be deleted and set aside. No mail is deleted.")]
+    public bool DryRun { get; init; }
+
+    internal override bool OnlyLooks => DryRun;
+}
+
+public sealed record MergeUserRequest : OldCopyRequest
+{
+    [Argument("USER", "The canonical name, or an address.")]
+    public required string User { get; init; }
+
+    [Option("The store whose mail is added. Required.", Placeholder = "STORE")]
+    public string? From { get; init; }
+
+    [Option("Also add what a move has copied before. This brings back mail that the user has deleted since.")]
+    public bool All { get; init; }
+
+    internal override string? Problem() => string.IsNullOrEmpty(From) ? "Name the store whose mail is added: --from STORE." : null;
+}
+
+public sealed record RestoreSetAsideRequest : OldCopyRequest
+{
+    [Argument("USER", "The canonical name, or an address.")]
+    public required string User { get; init; }
+
+    [Option("Only this file of 'mailproxy set-aside'. Without --api, also the path of a copy.", Placeholder = "NAME_OR_PATH")]
+    public string? File { get; init; }
+}
