@@ -2,6 +2,7 @@ using MailProxy.Moves.Jobs;
 using MailProxy.Operations;
 using MailProxy.Operations.Jobs;
 using MailProxy.Operations.Moving;
+using MailProxy.Operations.OldCopies;
 using MailProxy.Operations.Users;
 using MailProxy.Testing;
 using Microsoft.Extensions.Time.Testing;
@@ -119,6 +120,48 @@ public sealed class JobTests
         await rig.DoAsync(new HoldUserRequest { User = Alice });
 
         Assert.Equal((expected, expected), rig.ConsulLine.TakeLoads());
+    }
+
+    [Theory]
+    [InlineData(Kind.Reference)]
+    [InlineData(Kind.Mdbox)]
+    public async Task A_purge_is_taken_up_and_its_record_names_what_was_set_aside(Kind kind)
+    {
+        await using var rig = await StartAsync(kind, kind);
+        await rig.DoAsync(Move);
+        rig.New.Expunge(Alice, 1);
+        await DieAsync(rig, new PurgeStoreRequest { Store = "old", OlderThan = "0d" });
+
+        var job = await TakeUpAsync(rig);
+
+        Assert.Equal((JobStates.Done, ""), (job?.State, rig.Old.Bodies(Alice)));
+        var file = Assert.Single(job!.SetAsideFiles!);
+        Assert.Contains($"{file.Machine}:{file.Path}", await rig.DoAsync(new FollowJobRequest { Job = job.Id }));
+    }
+
+    [Fact]
+    public async Task A_purge_that_nobody_has_run_for_an_hour_waits_for_the_operator()
+    {
+        await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
+        await rig.DoAsync(Move);
+        await DieAsync(rig, new PurgeUserRequest { User = Alice });
+        rig.Clock.Advance(TimeSpan.FromHours(1));
+
+        Assert.Equal((JobStates.NeedsOperator, "a b"), ((await TakeUpAsync(rig))?.State, rig.Old.Bodies(Alice)));
+    }
+
+    [Theory, ClassData(typeof(Pairs))]
+    public async Task The_record_of_a_move_names_what_was_set_aside(Kind from, Kind to)
+    {
+        await using var rig = await StartAsync(from, to);
+        rig.AtStep("confirming", () => rig.Old.Expunge(Alice, 1));
+        using var ledger = new JobLedger(rig.Consul, rig.Clock);
+        await using var output = new StringWriter();
+
+        await JobRunner.BeginAsync(OperationTable.For(Move), Move, rig.Call(output), rig.Clock, Stop).WaitAsync(Patience, Stop);
+
+        var file = Assert.Single(Assert.Single(await ledger.ListAsync(Stop)).Job.SetAsideFiles ?? []);
+        Assert.Contains($"{file.Machine}:{file.Path}", output.ToString());
     }
 
     private static JobRecord JobOf(MoveRig rig, Request request)
