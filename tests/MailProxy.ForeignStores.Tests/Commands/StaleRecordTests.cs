@@ -45,7 +45,7 @@ public sealed class StaleRecordTests
         await using var rig = await StartAsync(from, to);
         await rig.ImportAsync(await MoveAndSaveAsync(rig, "confirming"));
 
-        Assert.Contains("old has given the user away already", await rig.FailAsync(Resume));
+        Assert.Contains("is recorded at step confirming, but ", await rig.FailAsync(Resume));
         await rig.FailAsync(Abort);
         await rig.FailAsync(Discard with { Store = "old" });
         await rig.DoAsync(Discard);
