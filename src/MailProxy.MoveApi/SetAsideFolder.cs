@@ -65,6 +65,24 @@ public sealed class SetAsideFolder(string folder, long floor, TimeProvider time)
         }
     }
 
+    /// <summary>Writes a copy of a file, or of a description, from another machine's folder.</summary>
+    public void Receive(string name, Action<Stream> write)
+    {
+        var path = Path.Combine(Folder, Path.GetFileName(name));
+        MakeFolder(Folder);
+        using (var output = Create(path + Draft))
+        {
+            write(output);
+            output.Flush(flushToDisk: true);
+        }
+
+        File.Move(path + Draft, path, overwrite: true);
+        FolderSync.Flush(Folder);
+    }
+
+    /// <summary>Returns the paths of all files, each after that of its description.</summary>
+    public IEnumerable<string> Paths() => List().SelectMany(file => new[] { DescriptionOf(file.Path), file.Path }).Where(File.Exists);
+
     public void NoteRestored(SetAsideFile file) => Describe(file with { Restored = time.GetUtcNow() });
 
     /// <summary>Deletes the files whose time has ended, and returns them.</summary>

@@ -1,7 +1,8 @@
 namespace MailProxy.Store.Pairs;
 
 /// <summary>What a node tells the other one about itself.</summary>
-internal sealed record PairHello(string Name, NodeState State, NodeData Data);
+/// <param name="TakesMovedFiles">False for a serving node up to commit e2ebe377.</param>
+internal sealed record PairHello(string Name, NodeState State, NodeData Data, bool TakesMovedFiles = false);
 
 internal enum NodeState
 {

@@ -136,7 +136,7 @@ public sealed class ServingNode : IAsyncDisposable
                 Engine.Parts.Committer.Commit(_ => YieldIf(standby.Data.CompareTo(own = NodeData.Of(Engine.Parts)) > 0, standby.Name));
             }
 
-            wire.SendHello(new(_partner!.Name, _isYielding ? NodeState.Yielding : NodeState.Serving, own));
+            wire.SendHello(new(_partner!.Name, _isYielding ? NodeState.Yielding : NodeState.Serving, own, TakesMovedFiles: true));
             if (_isYielding)
             {
                 _partner.Meet(standby.Name);

@@ -29,6 +29,13 @@ internal sealed class StandbyAdmission(StoreParts parts, PairWire wire, string s
                         "The standby {Standby} had changes that this node lacks. They are set aside in {File}. Run mailproxy store repair to put them back",
                         standby, Aside.Write(Path.Combine(Aside.Folder, ReadName()), Receive));
                     break;
+                case PairFrame.MovedOffer:
+                    var wish = File.Exists(Path.Combine(Aside.Moves, ReadName())) ? OfferAnswer.Waiting : OfferAnswer.Wanted;
+                    wire.Send(PairFrame.Offer, writer => writer.Write((ulong)wish));
+                    break;
+                case PairFrame.MovedFile:
+                    parts.MovedAside.Receive(ReadName(), Receive);
+                    break;
                 case PairFrame.Ready:
                     return wire.ReadNumber() == 1;
                 default:

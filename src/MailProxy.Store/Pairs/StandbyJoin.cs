@@ -52,7 +52,9 @@ internal sealed class StandbyJoin(StoreParts parts, PairWire wire, PairHello ser
         await OwnThread.RunAsync(() =>
         {
             copy.Begin(serving.Data.StoreId.Value, PartedMail.OwnLinksOf(branch));
-            parts.SetAside.Waiting().FindAll(path => SetAside.IsNoteworthy(path) && File.Exists(path)).ForEach(Offer);
+            parts.SetAside.Waiting().FindAll(path => SetAside.IsNoteworthy(path) && File.Exists(path))
+                .ForEach(path => Offer(path, PairFrame.Offer, PairFrame.File));
+            OfferMovedFiles();
             wire.Send(PairFrame.Ready, writer => writer.Write(1UL));
         });
         return copy;
@@ -83,10 +85,23 @@ internal sealed class StandbyJoin(StoreParts parts, PairWire wire, PairHello ser
         return lacking;
     }
 
-    private void Offer(string path)
+    // Commands reach only the serving node, so it needs what moves have set aside while this node served.
+    private void OfferMovedFiles()
+    {
+        parts.MovedAside.DeleteEnded();
+        if (serving.TakesMovedFiles)
+        {
+            foreach (var path in parts.MovedAside.Paths())
+            {
+                Offer(path, PairFrame.MovedOffer, PairFrame.MovedFile);
+            }
+        }
+    }
+
+    private void Offer(string path, PairFrame offer, PairFrame content)
     {
         var name = Encoding.UTF8.GetBytes(Path.GetFileName(path));
-        wire.Send(PairFrame.Offer, writer => PairWire.Write(writer, name));
+        wire.Send(offer, writer => PairWire.Write(writer, name));
         var answer = wire.ReadFrame() == PairFrame.Offer ? (OfferAnswer)wire.ReadNumber() : throw new IOException("It has not answered.");
         if (answer == OfferAnswer.PutBack)
         {
@@ -95,7 +110,7 @@ internal sealed class StandbyJoin(StoreParts parts, PairWire wire, PairHello ser
         else if (answer == OfferAnswer.Wanted)
         {
             using var file = File.OpenRead(path);
-            wire.Send(PairFrame.File, writer =>
+            wire.Send(content, writer =>
             {
                 PairWire.Write(writer, name);
                 writer.Write((ulong)file.Length);

@@ -60,6 +60,30 @@ public sealed class PairTests
     }
 
     [Fact]
+    public async Task What_a_move_has_set_aside_reaches_the_node_that_took_over()
+    {
+        await using var first = new PairNode(PairRole.First, EngineKind.Heap, _book).Start();
+        await using var second = new PairNode(PairRole.Second, EngineKind.Heap, _book).Start();
+        var store = await first.StoreAsync();
+        await Eventually.TrueAsync(() => _book.Record!.Standby is not null);
+        await store.DeliverAsync("one", Alice);
+        await using (var moves = new Store.Moves.StoreMoves(store.Engine, new(), "pair", () => new(), first.Log, TimeProvider.System))
+        {
+            var hold = (await moves.HoldAsync(Alice, "m", TimeSpan.FromMinutes(5), Stop)).Hold!;
+            await moves.FenceAsync(Alice, new("m", hold, new("other", "localhost", 143, null, null)), Stop);
+            await moves.PurgeAsync(Alice, "m", proof: null, Stop);
+        }
+
+        await first.StopAsync();
+        var engine = (await second.StoreAsync()).Engine;
+        first.Start();
+
+        await Eventually.TrueAsync(() => engine.Parts.MovedAside.List() is [{ User: Alice, Messages: 1 }]);
+        Assert.False(engine.Moves.Get(Alice, "pair").HasMail);
+        Assert.Empty(engine.Parts.SetAside.Waiting());
+    }
+
+    [Fact]
     public async Task Without_its_standby_a_node_answers_only_when_the_book_knows_it()
     {
         await using var first = new PairNode(PairRole.First, EngineKind.Heap, _book).Start();

@@ -28,6 +28,16 @@ internal sealed class MovedAside(DataFolder data)
         return file;
     }
 
+    /// <inheritdoc cref="SetAsideFolder.Paths"/>
+    public IEnumerable<string> Paths() => _folder.Paths();
+
+    /// <inheritdoc cref="SetAsideFolder.Receive"/>
+    public void Receive(string name, Action<Stream> write)
+    {
+        _folder.Receive(name, write);
+        ForgetWarning();
+    }
+
     public void NoteRestored(SetAsideFile file)
     {
         _folder.NoteRestored(file);
