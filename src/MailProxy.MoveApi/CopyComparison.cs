@@ -5,8 +5,9 @@ namespace MailProxy.MoveApi;
 /// </summary>
 public sealed class CopyComparison
 {
-    // A reference store that may have gone back in time skips at least this many UIDs. Its UIDNEXT then proves nothing.
-    private const uint SkippedUids = 100_000;
+    // A reference store that may have gone back in time skips 100,000 UIDs or more, counted from its earlier state.
+    // A UIDNEXT that is this far ahead proves nothing.
+    private const uint SkippedUids = 50_000;
 
     private readonly HashSet<UInt128> _messages;
     private readonly HashSet<UInt128> _scripts;

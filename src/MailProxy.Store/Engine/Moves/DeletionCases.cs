@@ -6,8 +6,10 @@ internal static class DeletionCases
     /// <summary>The proof of a request that brings none. With it, all is set aside without an end.</summary>
     public static LiveMail NoProof { get; } = new("", [], []);
 
-    public static DeletionTerms OfPurge(ForwardingRecord fence, DeletionRequest? request) =>
-        new(IsInDoubt: !WasAllCopied(fence) || request?.IsInDoubt != false, RefusesParted: request is not null);
+    public static DeletionTerms OfPurge(ForwardingRecord fence, DeletionRequest? request) => new(
+        IsInDoubt: !WasAllCopied(fence) || request is null || request.IsInDoubt,
+        RefusesParted: request is not null,
+        IsLiveForeign: request?.Live.Run is null);
 
     public static DeletionTerms OfDrop(StageRecord stage, LiveMail source) => new(IsInDoubt: stage.Run != source.Run);
 
@@ -18,7 +20,8 @@ internal static class DeletionCases
     {
         var going = isEarly ? old with { Scripts = UserScripts.None } : old;
         var staying = going.IsEmpty ? NoProof : gate.Reader.Digest(staged(), stop);
-        return gate.ClearAsync(going, staying, new(IsMoveBackInDoubt(record), RefusesParted: isEarly), stop);
+        var terms = new DeletionTerms(IsMoveBackInDoubt(record), RefusesParted: isEarly, IsLiveForeign: record.Stage?.Source is null);
+        return gate.ClearAsync(going, staying, terms, stop);
     }
 
     /// <summary>Clears what the end of a pass removes from a staged copy.</summary>

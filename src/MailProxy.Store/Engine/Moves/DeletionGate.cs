@@ -66,7 +66,7 @@ internal sealed class DeletionGate(string user, ICopyDisk disk)
         }
 
         var scripts = comparison.Missing(going.Scripts);
-        if (comparison.AreScriptsDeletedByUser && !terms.IsInDoubt)
+        if (comparison.AreScriptsDeletedByUser && !terms.IsInDoubt && !terms.IsLiveForeign)
         {
             return (new(deletedByUser, scripts), new(unexplained, UserScripts.None));
         }
@@ -100,4 +100,5 @@ internal sealed record Clearance(MailCopy Mail, DeletionResult Result);
 
 /// <param name="IsInDoubt">True if UIDs cannot show what the user has deleted, so that no file may end.</param>
 /// <param name="RefusesParted">True to refuse if mail is missing in a mailbox that does not continue the copy.</param>
-internal readonly record struct DeletionTerms(bool IsInDoubt, bool RefusesParted = false);
+/// <param name="IsLiveForeign">True if the user went to another kind of server, which may have refused a script.</param>
+internal readonly record struct DeletionTerms(bool IsInDoubt, bool RefusesParted = false, bool IsLiveForeign = false);

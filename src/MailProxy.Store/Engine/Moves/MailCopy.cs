@@ -24,16 +24,3 @@ internal sealed record CopyFolder(
     /// <summary>True if the source has shown other mail in its place, or no longer has the folder.</summary>
     public bool IsDisplaced { get; init; }
 }
-
-/// <summary>What the <see cref="DeletionGate"/> needs of a store's disk.</summary>
-internal interface ICopyDisk
-{
-    /// <exception cref="DamagedContentException">The content is damaged. Reading it may throw this exception too.</exception>
-    Stream Open(StoredMessage message);
-
-    /// <summary>Returns what is left of a damaged message, which may be nothing.</summary>
-    byte[] ReadRemains(StoredMessage message);
-
-    /// <inheritdoc cref="SetAsideFolder.WriteAsync"/>
-    Task<SetAsideFile?> SetAsideAsync(string user, bool isDeletedByUser, IEnumerable<MailItem> items, CancellationToken stop);
-}
