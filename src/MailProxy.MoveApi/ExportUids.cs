@@ -29,6 +29,8 @@ public sealed record ExportUids(IReadOnlyList<uint> Ranges)
         return new(ranges);
     }
 
+    public long CountBelow(uint uidNext) => Ranges.Chunk(2).Sum(range => Math.Max(0, Math.Min(range[^1] + 1L, uidNext) - range[0]));
+
     /// <summary>Returns those of the given UIDs that are missing from this answer. The given UIDs must be in ascending order.</summary>
     /// <exception cref="InvalidDataException">The list of ranges is invalid.</exception>
     public IReadOnlyList<uint> Missing(IEnumerable<uint> uids)

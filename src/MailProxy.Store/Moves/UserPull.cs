@@ -177,14 +177,14 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
     }
 
     // Copies the changes of a mailbox. Returns null if the mailbox has not changed since the last pull.
-    private async Task<StagedEnd?> PullMailboxAsync(ExportedName mailbox, bool hasRestarted, CancellationToken cancellationToken)
+    private async Task<StagedEnd?> PullMailboxAsync(ExportedName mailbox, bool comparesAll, CancellationToken cancellationToken)
     {
         var local = await staged.OpenAsync(mailbox.Mailbox, mailbox.UidValidity, cancellationToken);
         var target = new MailboxCounters(mailbox.UidNext, mailbox.HighestModSeq, mailbox.FirstRecent == 0 ? mailbox.UidNext : mailbox.FirstRecent);
 
         // A source that was put back may have used its UIDs and mod-sequences again, so all digests are compared.
-        var mayBePutBack = hasRestarted || target.UidNext < local.Counters.UidNext || target.HighestModSeq < local.Counters.HighestModSeq;
-        var since = mayBePutBack || local.Counters == MailboxCounters.First ? 0 : local.Counters.HighestModSeq;
+        var mayBePutBack = comparesAll || target.UidNext < local.Counters.UidNext || target.HighestModSeq < local.Counters.HighestModSeq;
+        var since = mayBePutBack || local.Counters.HighestModSeq == 1 ? 0 : local.Counters.HighestModSeq;
         if (local.Counters == target && !mayBePutBack)
         {
             return null;
@@ -217,7 +217,16 @@ internal sealed class UserPull(StoreEngine engine, PullSource source, StagedCopy
 
         var uids = await source.UidsAsync(mailbox.Mailbox, cancellationToken);
         _hasChanged |= uids is null;
-        return new(local, target, uids?.Missing(staged.Uids(local)) ?? []);
+        var copied = staged.Uids(local);
+        var removed = uids?.Missing(copied) ?? [];
+        var isShort = copied.Count - removed.Count < uids?.CountBelow(mailbox.UidNext);
+        if (isShort && since > 0 && !SkipsDamaged && counts.Damaged.IsEmpty)
+        {
+            // The mod-sequences have hidden a message.
+            return await PullMailboxAsync(mailbox, comparesAll: true, cancellationToken);
+        }
+
+        return new(local, target, removed);
     }
 
     private static void CheckPage(ExportPage page, uint after)

@@ -124,10 +124,15 @@ internal sealed class ReferenceCopies(MemoryReferenceStore store)
         {
             var copy = Open(user, original.Id, original.UidValidity);
             var mayBePutBack = hasRestarted || original.UidNext < copy.UidNext || original.HighestModSeq < copy.HighestModSeq;
-            var since = mayBePutBack || copy is { UidNext: 1, HighestModSeq: 1 } ? 0 : copy.HighestModSeq;
+            var since = mayBePutBack || copy.HighestModSeq == 1 ? 0 : copy.HighestModSeq;
             if (!mayBePutBack && copy.UidNext == original.UidNext && copy.HighestModSeq == original.HighestModSeq)
             {
                 continue;
+            }
+
+            if (!request.SkipDamaged && original.Messages.Any(one => one.Value.ModSeq <= since && !copy.Messages.ContainsKey(one.Key)))
+            {
+                since = 0;
             }
 
             foreach (var (uid, message) in original.Messages.Where(one => one.Value.ModSeq > since))

@@ -42,7 +42,8 @@ internal sealed class UserExport(StoreParts parts, string user)
         var isLast = true;
         foreach (var entry in state.Snapshot.Messages)
         {
-            if (entry.Uid <= after || entry.ModSeq <= since)
+            // Stores up to commit e2ebe377 begin with since=1, which is also the mod-sequence of mail from a server without any.
+            if (entry.Uid <= after || (entry.ModSeq <= since && since > 1))
             {
                 continue;
             }
