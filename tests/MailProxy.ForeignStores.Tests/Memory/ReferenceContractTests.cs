@@ -86,6 +86,11 @@ public sealed class ReferenceContractTests
             answer = $"{refusal.Status} {refusal.Code}";
         }
 
+        if (step is "purge" or "proven-purge" or "drop" or "proven-drop" or "activate")
+        {
+            answer += await LookAtCopiesAsync(from.Client, user) + await LookAtCopiesAsync(to.Client, user);
+        }
+
         return $"{answer} | {await LookAsync(from.Client, user, move)} | {await LookAsync(to.Client, user, move)}";
     }
 
@@ -148,13 +153,17 @@ public sealed class ReferenceContractTests
         var inbox = head.Names.FirstOrDefault(name => name.Name == "INBOX");
         var uids = inbox is null ? [] : (await client.UidsAsync(user, move, inbox.Mailbox, Stop)).Ranges;
         var listed = (await client.ListUsersAsync("", 1_000, withSizes: true, Stop)).Users.FirstOrDefault(one => one.User == user);
+        return $"{state.Serving} {state.HasMail} {state.Move} staged:{state.Staged?.Move}:{state.Staged?.Hold is null} {state.ActivatedMove} "
+            + $"{head.Hold is null} {string.Join(',', names)} {head.Subscriptions.Count} {string.Join(',', uids)} {listed}";
+    }
+
+    private static async Task<string> LookAtCopiesAsync(StoreMoveClient client, string user)
+    {
         var copies = (await client.CopiesAsync(user, Stop))!;
         var isLeft = (await client.ListLeftBehindAsync("", Stop))!.Users.Any(one => one.User == user);
         var files = (await client.ListSetAsideAsync(Stop))!.Where(file => file.User == user).Select(file => (file.Octets, file.Ends is null));
         var items = await client.ReadMailAsync(user, Stop).CountAsync(Stop);
-        return $"{state.Serving} {state.HasMail} {state.Move} staged:{state.Staged?.Move}:{state.Staged?.Hold is null} {state.ActivatedMove} "
-            + $"{head.Hold is null} {string.Join(',', names)} {head.Subscriptions.Count} {string.Join(',', uids)} {listed} "
-            + $"old:{copies.Old?.Octets}:{isLeft} {copies.HasStagedMail} aside:{string.Join(',', files.Order())} items:{items}";
+        return $" old:{copies.Old?.Octets}:{isLeft} {copies.HasStagedMail} aside:{string.Join(',', files.Order())} items:{items}";
     }
 
     private sealed record Side(StoreMoveClient Client, string Address, Func<string, Task<bool>> DeliverAsync);

@@ -44,9 +44,11 @@ internal sealed class MoveNode : IAsyncDisposable
     }
 
     /// <summary>Stops and starts again on the same folder.</summary>
-    public async Task RestartAsync()
+    public async Task RestartAsync(Action? meanwhile = null)
     {
         await StopAsync();
+        await Store.CloseAsync();
+        meanwhile?.Invoke();
         await Store.ReopenAsync();
         await ServeAsync();
     }

@@ -176,7 +176,7 @@ public abstract class DamagedMessageTests(EngineKind engine) : EngineTests(engin
     }
 
     // Changes one bit of a message while the store runs.
-    private protected static void Spoil(StoreEngine engine, string token)
+    internal static void Spoil(StoreEngine engine, string token)
     {
         if (engine.Kind != EngineKind.Database)
         {
