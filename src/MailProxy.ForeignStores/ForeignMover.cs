@@ -26,7 +26,11 @@ internal sealed class ForeignMover(ForeignStoreAccess access, MoveContext contex
         SetAside = new(context),
     };
 
-    public void UseLock(LockCheck requireLock) => _requireLock = requireLock;
+    public void UseLock(LockCheck requireLock)
+    {
+        _requireLock = requireLock;
+        Stores.UseLock(requireLock);
+    }
 
     public async Task CheckAsync(MoveRecord move, CancellationToken cancellationToken)
     {

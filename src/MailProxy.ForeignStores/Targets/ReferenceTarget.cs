@@ -81,7 +81,8 @@ internal sealed class ReferenceTarget(
         _end = new(
             isLast ? of.Id : null, NamesOf(mail), [.. mail.Subscriptions.Select(StoreLimits.NameOf).OfType<string>()], removed,
             scripts?.ToTexts(), uidls);
-        await AskAsync(client => client.EndPushAsync(of.User, of.Id, _end, stop));
+        var state = await AskAsync(client => client.EndPushAsync(of.User, of.Id, _end, stop));
+        await stores.EndPassAsync(of, isLast, state.SetAside, stop);
     }
 
     public async Task<LastLook> CompareAsync(CancellationToken stop)
@@ -231,7 +232,8 @@ internal sealed class ReferenceTarget(
                 // An earlier run of this move may have pushed messages.
                 if (copy.Messages.Count > 0)
                 {
-                    copy = await AskAsync(client => client.DigestPushedAsync(of.User, of.Id, number, folder.UidValidity, stop));
+                    copy = await stores.AskLongAsync(
+                        of, (client, token) => client.DigestPushedAsync(of.User, of.Id, number, folder.UidValidity, token), stop);
                 }
 
                 pushed = copy.Messages.ToDictionary(message => message.Uid, message => message.Digest ?? 0);

@@ -42,7 +42,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         return new(move.User, move.From, move.To, null, null, []);
     }
 
-    /// <summary>The dry run of <see cref="PrepareAsync"/>.</summary>
+    /// <summary>The dry run of <see cref="EndPassAsync"/>.</summary>
     public async Task ForetellAsync(MoveRecord move, CancellationToken stop)
     {
         if (await StateAsync(move.To, move, stop) is { Serving: UserServing.Fenced, HasMail: true, Move: { } left })
@@ -51,10 +51,11 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         }
     }
 
-    /// <summary>Follows each pass before the hold. Refuses a move back onto an old copy that the mail does not continue.</summary>
-    public async Task PrepareAsync(MoveRecord move, CancellationToken stop)
+    /// <summary>Names what a pass has set aside. Before the hold, refuses a move back onto an old copy that the mail does not continue.</summary>
+    public async Task EndPassAsync(MoveRecord move, bool isLast, IReadOnlyList<SetAsideFile>? files, CancellationToken stop)
     {
-        if (await StateAsync(move.To, move, stop) is not { Serving: UserServing.Fenced, HasMail: true })
+        await ReferenceOldCopy.ReportAsync(files, damaged, SetAside);
+        if (isLast || await StateAsync(move.To, move, stop) is not { Serving: UserServing.Fenced, HasMail: true })
         {
             return;
         }
@@ -84,6 +85,12 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         if (source is { Serving: UserServing.Fenced, To: { } elsewhere })
         {
             throw new MoveException($"{move.From} refers {move.User} to {elsewhere.Store}, so the user has moved. If 'mailproxy route' still names {move.From}, correct the route first.");
+        }
+
+        // An older store would keep the staged copy of a move that is refused later.
+        if (target.HasMail && !await OldCopyAtTarget(move).HasGateAsync(cancellationToken))
+        {
+            await ForetellAsync(move, cancellationToken);
         }
     }
 
@@ -120,12 +127,7 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
             throw new MoveException($"{move.To} could not copy: {pull.Error}");
         }
 
-        await ReferenceOldCopy.ReportAsync(pull.SetAside, damaged, SetAside);
-        if (!isLast)
-        {
-            await PrepareAsync(move, cancellationToken);
-        }
-
+        await EndPassAsync(move, isLast, pull.SetAside, cancellationToken);
         if (isLast && pull.Hold is null)
         {
             throw new MoveException($"{move.From} changed mail during the last copy; its hold may have run out");
@@ -291,7 +293,8 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
 
     private ReferenceOldCopy OldCopyAtTarget(MoveRecord move) => new(clients, Node(move.To), move.User, damaged) { SetAside = SetAside };
 
-    private Task<T> AskLongAsync<T>(MoveRecord move, Func<StoreMoveClient, CancellationToken, Task<T>> ask, CancellationToken stop) =>
+    /// <summary>Sends the new store a request for which it may read all of the user's mail.</summary>
+    public Task<T> AskLongAsync<T>(MoveRecord move, Func<StoreMoveClient, CancellationToken, Task<T>> ask, CancellationToken stop) =>
         clients.AskLongAsync(Node(move.To), move.User, _requireLock, ask, stop);
 
     private async Task<PullProgress> BeginPullAsync(MoveRecord move, PullRequest request, CancellationToken cancellationToken)

@@ -1,0 +1,95 @@
+using MailProxy.Operations.OldCopies;
+using static MailProxy.ForeignStores.Tests.MoveRig;
+
+namespace MailProxy.ForeignStores.Tests;
+
+/// <summary>Commands that delete a copy at a reference store, also at one without a gate.</summary>
+public sealed class ReferenceOldCopyTests
+{
+    private const string Merge = $"mailproxy user merge {Alice} --from old --all";
+
+    private static readonly PurgeUserRequest Purge = new() { User = Alice, From = "old" };
+
+    [Theory]
+    [InlineData(Kind.Reference, false)]
+    [InlineData(Kind.Reference, true)]
+    [InlineData(Kind.Mdbox, false)]
+    public async Task The_last_copy_is_neither_purged_nor_replaced_until_it_is_merged(Kind to, bool isOlder)
+    {
+        await using var rig = await StartAsync(Kind.Reference, to);
+        Reference(rig.Old).IsOlder = isOlder;
+        var empty = rig.New.Snapshot();
+        await rig.DoAsync(Move);
+        rig.New.PutBack(empty);
+        rig.New.Deliver(Alice, "c");
+
+        Assert.Contains(Merge, await rig.FailAsync(Purge));
+        Assert.Contains(Merge, await rig.FailAsync(Move with { Store = "old" }));
+        Assert.DoesNotContain("new PUT hold", rig.Network.Requests);
+
+        await rig.DoAsync(new MergeUserRequest { User = Alice, From = "old", All = true });
+        await rig.DoAsync(Move with { Store = "old" });
+        Assert.Equal(("c a b", "w"), (rig.Old.Bodies(Alice), rig.Old.Bodies(Alice, "Work")));
+        Assert.Empty(Reference(rig.Old).SetAside);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task What_the_user_has_deleted_is_set_aside_and_can_be_restored(bool areOlder, bool movesBack)
+    {
+        await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
+        Reference(rig.Old).IsOlder = Reference(rig.New).IsOlder = areOlder;
+        await rig.DoAsync(Move);
+        rig.New.Expunge(Alice, 1);
+
+        var output = await rig.DoAsync(movesBack ? Move with { Store = "old" } : Purge);
+
+        Assert.Contains("are set aside in", output);
+        Assert.Equal(areOlder, output.Contains("until you decide", StringComparison.Ordinal));
+        await rig.DoAsync(new RestoreSetAsideRequest { User = Alice });
+        Assert.Equal("b a", (movesBack ? rig.Old : rig.New).Bodies(Alice));
+    }
+
+    [Fact]
+    public async Task Nothing_is_purged_if_both_stores_show_one_disk()
+    {
+        await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
+        await rig.DoAsync(Move);
+        rig.New.Disk = rig.Old.Disk;
+
+        await rig.FailAsync(Purge);
+
+        Assert.Equal("a b", rig.Old.Bodies(Alice));
+    }
+
+    [Fact]
+    public async Task Nothing_is_purged_at_a_store_that_has_lost_its_fence()
+    {
+        await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
+        var before = rig.Old.Snapshot();
+        await rig.DoAsync(Move);
+        rig.Old.PutBack(before);
+
+        Assert.Contains(Merge, await rig.FailAsync(Purge));
+        Assert.Equal("a b", rig.Old.Bodies(Alice));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_undo_without_proof_leaves_the_staged_copy(bool isTargetOlder)
+    {
+        await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
+        Reference(rig.New).IsOlder = isTargetOlder;
+        rig.Network.Before("old PUT hold", () => rig.Old.IsDown = true);
+
+        await rig.FailAsync(Move);
+
+        Assert.Equal(("old", true), (await rig.WhereAsync(), Reference(rig.New).Gate.Describe(Alice).HasStagedMail));
+    }
+
+    private static MemoryReferenceStore Reference(MemoryStore store) => (MemoryReferenceStore)store;
+}
