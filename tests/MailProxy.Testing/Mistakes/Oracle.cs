@@ -1,0 +1,87 @@
+namespace MailProxy.Testing.Mistakes;
+
+/// <summary>Knows which mail must exist. It asks no command what has happened.</summary>
+internal sealed class Oracle(IWorld world)
+{
+    private readonly HashSet<string> _wanted = [Letters.PublicId];
+    private IReadOnlyList<Find> _finds = [];
+    private bool _isCurrent;
+
+    public HashSet<string> SetAsideFiles { get; } = [];
+
+    /// <summary>At the last look: the copies of all acknowledged mail that no user has deleted.</summary>
+    public IReadOnlyList<Find> Finds => [.. _finds.Where(find => _wanted.Contains(find.Id))];
+
+    /// <summary>The copies of the mail that no login shows.</summary>
+    public IReadOnlyList<Find> Hidden =>
+        [.. Finds.GroupBy(find => find.Id).Where(same => same.All(find => find.Way != Way.Login)).SelectMany(same => same)];
+
+    public void Acknowledged(string id) => _wanted.Add(id);
+
+    public void Deleting(string text) => _wanted.ExceptWith(Letters.IdsIn(text));
+
+    /// <summary>A user or a fault has changed the stores. What that has destroyed is not the fault of a command.</summary>
+    public void Outdate() => _isCurrent = false;
+
+    public async Task UpdateAsync()
+    {
+        if (!_isCurrent)
+        {
+            _finds = await world.LookAsync();
+            _isCurrent = true;
+            SetAsideFiles.UnionWith(_finds.Where(find => find.Way == Way.SetAside).Select(find => find.File));
+        }
+    }
+
+    /// <summary>All that the last look found must still be found.</summary>
+    public async Task RequireNoLossAsync(params IReadOnlyList<string> excused)
+    {
+        var before = Finds;
+        Outdate();
+        await UpdateAsync();
+        var present = _finds.Select(find => find.Id).Concat(excused).ToHashSet();
+        var lost = before.Where(find => !present.Contains(find.Id)).ToList();
+        if (lost.Count > 0)
+        {
+            throw new VerdictException(Verdict.Loss, $"The last copies are gone: {Describe(lost)}");
+        }
+    }
+
+    public void RequireNothingHidden()
+    {
+        if (Hidden.Count > 0)
+        {
+            throw new VerdictException(Verdict.OutOfReach, $"No command has brought back: {Describe(Hidden)}");
+        }
+    }
+
+    public void RequireEachOnce(string user, string store)
+    {
+        foreach (var id in _wanted.Where(id => Letters.OwnerOf(id) == user))
+        {
+            var count = _finds.Count(find => find == new Find(id, store, Way.Login));
+            if (count != 1)
+            {
+                throw new VerdictException(Verdict.WrongMailbox, $"There was no fault, but {store} shows {id} {count} times.");
+            }
+        }
+    }
+
+    private static string Describe(IEnumerable<Find> finds) =>
+        string.Join(", ", finds.Select(find => $"{find.Id} ({$"{find.Way} {find.Store} {find.File}".TrimEnd()})"));
+}
+
+internal sealed class VerdictException(Verdict verdict, string message) : Exception(message)
+{
+    public Verdict Verdict => verdict;
+}
+
+internal enum Verdict
+{
+    Passed,
+    Loss,
+    OutOfReach,
+    WrongMailbox,
+    WrongRefusal,
+    Crash,
+}

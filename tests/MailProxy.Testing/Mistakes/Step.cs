@@ -1,0 +1,89 @@
+namespace MailProxy.Testing.Mistakes;
+
+/// <summary>One thing that happens. Each makes sense after any others, so that a failing order can be shortened.</summary>
+/// <param name="Choice">Picks among the stores, folders or messages that are possible when the step is played.</param>
+public sealed record Step(Verb Verb, string User, int Choice)
+{
+    public bool Purges { get; init; }
+
+    public Mishap Mishap { get; init; }
+
+    /// <summary>How far the command is at its mishap, from 0 to 99.</summary>
+    public int Moment { get; init; }
+
+    /// <summary>What happens meanwhile, or the command that runs beside this one.</summary>
+    public Step? Other { get; init; }
+
+    /// <summary>What is saved or put back.</summary>
+    public Snapshot? Snapshot { get; init; }
+
+    /// <summary>The user acts through a proxy with old routes.</summary>
+    public bool HasOldRoutes { get; init; }
+
+    public bool IsCommand => Verb <= Verb.Abort;
+
+    public bool LosesDisk => Verb == Verb.EmptyDisk || (Verb == Verb.PutBack && Snapshot!.Part is Part.Disk or Part.Backup);
+
+    /// <summary>After a fault, commands may refuse.</summary>
+    public bool IsFault => Verb >= Verb.PutBack || Verb is Verb.Resume or Verb.Abort || HasOldRoutes
+        || Mishap >= Mishap.Killed || Other?.IsFault == true;
+}
+
+/// <param name="Number">Joins the step that saves with the step that puts back.</param>
+public sealed record Snapshot(int Number, Part Part, string Store)
+{
+    public override string ToString() => Part is Part.Disk or Part.Backup ? $"{Part} of {Store} #{Number}" : $"{Part} #{Number}";
+}
+
+public enum Part
+{
+    Consul,
+    Directory,
+    Disk,
+    Backup,
+}
+
+public enum Verb
+{
+    // Commands
+    Move,
+    MoveBack,
+    Drain,
+    PurgeUser,
+    PurgeStore,
+    PrunePins,
+    Merge,
+    RestoreSetAside,
+    Resume,
+    Abort,
+
+    // Everyday life
+    Deliver,
+    File,
+    Read,
+    Expunge,
+    FetchByPop3,
+    WriteScript,
+    PassMonth,
+    Save,
+
+    // Faults
+    PutBack,
+    EmptyDisk,
+    WriteOldHome,
+    DeletePin,
+    SetPin,
+}
+
+public enum Mishap
+{
+    None,
+    Meanwhile,
+    KilledAndResumed,
+
+    // Faults
+    Killed,
+    KilledAndUndone,
+    TypedTwice,
+    Beside,
+}

@@ -1,0 +1,50 @@
+namespace MailProxy.Testing.Mistakes;
+
+/// <summary>Runs the commands of one order, counts how they end, and keeps the log for a failure.</summary>
+internal sealed class Terminal(IWorld world, Tally tally)
+{
+    private readonly Dictionary<ICommand, string> _lines = [];
+
+    public List<string> Log { get; } = [];
+
+    public bool MayRefuse { get; set; }
+
+    public ICommand Start(string line)
+    {
+        Log.Add($"$ mailproxy {line}");
+        var command = world.Start(line);
+        _lines[command] = line;
+        return command;
+    }
+
+    public Task RunAsync(string line) => FinishAsync(Start(line));
+
+    public async Task FinishAsync(params ICommand[] commands)
+    {
+        var ends = await Task.WhenAll(commands.Select(command => command.RunToEndAsync()));
+        foreach (var (command, (exit, output)) in commands.Zip(ends))
+        {
+            Note(command, exit == 0 ? "succeeded" : "refused", output);
+            if (exit is not (0 or 1))
+            {
+                throw new VerdictException(Verdict.Crash, $"'{_lines[command]}' has ended with {exit}.");
+            }
+
+            if (exit == 1 && !MayRefuse)
+            {
+                throw new VerdictException(Verdict.WrongRefusal, $"There was no fault, but '{_lines[command]}' has failed.");
+            }
+        }
+    }
+
+    public async Task KillAsync(ICommand command) => Note(command, "killed", await command.KillAsync());
+
+    private void Note(ICommand command, string end, string output)
+    {
+        var name = string.Join(' ', _lines[command].Split(' ').Where((word, index) => index < 2 || word is "--resume" or "--abort"));
+        tally.Add("all commands", end);
+        tally.Add(name, end);
+        Log.AddRange(output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => $"    | {line}"));
+        Log.Add($"    {name}: {end}");
+    }
+}
