@@ -52,6 +52,9 @@ public sealed class EmbeddedConsulAgent : IAsyncDisposable
     /// <summary>Answers requests, also those that come without a socket.</summary>
     internal AgentDispatcher Requests { get; private init; } = null!;
 
+    /// <summary>For tests that save the keys and put them back.</summary>
+    internal AgentState State => _state;
+
     /// <exception cref="IOException">The port is in use (with an inner AddressInUseException), or the data file cannot be read.</exception>
     public static async Task<EmbeddedConsulAgent> StartAsync(
         EmbeddedAgentOptions options, ILogger logger, TimeProvider time, CancellationToken cancellationToken)

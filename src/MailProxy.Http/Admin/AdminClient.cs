@@ -19,7 +19,7 @@ public sealed class AdminClient : IDisposable
     public AdminClient(AdminClientSettings settings)
     {
         _settings = settings;
-        var handler = new SocketsHttpHandler
+        var handler = settings.Network ?? new SocketsHttpHandler
         {
             UseCookies = false,
             AllowAutoRedirect = false,
@@ -27,7 +27,7 @@ public sealed class AdminClient : IDisposable
             ConnectTimeout = settings.Patience,
             SslOptions = ClientTls.Options(settings.Authorities, settings.Certificate),
         };
-        _http = new HttpClient(handler) { Timeout = settings.Patience };
+        _http = new HttpClient(handler, disposeHandler: settings.Network is null) { Timeout = settings.Patience };
     }
 
     /// <summary>
@@ -217,4 +217,8 @@ public sealed record AdminAnswer<T>(T? Value, string? Problem)
 /// </param>
 /// <param name="Certificate">The client certificate with its key; null if the nodes ask for none.</param>
 /// <param name="Patience">The longest time to wait for an answer.</param>
-public sealed record AdminClientSettings(AdminToken? Token, X509Certificate2Collection? Authorities, X509Certificate2? Certificate, TimeSpan Patience);
+public sealed record AdminClientSettings(AdminToken? Token, X509Certificate2Collection? Authorities, X509Certificate2? Certificate, TimeSpan Patience)
+{
+    /// <summary>Carries the requests. Null for TCP.</summary>
+    public HttpMessageHandler? Network { get; init; }
+}

@@ -1,0 +1,101 @@
+using MailProxy.Directory;
+using MailProxy.Moves;
+using MailProxy.Operations;
+using MailProxy.Operations.Cluster;
+using MailProxy.Operations.Moving;
+using MailProxy.Testing.Mistakes;
+
+namespace MailProxy.ForeignStores.Tests.Mistakes;
+
+/// <summary>Runs a command line by the real operation.</summary>
+/// <param name="requests">About how many requests it will make. The moments are spread over them.</param>
+internal sealed class MemoryCommand(IdleClock clock, Turnstile turnstile, int requests) : ICommand
+{
+    private readonly StringBuilder _output = new();
+    private Task<int> _running = null!;
+    private bool _stopsAtStep;
+
+    public void Start(string line, ClusterSettings settings, IDirectoryProvider directory) => _running = RunAsync(line, settings, directory);
+
+    public Task<bool> RunToAsync(int moment)
+    {
+        turnstile.ClosesAt = requests * moment / 100;
+        return ContinueAsync(stopsAtStep: false);
+    }
+
+    public Task<bool> RunToNextStepAsync() => ContinueAsync(stopsAtStep: true);
+
+    public async Task<(int Exit, string Output)> RunToEndAsync()
+    {
+        await ContinueAsync(stopsAtStep: false);
+        return (await _running, _output.ToString());
+    }
+
+    public Task<string> KillAsync()
+    {
+        turnstile.Close();
+        return Task.FromResult(_output.ToString());
+    }
+
+    private static Request Parse(string line)
+    {
+        var words = line.Split(' ').ToList();
+        var operation = OperationTable.All.Single(operation => operation.Command == $"{words[0]} {words[1]}");
+        var given = new Dictionary<string, string>();
+        var arguments = new Queue<string>(operation.Parameters.Where(one => !one.Word.StartsWith('-')).Select(one => one.Name));
+        for (var at = 2; at < words.Count; at++)
+        {
+            if (!words[at].StartsWith('-'))
+            {
+                given[arguments.Dequeue()] = words[at];
+                continue;
+            }
+
+            var option = operation.Parameters.Single(one => one.Word == words[at]);
+            given[option.Name] = option.Type == typeof(bool) ? "true" : words[++at];
+        }
+
+        var (request, problem) = operation.Bind(parameter => given.TryGetValue(parameter.Name, out var text) ? [text] : null);
+        return problem is null ? request : throw new ArgumentException(problem, nameof(line));
+    }
+
+    private async Task<bool> ContinueAsync(bool stopsAtStep)
+    {
+        _stopsAtStep = stopsAtStep;
+        turnstile.Open();
+        if (!await clock.RunUntilAsync(() => _running.IsCompleted || turnstile.IsClosed))
+        {
+            throw new TimeoutException($"The command hangs:\n{_output}");
+        }
+
+        return !_running.IsCompleted;
+    }
+
+    private async Task<int> RunAsync(string line, ClusterSettings settings, IDirectoryProvider directory)
+    {
+        var request = Parse(line);
+        await using var output = new StringWriter(_output, CultureInfo.InvariantCulture);
+        await using var cluster = new ClusterView(new("proxy.json", IsNamed: true), () => settings, new(directory, null!), output) { Time = clock };
+        var call = new OperationCall { Operator = "operator", Cluster = cluster, Notes = output, Remarks = output, Report = Print };
+        try
+        {
+            var answer = await OperationTable.For(request).RunAsync(call, request);
+            Print(answer);
+            return answer.ExitCode;
+        }
+        catch (OperationException refusal)
+        {
+            _output.AppendLine(refusal.Message);
+            return 1;
+        }
+    }
+
+    private void Print(Answer answer)
+    {
+        _output.AppendLine(answer.ToText());
+        if (_stopsAtStep && answer is MoveAnswer { Value: MoveStepLine })
+        {
+            turnstile.Close();
+        }
+    }
+}
