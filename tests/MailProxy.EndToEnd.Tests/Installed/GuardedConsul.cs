@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using MailProxy.EndToEnd.Tests.Shipped;
 using MailProxy.Routing.Tests.Contract;
 
@@ -57,6 +58,12 @@ internal sealed class GuardedConsul : IAsyncDisposable
     public Task<string> ReadAsync(string key) => GetAsync($"kv/mailproxy/{key}?raw");
 
     public Task<string> KeysAsync(string folder) => GetAsync($"kv/mailproxy/{folder}/?keys");
+
+    /// <summary>Returns the list that a path below <c>/v1/</c> gives.</summary>
+    public async Task<JsonNode[]> ListAsync(string path) =>
+        await GetAsync(path) is { Length: > 0 } text ? JsonSerializer.Deserialize<JsonNode[]>(text)! : [];
+
+    public Task EndSessionAsync(string id) => PutAsync($"session/destroy/{id}", new StringContent(""));
 
     public Task RegisterAsync(string store, Dictionary<string, string> meta) =>
         PutAsync("agent/service/register", new StringContent(JsonSerializer.Serialize(

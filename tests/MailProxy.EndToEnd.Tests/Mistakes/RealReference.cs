@@ -1,0 +1,78 @@
+using System.Security.Cryptography.X509Certificates;
+using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.MoveApi;
+using MailProxy.Testing.Mistakes;
+
+namespace MailProxy.EndToEnd.Tests.Mistakes;
+
+/// <summary>A reference store.</summary>
+internal sealed class RealReference(string id, string disk, SiteFiles files) : RealStore(id, disk)
+{
+    private readonly Dictionary<string, int> _ports = SiteFiles.TakePorts("imap", "pop3", "sieve", "lmtp", "http");
+    private MailProxyProcess? _process;
+
+    public override int ImapsPort => _ports["imap"];
+
+    public string SetAside => Path.Combine(Disk, "set-aside", "moves");
+
+    public override Task StartAsync()
+    {
+        _process = Start();
+        return _process.SeeAsync(" serves ");
+    }
+
+    public override async Task KillAsync()
+    {
+        if (_process is not null)
+        {
+            await _process.DisposeAsync();
+            _process = null;
+        }
+    }
+
+    public override async Task<IEnumerable<Find>> LookAsync(string user)
+    {
+        using var http = Connect();
+        var state = await new StoreMoveClient(http).GetAsync(user, default);
+        if (state is { HasMail: false, Staged: null })
+        {
+            return [];
+        }
+
+        if (state is { Serving: UserServing.Serving, Staged: null })
+        {
+            var scripts = await http.GetStringAsync($"moves/users/{user}/export?move=look");
+            return Letters.FindsIn(await ReadByImapAsync(user) + scripts, user, Id, Way.Login);
+        }
+
+        return Letters.FindsIn(await http.GetStringAsync($"moves/users/{user}/mail"), user, Id, Way.Merge);
+    }
+
+    public override async Task SaveDiskAsync(string path)
+    {
+        _process!.Freeze();
+        await base.SaveDiskAsync(path);
+        _process.Thaw();
+    }
+
+    public override Task BackUpAsync(string path) => RunAsync("backup", path);
+
+    public override Task RestoreAsync(string path) => RunAsync("restore", path);
+
+    private MailProxyProcess Start(params string[] words) => SiteFiles.Start(["store", .. words], files.WriteStore(Id, Disk, _ports));
+
+    private async Task RunAsync(params string[] words)
+    {
+        await using var command = Start(words);
+        new ProgramResult($"store {words[0]}", await command.ExitAsync(), command.Output, "").Expect(0);
+    }
+
+    private HttpClient Connect()
+    {
+        var handler = new SocketsHttpHandler { UseProxy = false };
+        handler.SslOptions.ClientCertificateContext = files.ProxyIdentity;
+        handler.SslOptions.CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        handler.SslOptions.CertificateChainPolicy.CustomTrustStore.AddRange(files.Authority.Authorities);
+        return new(handler) { BaseAddress = new($"https://127.0.0.1:{_ports["http"]}") };
+    }
+}

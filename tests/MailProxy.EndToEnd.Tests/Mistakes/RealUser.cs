@@ -1,0 +1,166 @@
+using System.Text;
+using MailKit;
+using MailKit.Net.Imap;
+using MailKit.Net.Pop3;
+using MailKit.Security;
+using MailProxy.EndToEnd.Tests.Moves;
+using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.Testing.Mistakes;
+using MimeKit;
+
+namespace MailProxy.EndToEnd.Tests.Mistakes;
+
+/// <summary>One use of a mailbox through the proxy. With old routes, it is done by IMAP at the store, with the proxies' account.</summary>
+internal sealed class RealUser(Use use, Dictionary<string, int> proxy, RealStore store, Action<string> deleting)
+{
+    public const string PublicFolder = "Public/News";
+    private const string Password = "secret";
+
+    private string User => use.Step.User;
+
+    public static bool IsRefusal(Exception exception) =>
+        exception is IOException or ProtocolException or CommandException or AuthenticationException or ServiceNotConnectedException
+            or FolderNotFoundException or MessageNotFoundException;
+
+    public static async Task<string> ReadAllAsync(ImapClient imap, bool isPublic)
+    {
+        var text = new StringBuilder();
+        foreach (var folder in await imap.GetFoldersAsync(imap.PersonalNamespaces[0]))
+        {
+            if (folder.CanOpen && isPublic == (folder.FullName == PublicFolder))
+            {
+                await folder.OpenAsync(FolderAccess.ReadOnly);
+                for (var index = 0; index < folder.Count; index++)
+                {
+                    text.Append(await ReadAsync(folder, index));
+                }
+            }
+        }
+
+        return text.ToString();
+    }
+
+    public async Task<bool> TryAsync()
+    {
+        try
+        {
+            return (use.Step.Verb, use.Step.HasOldRoutes) switch
+            {
+                (Verb.Deliver, false) => await DeliverAsync(),
+                (Verb.FetchByPop3, false) => await FetchAsync(),
+                (Verb.WriteScript, false) => await WriteScriptAsync(),
+                (Verb.WriteScript, true) => false,
+                _ => await UseImapAsync(),
+            };
+        }
+        catch (Exception exception) when (IsRefusal(exception))
+        {
+            return false;
+        }
+    }
+
+    private static async Task<string> ReadAsync(IMailFolder folder, int index)
+    {
+        using var reader = new StreamReader(await folder.GetStreamAsync(index, ""));
+        return await reader.ReadToEndAsync();
+    }
+
+    private async Task<bool> DeliverAsync()
+    {
+        await using var sender = await MailSender.ConnectAsync(proxy["mx"]);
+        return (await sender.DeliverAsync("sender@example.net", [User], Letters.Message(use.Id))).StartsWith('2');
+    }
+
+    private async Task<bool> FetchAsync()
+    {
+        using var pop3 = new Pop3Client();
+        await pop3.ConnectAsync("127.0.0.1", proxy["pop3"], SecureSocketOptions.None);
+        await pop3.AuthenticateAsync(new SaslMechanismPlain(User, Password));
+        for (var index = 0; index < pop3.Count; index++)
+        {
+            using var message = await pop3.GetMessageAsync(index);
+            deleting(message.ToString());
+            await pop3.DeleteMessageAsync(index);
+        }
+
+        await pop3.DisconnectAsync(quit: true);
+        return true;
+    }
+
+    private async Task<bool> WriteScriptAsync()
+    {
+        using var sieve = await PlainClient.ConnectAsync(proxy["sieve"]);
+        await sieve.SeeAsync("OK");
+        if (!await AskAsync($"AUTHENTICATE \"PLAIN\" \"{Convert.ToBase64String(Encoding.ASCII.GetBytes($"\0{User}\0{Password}"))}\""))
+        {
+            return false;
+        }
+
+        var script = Letters.Script(use.Id);
+        await AskAsync($"GETSCRIPT \"{use.ScriptName}\"");
+        return await AskAsync($"PUTSCRIPT \"{use.ScriptName}\" {{{script.Length}+}}\r\n{script}") && await AskAsync($"SETACTIVE \"{use.ScriptName}\"");
+
+        async Task<bool> AskAsync(string command)
+        {
+            await sieve.SayAsync($"{command}\r\n");
+            while (true)
+            {
+                var line = await sieve.LineAsync();
+                var word = line.Split(' ')[0].TrimEnd();
+                if (line.Length == 0 || word is "OK" or "NO" or "BYE")
+                {
+                    return word == "OK";
+                }
+
+                deleting(line);
+            }
+        }
+    }
+
+    private async Task<bool> UseImapAsync()
+    {
+        using var imap = new ImapClient();
+        if (use.Step.HasOldRoutes)
+        {
+            await store.LogInAsync(imap, User);
+        }
+        else
+        {
+            await imap.ConnectAsync("127.0.0.1", proxy["imap"], SecureSocketOptions.None);
+            await imap.AuthenticateAsync(new SaslMechanismPlain(User, Password));
+        }
+
+        var top = imap.GetFolder(imap.PersonalNamespaces[0]);
+        var folder = (await top.GetSubfoldersAsync()).FirstOrDefault(folder => folder.FullName == use.Folder)
+            ?? (await top.CreateAsync(use.Folder, isMessageFolder: true))!;
+        if (use.Step.Verb is Verb.Deliver or Verb.File)
+        {
+            using var message = await MimeMessage.LoadAsync(new MemoryStream(Encoding.ASCII.GetBytes(Letters.Message(use.Id))));
+            await folder.AppendAsync(message, MessageFlags.None, Letters.Date);
+        }
+        else
+        {
+            await ReadOrDeleteAsync(folder);
+        }
+
+        await imap.DisconnectAsync(quit: true);
+        return true;
+    }
+
+    private async Task ReadOrDeleteAsync(IMailFolder folder)
+    {
+        await folder.OpenAsync(FolderAccess.ReadWrite);
+        var uids = await folder.SearchAsync(MailKit.Search.SearchQuery.All);
+        foreach (var uid in use.Choose([.. uids]))
+        {
+            using var message = await folder.GetMessageAsync(uid);
+            await folder.AddFlagsAsync(uid, MessageFlags.Seen, silent: true);
+            if (use.Step.Verb != Verb.Read)
+            {
+                deleting(message.ToString());
+                await folder.AddFlagsAsync(uid, MessageFlags.Deleted, silent: true);
+                await folder.ExpungeAsync([uid]);
+            }
+        }
+    }
+}
