@@ -88,7 +88,10 @@ public sealed class ReferenceOldCopyTests
 
         await rig.FailAsync(Move);
 
-        Assert.Equal(("old", true), (await rig.WhereAsync(), Reference(rig.New).Gate.Describe(Alice).HasStagedMail));
+        Assert.True(Reference(rig.New).Gate.Describe(Alice).HasStagedMail);
+        rig.Old.IsDown = false;
+        await rig.ResumeAsync(abort: true);
+        Assert.Equal(("old", isTargetOlder), (await rig.WhereAsync(), Reference(rig.New).Gate.Describe(Alice).HasStagedMail));
     }
 
     private static MemoryReferenceStore Reference(MemoryStore store) => (MemoryReferenceStore)store;

@@ -8,17 +8,23 @@ internal sealed class ReferenceCopies(MoveContext context)
 {
     private StoreApiClients Clients => context.Clients;
 
-    /// <summary>Returns null if the store has no old copy of the user.</summary>
+    /// <summary>Returns null if there is no old copy. Messages without a fence count, so that their purge is refused aloud.</summary>
     public async Task<OldCopyFacts?> FindAsync(string user, StoreNode store, CancellationToken stop)
     {
         var copies = await Clients.AskAsync(store, client => client.CopiesAsync(user, stop));
-        var old = copies?.Old;
-        if (copies is null && await StateAsync(user, store, stop) is { Serving: UserServing.Fenced, HasMail: true })
+        if (copies?.Old is { } old)
         {
-            old = await Clients.AskAsync(store, client => new StoreMailReader(client, user).WeighAsync(stop));
+            return new(old.Since, old.Messages, old.Octets);
         }
 
-        return old is null ? null : new(old.Since, old.Messages, old.Octets);
+        var state = await StateAsync(user, store, stop);
+        if (!state.HasMail)
+        {
+            return null;
+        }
+
+        var size = await Clients.AskAsync(store, client => new StoreMailReader(client, user).WeighAsync(stop));
+        return state.Serving == UserServing.Fenced || size.Messages > 0 ? new(null, size.Messages, size.Octets) : null;
     }
 
     /// <summary>Returns the users of whom the store has an old copy.</summary>
