@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace MailProxy.MoveApi;
 
 /// <summary>Mailbox names in UTF-8, with <c>/</c> between levels. If the first level is INBOX, it may be written in upper or lower case.</summary>

@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace MailProxy.MoveApi;
 
 /// <summary>Reads and writes the JSON of the stores' move API, without reflection.</summary>

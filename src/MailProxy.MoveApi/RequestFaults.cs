@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace MailProxy.MoveApi;
 
 /// <summary>Tells whether an exception comes from a failed request to a store or from a bug.</summary>
