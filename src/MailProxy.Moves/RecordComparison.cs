@@ -5,6 +5,9 @@ namespace MailProxy.Moves;
 /// </summary>
 internal static class RecordComparison
 {
+    // The user may be on hold, and must not wait long for a store that hangs.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+
     /// <summary>Changes nothing. For an abort, pass the record with <see cref="MoveRecord.Undo"/>.</summary>
     public static async Task<RecordVerdict> RunAsync(MoveContext context, MoveRecord move, CancellationToken stop)
     {
@@ -106,9 +109,16 @@ internal static class RecordComparison
             return new(store, null, null);
         }
 
+        using var timeout = new CancellationTokenSource(Patience, context.Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         try
         {
-            return new(store, await context.Clients.AskAsync(context.ServerOf(store, user, null), client => client.GetAsync(user, stop)), null);
+            var node = context.ServerOf(store, user, null);
+            return new(store, await context.Clients.AskAsync(node, client => client.GetAsync(user, limit.Token)), null);
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            return new(store, null, new MoveException($"{store} did not answer within {Patience.TotalSeconds:0} s"));
         }
         catch (MoveException exception)
         {

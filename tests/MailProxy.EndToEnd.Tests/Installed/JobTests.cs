@@ -41,6 +41,25 @@ public sealed class JobTests
     }
 
     [Fact]
+    public async Task A_purge_is_an_audited_job_under_the_documented_policies()
+    {
+        await using var cluster = await StartAsync(users: 1);
+        var user = cluster.Users[0];
+        await cluster.DeliverAsync(user, "before");
+        await cluster.CommandAsync(0, "user", "move", user, "store-2");
+
+        var (_, end) = await cluster.AskAsync(First, HttpMethod.Post, "/stores/store-1/purge?older-than=0d");
+
+        Assert.True((int?)end["messages"] == 1, end.ToJsonString());
+        Assert.Equal("stores purge store-1 --older-than=0d", (string?)(await cluster.JobAsync("done"))["command"]);
+        await cluster.Nodes[First].SeeAsync("ran 'stores purge store-1");
+        Assert.Empty(await cluster.Consul.KeysAsync("moves"));
+        Assert.Equal(["before"], await cluster.IdsAsync(user));
+        var refusal = await cluster.RunAtAsync(First, 1, "set-aside", "restore", user, "--file", cluster.Authority);
+        Assert.Contains("There is no set-aside file", refusal, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Stopping_a_job_that_no_node_runs_ends_its_hold()
     {
         await using var cluster = await StartAsync(users: 1);
