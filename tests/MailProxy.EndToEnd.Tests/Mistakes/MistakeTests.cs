@@ -19,7 +19,7 @@ public sealed class MistakeTests(ITestOutputHelper output)
         {
             Orders = 1,
             Steps = 10,
-            Seed = 1,
+            Seed = 26, // It has both kinds of store, and loses mail without the gates.
             Shorten = 0,
             AtOnce = Math.Min(2 * Environment.ProcessorCount, 8),
         };

@@ -9,6 +9,8 @@ internal sealed class Oracle(IWorld world)
 
     public HashSet<string> SetAsideFiles { get; } = [];
 
+    public int EndedFiles { get; private set; }
+
     /// <summary>At the last look: the copies of all acknowledged mail that no user has deleted.</summary>
     public IReadOnlyList<Find> Finds => [.. _finds.Where(find => _wanted.Contains(find.Id))];
 
@@ -29,7 +31,7 @@ internal sealed class Oracle(IWorld world)
         {
             _finds = await world.LookAsync();
             _isCurrent = true;
-            SetAsideFiles.UnionWith(_finds.Where(find => find.Way == Way.SetAside).Select(find => find.File));
+            SetAsideFiles.UnionWith(FilesIn(_finds));
         }
     }
 
@@ -37,8 +39,10 @@ internal sealed class Oracle(IWorld world)
     public async Task RequireNoLossAsync(params IReadOnlyList<string> excused)
     {
         var before = Finds;
+        var files = FilesIn(_finds);
         Outdate();
         await UpdateAsync();
+        EndedFiles += files.Except(FilesIn(_finds)).Count();
         var present = _finds.Select(find => find.Id).Concat(excused).ToHashSet();
         var lost = before.Where(find => !present.Contains(find.Id)).ToList();
         if (lost.Count > 0)
@@ -66,6 +70,9 @@ internal sealed class Oracle(IWorld world)
             }
         }
     }
+
+    private static IEnumerable<string> FilesIn(IEnumerable<Find> finds) =>
+        finds.Where(find => find.Way == Way.SetAside).Select(find => find.File);
 
     private static string Describe(IEnumerable<Find> finds) =>
         string.Join(", ", finds.Select(find => $"{find.Id} ({$"{find.Way} {find.Store} {find.File}".TrimEnd()})"));

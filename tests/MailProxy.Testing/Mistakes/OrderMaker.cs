@@ -3,8 +3,6 @@ using static MailProxy.Testing.Mistakes.Verb;
 
 namespace MailProxy.Testing.Mistakes;
 
-public sealed record Order(int Seed, Site Site, IReadOnlyList<Step> Steps);
-
 /// <summary>Makes an order from a seed. What is in a list more than once is chosen more often.</summary>
 public sealed class OrderMaker(int seed)
 {
@@ -147,3 +145,5 @@ public sealed class OrderMaker(int seed)
         return fault;
     }
 }
+
+public sealed record Order(int Seed, Site Site, IReadOnlyList<Step> Steps);

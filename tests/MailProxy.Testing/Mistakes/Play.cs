@@ -39,6 +39,7 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
         finally
         {
             tally.Add("mail", "files set aside", _oracle.SetAsideFiles.Count);
+            tally.Add("mail", "files ended", _oracle.EndedFiles);
         }
     }
 
@@ -249,6 +250,8 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
                 await putBack();
                 break;
             case Verb.EmptyDisk:
+                // Often the user's own store, because that makes old copies the last ones.
+                store = step.Choice % 5 < 3 ? _routes[step.User].Store : store;
                 _terminal.Log.Add($"{store} gets an empty disk");
                 await world.EmptyDiskAsync(store);
                 break;
