@@ -59,6 +59,24 @@ internal static class RecordComparison
         return Sentence(move, fault);
     }
 
+    /// <summary>True if two reference stores agree that this very move has ended, and that the user has not moved since.</summary>
+    public static async Task<bool> IsOnlyBehindAsync(MoveContext context, MoveRecord move, CancellationToken stop)
+    {
+        if (move is not { Via: null, Server: null, IsForeign: false, Undo: false, Step: < MoveStep.Activating })
+        {
+            return false;
+        }
+
+        var source = await AskAsync(context, move.From, move.FromKind, move.User, stop);
+        if (source.State is not { Serving: UserServing.Fenced })
+        {
+            return false;
+        }
+
+        var target = await AskAsync(context, move.To, move.ToKind, move.User, stop);
+        return target.State is not null && Compare(move with { Step = MoveStep.Finishing }, source.State, target.State) is null;
+    }
+
     /// <summary>Names the way out of a contradiction.</summary>
     public static string HowToDiscard(MoveRecord move) =>
         $"To discard the record{(MoveMachine.IsHeld(move.Step) ? " and end the hold" : "")}, name the store that has the user's current mail: "

@@ -85,6 +85,11 @@ internal sealed class UserMove(MoveContext context, TextWriter copierOutput)
                 throw new MoveException(fault);
             }
         }
+        else if (await RecordComparison.IsOnlyBehindAsync(context, wanted, stop))
+        {
+            Say("both stores have finished this move, so only the route changes");
+            wanted = wanted with { Step = MoveStep.Finishing, Purge = false };
+        }
         else
         {
             failure = await new StaleRecord(context).RefuseAsync(wanted, settings.Hold, Say, stop);

@@ -45,10 +45,19 @@ public sealed class StaleRecordTests
         await using var rig = await StartAsync(from, to);
         await rig.ImportAsync(await MoveAndSaveAsync(rig, "confirming"));
 
-        Assert.Contains("is recorded at step confirming, but ", await rig.FailAsync(Resume));
-        await rig.FailAsync(Abort);
+        Assert.Contains("is recorded at step confirming, but ", await rig.FailAsync(Abort));
         await rig.FailAsync(Discard with { Store = "old" });
-        await rig.DoAsync(Discard);
+        if (from == Kind.Reference && to == Kind.Reference)
+        {
+            rig.Network.Requests.Clear();
+            Assert.Contains("only the route changes", await rig.DoAsync(Resume));
+            Assert.All(rig.Network.Requests, request => Assert.Contains(" GET ", request));
+        }
+        else
+        {
+            await rig.FailAsync(Resume);
+            await rig.DoAsync(Discard);
+        }
 
         Assert.Equal(("new", "a b"), (await rig.WhereAsync(), rig.New.Bodies(Alice)));
     }
