@@ -48,7 +48,11 @@ public sealed class OrderMaker(int seed)
     private Site MakeSite()
     {
         Server[] targets = [Server.Reference, Server.Reference, Server.Maildir, Server.Mdbox];
-        var flaw = _isBadDay && Chance(40) ? OneOf(Enum.GetValues<Flaw>()) : Flaw.None;
+
+        // The flaws take turns, so that any 20 orders in a row have each.
+        var flaws = Enum.GetValues<Flaw>()[1..];
+        var isFlawed = seed % 5 == 2 || (_isBadDay && Chance(10));
+        var flaw = isFlawed ? flaws[seed / 5 % flaws.Length] : Flaw.None;
         var first = flaw switch
         {
             Flaw.None => OneOf([.. targets, Server.Imap]),
