@@ -3,13 +3,6 @@ using static MailProxy.ForeignStores.Clients.ImapClient;
 
 namespace MailProxy.ForeignStores.Deleting;
 
-internal enum Removal
-{
-    Done,
-    HasNewMail,
-    Refused,
-}
-
 /// <summary>The commands that delete. They ask for no reason, so only <see cref="DeletionGate"/> may call them.</summary>
 internal static class Deletions
 {

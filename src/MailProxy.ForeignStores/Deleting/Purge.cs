@@ -33,7 +33,7 @@ internal sealed class Purge
         _old.Contents.Progress = count => ReportProgress(count, old.Mail.Count);
         await LeaveSharedFoldersAsync(old.Mailbox, stop);
 
-        var review = _order.IsDryRun ? await Review.ForPurgeAsync(old, _live, stop) : await _twoCopies.ProveForPurgeAsync(old, stop);
+        var review = await Review.ForPurgeAsync(old, _live, stop);
         var late = review.Unpaired.FindAll(mail => mail.Digest != 0 && IsUsers(old, mail) && old.Record?.IsLate(mail) == true);
         var missing = MissingOf(review).Except(late).ToList();
         if (Objections.Find(_order.Copies.User, review, missing, new(review.LiveMailbox, old.Record)) is { } objection)
@@ -49,10 +49,14 @@ internal sealed class Purge
         }
 
         var brought = await LateMail.BringAsync(old, late, _live, stop);
-        await old.SettleAsync(late, _time, stop);
+        if (brought > 0)
+        {
+            await _order.Notes.WriteLineAsync($"{_order.Copies.User}: {brought} late messages were appended at {_live.Node.Id}.");
+            await old.SettleAsync(late, _time, stop);
+        }
 
         // Reading may have taken hours. This look reads only what has changed, such as the late mail.
-        review = await Review.ForPurgeAsync(old, _live, stop);
+        review = await _twoCopies.ProveForPurgeAsync(old, stop);
         OldCopy.RequireUnmarked(_live, review.LiveMailbox);
         await _gate.PrepareAsync(review, MissingOf(review), ChangedScriptsOf(review), new(review.LiveMailbox, old.Record), stop);
         await DeleteAsync(review, stop);

@@ -162,5 +162,6 @@ internal sealed class TwoCopies(Account copy, Account live, MoveContext context,
 
     private MoveException SameFiles() => new(
         $"{copy.Node.Id} and {live.Node.Id} are not two copies: {Probes.Name}, which was written at {copy.Node.Id}, shows at {live.Node.Id}. "
-        + "Give each store mail folders of its own, or make both servers one store (docs/shared-storage.md)");
+        + "Give each store mail folders of its own, or make both servers one store (docs/shared-storage.md). "
+        + $"If an interrupted command has left a folder or message {Probes.Name} at {live.Node.Id}, delete that");
 }

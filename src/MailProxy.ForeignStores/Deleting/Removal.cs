@@ -1,0 +1,8 @@
+namespace MailProxy.ForeignStores.Deleting;
+
+internal enum Removal
+{
+    Done,
+    HasNewMail,
+    Refused,
+}

@@ -1,0 +1,7 @@
+namespace MailProxy.Moves.OldCopies;
+
+/// <summary>A user's mail at two stores. Each store is given at the user's server.</summary>
+/// <param name="User">The canonical name.</param>
+/// <param name="Old">The store that does not serve the user.</param>
+/// <param name="Live">The store to which the routes lead.</param>
+internal sealed record UserCopies(string User, StoreNode Old, StoreNode Live);
