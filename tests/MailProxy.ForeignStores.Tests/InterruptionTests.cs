@@ -43,7 +43,7 @@ public sealed class InterruptionTests
         await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
         await rig.InterruptAsync(Move, "new POST activate");
         var stage = rig.New.Disk[Alice].Stage!;
-        rig.Network.Before("new DELETE staged", () => ((MemoryReferenceStore)rig.New).Steps.Activate(Alice, new(stage.Move, stage.Hold!)));
+        rig.Network.Before("new POST staged", () => ((MemoryReferenceStore)rig.New).Steps.Activate(Alice, new(stage.Move, stage.Hold!)));
 
         Assert.Contains("finished instead of undone", await rig.FailAsync(Move with { Store = null, Abort = true }));
 
@@ -76,7 +76,9 @@ public sealed class InterruptionTests
             rig.Old.PutBack(old);
             rig.New.PutBack(empty);
             await rig.PutAsync($"users/{Alice}", "old");
-            await rig.InterruptAsync(Move with { Purge = true }, [.. requests.Take(index + 2)]);
+
+            // Some reads go to both stores at once, so only the changes have a fixed order.
+            await rig.InterruptAsync(Move with { Purge = true }, [.. changes.Where(at => at <= index).Select(at => requests[at]), ""]);
             await check(rig);
         }
     }

@@ -39,7 +39,7 @@ public sealed class PurgeTests
     [Theory]
     [InlineData(Kind.Imap)]
     [InlineData(Kind.Reference)]
-    public async Task A_script_that_the_new_store_has_refused_is_not_purged(Kind from)
+    public async Task A_script_that_the_new_store_has_refused_stays_or_is_set_aside(Kind from)
     {
         await using var rig = await StartAsync(from, Kind.Mdbox);
         rig.Old.Disk[Alice] = rig.Old.Disk[Alice] with { Scripts = Script };
@@ -47,15 +47,24 @@ public sealed class PurgeTests
 
         var (_, output) = await rig.RunAsync(Move with { Purge = true }, TestContext.Current.CancellationToken);
 
-        Assert.Contains("new does not show its Sieve script 'main'", output);
-        Assert.Equal(Script.Texts, rig.Old.Disk[Alice].Scripts.Texts);
+        if (from == Kind.Reference)
+        {
+            var file = Assert.Single((await Commands.RigCommands.AskAsync(rig, new Operations.OldCopies.SetAsideRequest())).Files);
+            Assert.Equal((1, null), (file.Scripts, file.Ends));
+        }
+        else
+        {
+            Assert.Contains("new does not show its Sieve script 'main'", output);
+            Assert.Equal(Script.Texts, rig.Old.Disk[Alice].Scripts.Texts);
+        }
+
         Assert.Equal("a b", rig.New.Bodies(Alice));
     }
 
     [Theory]
     [InlineData(Kind.Mdbox, Kind.Mdbox, "old CREATE")]
     [InlineData(Kind.Imap, Kind.Reference, "old CREATE")]
-    [InlineData(Kind.Reference, Kind.Mdbox, "old DELETE left-behind")]
+    [InlineData(Kind.Reference, Kind.Mdbox, "old POST left-behind")]
     public async Task A_resumed_move_does_not_purge_what_the_new_store_has_lost(Kind from, Kind to, string request)
     {
         await using var rig = await StartAsync(from, to);
@@ -65,7 +74,7 @@ public sealed class PurgeTests
 
         var (_, output) = await rig.RunAsync(Move with { Store = null, Resume = true }, TestContext.Current.CancellationToken);
 
-        Assert.Contains("new does not have 3 of its messages", output);
+        Assert.Contains("is recorded at step finishing, but new does not", output);
         Assert.Equal(("a b", "w"), (rig.Old.Bodies(Alice), rig.Old.Bodies(Alice, "Work")));
     }
 }

@@ -15,14 +15,15 @@ public sealed class PurgeTests(MixedCluster stores) : IClassFixture<MixedCluster
     [Theory]
     [InlineData("plain")]
     [InlineData("store-1")]
-    public async Task A_script_that_the_new_store_refuses_keeps_the_old_copy(string from)
+    public async Task A_script_that_the_new_store_refuses_stays_or_is_set_aside(string from)
     {
         ForeignProgram.Require("mbsync", "fetchmail", "sieve-connect");
         var user = await stores.TakeUserAsync(from == "plain" ? await stores.DovecotAsync(from, Mdbox, hasDoveadm: false, more: Uidls) : from);
         var to = await stores.DovecotAsync($"strict-{from}", importsFrom: from, more: Uidls + "plugin {\nsieve_extensions = -fileinto\n}\n");
         using var mail = new FilledMailbox(stores.Cluster, user);
         await mail.FillAsync();
-        Assert.Contains($"was not deleted: {to} does not show its Sieve script 'main'", await stores.MoveAsync(user, to, "--purge"), StringComparison.Ordinal);
+        var words = from == "plain" ? $"{to} does not show its Sieve script 'main'" : "until you decide";
+        Assert.Contains(words, await stores.MoveAsync(user, to, "--purge"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -42,7 +43,7 @@ public sealed class PurgeTests(MixedCluster stores) : IClassFixture<MixedCluster
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_resumed_move_purges_a_reference_store_only_if_the_dovecot_still_has_the_mail(bool isLost)
+    public async Task A_resumed_move_sets_aside_at_a_reference_store_what_the_dovecot_no_longer_has(bool isLost)
     {
         var user = await stores.TakeUserAsync("store-1");
         var to = await stores.DovecotAsync("new", importsFrom: "store-1", more: Uidls);
@@ -65,7 +66,12 @@ public sealed class PurgeTests(MixedCluster stores) : IClassFixture<MixedCluster
             $"moves/{id}", $$"""{"user":"{{user}}","from":"store-1","to":"{{to}}","step":"finishing","toKind":"dovecot","purge":true}""");
         var output = await stores.RunAsync(0, "user", "move", user, "--resume");
         Assert.Contains("deleting the old copy", output, StringComparison.Ordinal);
-        Assert.True(isLost == output.Contains("was not deleted", StringComparison.Ordinal), output);
-        Assert.True(isLost == output.Contains("new does not have 1 of its messages", StringComparison.Ordinal), output);
+        Assert.True(isLost == output.Contains("set aside in", StringComparison.Ordinal), output);
+        if (isLost)
+        {
+            await stores.RunAsync(0, "set-aside", "restore", user);
+        }
+
+        Assert.Contains("two", await stores.Cluster.IdsAsync(user));
     }
 }

@@ -67,7 +67,7 @@ public sealed class SafetyTests(MixedCluster stores) : IClassFixture<MixedCluste
         await stores.MoveAsync(user, await stores.DovecotAsync("mdbox", Mdbox));
         await stores.PinAsync(user, await stores.DovecotAsync("maildir"));
         await stores.DoveadmAsync("maildir", "mailbox", "update", "-u", user, "--uid-validity", "7", "INBOX");
-        Assert.Contains("not known to come from maildir", await stores.RunAsync(1, "user", "move", user, "old"), StringComparison.Ordinal);
+        Assert.Contains("maildir does not have 1 of its messages", await stores.RunAsync(1, "user", "move", user, "old"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -88,6 +88,9 @@ public sealed class SafetyTests(MixedCluster stores) : IClassFixture<MixedCluste
         await stores.DovecotAsync("maildir");
         await Cluster.DeliverAsync(user, "early");
         await stores.MoveAsync(user, to);
+        var mark = await stores.DoveadmAsync("old", "fetch", "-u", user, "body", "mailbox", "MailProxy-old-copy");
+        var id = mark.Split("move=")[1][..32];
+        await stores.DoveadmAsync("old", "mailbox", "delete", "-u", user, "MailProxy-old-copy");
         var status = (await stores.DoveadmAsync("old", "mailbox", "status", "-u", user, "uidvalidity", "INBOX")).Split('=')[1].Trim();
         await Cluster.DeliverAsync(user, "new");
         await stores.SaveAsync("old", user, "late");
@@ -98,7 +101,6 @@ public sealed class SafetyTests(MixedCluster stores) : IClassFixture<MixedCluste
         foreach (var purges in new[] { false, true })
         {
             var kind = to == "maildir" ? "\"toKind\":\"dovecot\"," : "";
-            var id = Guid.NewGuid().ToString("N");
             await Cluster.Consul.WriteAsync(
                 $"moves/{id}", $$"""{"user":"{{user}}","from":"old","to":"{{to}}","step":"finishing",{{kind}}"fromKind":"dovecot","purge":{{(purges ? "true" : "false")}}}""");
             await Cluster.Consul.WriteAsync($"moves/{id}/last-pass", $"{status} 2 INBOX");
@@ -122,7 +124,8 @@ public sealed class SafetyTests(MixedCluster stores) : IClassFixture<MixedCluste
         await Cluster.Consul.WriteAsync(
             $"moves/{id}", $$"""{"user":"{{user}}","from":"old","to":"mdbox","step":"freezing","fromKind":"dovecot","toKind":"dovecot","pinned":true}""");
         await Cluster.Consul.WriteAsync($"users/{user}", $$"""{"store":"old","state":"held","moving":"mdbox","move":"{{id}}"}""");
-        Assert.Contains("not known to come from old", await stores.RunAsync(1, "user", "move", user, "--resume"), StringComparison.Ordinal);
+        Assert.Contains("old has only an old copy", await stores.RunAsync(1, "user", "move", user, "--resume"), StringComparison.Ordinal);
+        await stores.MoveAsync(user, "mdbox", "--discard");
         Assert.Contains("since", await stores.DoveadmAsync("mdbox", "fetch", "-u", user, "hdr.message-id", "all"), StringComparison.Ordinal);
     }
 
@@ -145,7 +148,7 @@ public sealed class SafetyTests(MixedCluster stores) : IClassFixture<MixedCluste
         await Cluster.Consul.WriteAsync($"users/{user}", $$"""{"store":"old","state":"held","moving":"{{to}}","move":"{{id}}"}""");
         Assert.Contains("old has only an old copy", await stores.RunAsync(1, "user", "move", user, "--resume"), StringComparison.Ordinal);
 
-        await stores.PinAsync(user, to);
+        await stores.MoveAsync(user, to, "--discard");
         await stores.MoveAsync(user, "old");
         Assert.Equal(["only"], await Cluster.IdsAsync(user));
         Assert.DoesNotContain("old-copy", await stores.DoveadmAsync("old", "mailbox", "list", "-u", user), StringComparison.Ordinal);
