@@ -110,6 +110,19 @@ public sealed class GateTests
     }
 
     [Fact]
+    public async Task A_copy_that_an_earlier_backup_expunges_during_the_look_is_no_damage()
+    {
+        await using var rig = await StartAsync(Kind.Mdbox, Kind.Mdbox);
+        rig.AtStep("confirming", () => rig.Old.Expunge(Alice, 1));
+        rig.Network.Before("new UID FETCH 1 ", () => rig.New.Expunge(Alice, 1));
+
+        await rig.DoAsync(Move);
+
+        Assert.Equal("b", rig.New.Bodies(Alice));
+        Assert.Empty(Files(rig));
+    }
+
+    [Fact]
     public async Task A_move_back_copies_no_message_again_and_leaves_no_probe()
     {
         await using var rig = await StartAsync(Kind.Maildir, Kind.Mdbox);

@@ -101,6 +101,18 @@ internal sealed class MirrorCheck
 
     private async Task<Review> ReviewAsync(CancellationToken stop)
     {
+        var review = await ReadBothAsync(stop);
+        if (review.Missing.Exists(mail => mail.Digest == 0))
+        {
+            // The backup of a killed command may have expunged the message since it was listed.
+            review = await ReadBothAsync(stop);
+        }
+
+        return review;
+    }
+
+    private async Task<Review> ReadBothAsync(CancellationToken stop)
+    {
         var copy = OldCopy.ReadAsync(_target, stop);
         var live = _source.ReadAsync(stop);
         await Task.WhenAll(copy, live);
