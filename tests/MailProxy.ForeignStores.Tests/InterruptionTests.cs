@@ -68,7 +68,9 @@ public sealed class InterruptionTests
         await using var rig = await StartAsync(from, to);
         var (old, empty) = (rig.Old.Snapshot(), rig.New.Snapshot());
         await rig.DoAsync(Move with { Purge = true });
-        var requests = rig.Network.Requests.Select(request => request.Split('{')[0]).ToList();
+
+        // The date and the length of an APPEND differ from run to run.
+        var requests = rig.Network.Requests.Select(request => request.Split('(')[0]).ToList();
         var changes = Enumerable.Range(0, requests.Count - 1).Where(index => Changes.Any(requests[index].Contains)).ToList();
         Assert.InRange(changes.Count, 4, 100);
         foreach (var index in changes)
@@ -76,9 +78,7 @@ public sealed class InterruptionTests
             rig.Old.PutBack(old);
             rig.New.PutBack(empty);
             await rig.PutAsync($"users/{Alice}", "old");
-
-            // Some reads go to both stores at once, so only the changes have a fixed order.
-            await rig.InterruptAsync(Move with { Purge = true }, [.. changes.Where(at => at <= index).Select(at => requests[at]), ""]);
+            await rig.InterruptAsync(Move with { Purge = true }, [.. requests.Take(index + 2)]);
             await check(rig);
         }
     }

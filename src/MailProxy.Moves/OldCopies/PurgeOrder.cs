@@ -7,6 +7,3 @@ internal sealed record PurgeOrder(UserCopies Copies, bool IsDryRun, LockCheck Re
 /// <summary>What a store keeps of a user whom it does not serve.</summary>
 /// <param name="Since">When the user left, or null if that is not recorded.</param>
 internal sealed record OldCopyFacts(DateTimeOffset? Since, long Messages, long Octets);
-
-/// <summary>Throws <see cref="MoveException"/> unless this command still has the user's lock, and the user's route is unchanged.</summary>
-internal delegate Task LockCheck(CancellationToken stop);

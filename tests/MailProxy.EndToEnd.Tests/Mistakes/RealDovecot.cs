@@ -8,7 +8,7 @@ using MailProxy.Testing.Mistakes;
 namespace MailProxy.EndToEnd.Tests.Mistakes;
 
 /// <summary>A Dovecot with the settings of the manual. If its doveadm is not registered, it stands for any IMAP server.</summary>
-internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : RealStore(store.Id, disk)
+internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : RealStore(store.Id, disk), IAsyncDisposable
 {
     private readonly int _first = PortBase.Find() + 9100;
     private DovecotServer? _server;
@@ -88,7 +88,9 @@ internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : Rea
 
     public override Task StartAsync() => _server!.StartAsync();
 
-    public override Task KillAsync() => _server?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+    public override Task KillAsync() => DisposeAsync().AsTask();
+
+    public ValueTask DisposeAsync() => _server?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     public override async Task<IEnumerable<Find>> LookAsync(string user)
     {

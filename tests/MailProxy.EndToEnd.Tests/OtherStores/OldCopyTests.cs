@@ -91,6 +91,7 @@ public sealed class OldCopyTests(MixedCluster stores) : IClassFixture<MixedClust
         Assert.Contains(words, output, StringComparison.Ordinal);
         Assert.Contains($"Team is shared with {colleague}", output, StringComparison.Ordinal);
         var left = await stores.DoveadmAsync(store, "fetch", "-u", user, "body", "all") + await stores.DoveadmAsync(store, "fetch", "-u", colleague, "body", "all");
+        left += await stores.DoveadmAsync(store, "fetch", "-u", user, "body", "mailbox", "Public/News");
         Assert.All(["Public/News", "Team", "Linked"], body => Assert.Contains(body, left, StringComparison.Ordinal));
         Assert.DoesNotContain("Own", left, StringComparison.Ordinal);
     }

@@ -91,7 +91,7 @@ internal sealed class MemoryWorld(Site site) : IWorld
     {
         var store = _stores[snapshot.Store];
         var disk = store.Snapshot();
-        Action putBack = snapshot.Part switch
+        var putBack = snapshot.Part switch
         {
             Part.Consul => _consul.Save(),
             Part.Disk => () => store.PutBack(disk),
