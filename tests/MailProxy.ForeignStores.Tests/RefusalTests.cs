@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using static MailProxy.ForeignStores.Tests.MoveRig;
 
 namespace MailProxy.ForeignStores.Tests;
@@ -76,6 +77,18 @@ public sealed class RefusalTests
         rig.Network.Before("new GET pull", rig.New.Restart);
 
         await RefusesAsync(rig, "new was restarted while it copied");
+    }
+
+    // HttpClient lets this exception through if the server dies just after it has accepted the connection.
+    [Theory]
+    [InlineData(Kind.Reference, "new POST pull")]
+    [InlineData(Kind.Mdbox, "new doveadm backup")]
+    public async Task A_bare_error_of_the_socket_undoes_the_move(Kind kind, string request)
+    {
+        await using var rig = await StartAsync(kind, kind);
+        rig.Network.Before(request, () => throw new SocketException((int)SocketError.NotConnected));
+
+        await RefusesAsync(rig, "the move is undone");
     }
 
     [Fact]

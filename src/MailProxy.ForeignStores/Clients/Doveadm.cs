@@ -50,7 +50,8 @@ internal sealed class Doveadm(HttpClient http, string store, string password, Ti
                 : throw new JsonException("the answer is not doveadm's");
         }
         catch (Exception exception) when (
-            exception is HttpRequestException or IOException or JsonException or OperationCanceledException && !stop.IsCancellationRequested)
+            exception is HttpRequestException or SocketException or IOException or JsonException or OperationCanceledException
+            && !stop.IsCancellationRequested)
         {
             var why = limit.IsCancellationRequested ? $"no answer within {Patience.TotalSeconds:0} s" : exception.GetBaseException().Message.TrimEnd('.');
             throw new MoveException($"{store}: doveadm at {http.BaseAddress} failed: {PrintableText.Of(why)}", exception);
