@@ -12,6 +12,9 @@ internal sealed class MoveClock : FakeTimeProvider
     /// <summary>A move's pause for the proxies' confirmations lasts as long as this work, and takes no time on this clock.</summary>
     public Func<Task>? Confirm { get; set; }
 
+    /// <summary>Changes the date, and fires no timer. Advancing by days would run Consul's sweep millions of times.</summary>
+    public void Leap(TimeSpan span) => AdjustTime(GetUtcNow() + span);
+
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         if (dueTime == new MoveTimes().FirstLook && state is Task && Confirm is not null)

@@ -51,7 +51,7 @@ public sealed class PurgeCommandTests
     public async Task Only_copies_that_are_old_enough_are_purged(Kind kind)
     {
         await using var rig = await MovedAsync(kind);
-        rig.Clock.Advance(TimeSpan.FromDays(7));
+        rig.Clock.Leap(TimeSpan.FromDays(7));
         rig.Old.Deliver(Bob, "his");
         await rig.DoAsync(Move with { User = Bob });
 

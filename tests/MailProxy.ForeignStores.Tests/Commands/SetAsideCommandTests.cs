@@ -111,7 +111,7 @@ public sealed class SetAsideCommandTests
         File.Delete((await WriteAsync(rig, "y")).Path);
         Assert.Null(await ProblemAsync(rig));
         var staying = await WriteAsync(rig, "z");
-        rig.Clock.Advance(SetAsideFolder.Keep);
+        rig.Clock.Leap(SetAsideFolder.Keep);
 
         await rig.DoAsync(new PurgeUserRequest { User = Alice, DryRun = true });
         Assert.True(File.Exists(ending.Path));
@@ -130,7 +130,8 @@ public sealed class SetAsideCommandTests
         var watching = new SetAsideWatch(notes => rig.Call(notes).Cluster, NullLogger.Instance, rig.Clock).RunAsync(stop.Token);
         Assert.True(File.Exists(file.Path));
 
-        await Eventually.TrueAsync(() => !File.Exists(file.Path), between: () => rig.Clock.Advance(SetAsideFolder.Keep));
+        rig.Clock.Leap(SetAsideFolder.Keep);
+        await Eventually.TrueAsync(() => !File.Exists(file.Path), between: () => rig.Clock.Advance(TimeSpan.FromHours(1)));
 
         await stop.CancelAsync();
         await watching;
