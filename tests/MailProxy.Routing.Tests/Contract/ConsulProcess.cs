@@ -40,9 +40,15 @@ internal sealed class ConsulProcess : IAsyncDisposable
     /// <summary>Starts the agent, and waits until it answers and there is a leader.</summary>
     public async Task StartAsync()
     {
-        _process = new WatchedProcess(new ProcessStartInfo(_binary, ["agent", "-config-file", _config]));
-        using var consul = new ConsulClient(Options, TimeProvider.System);
-        await _process.ReadyAsync(() => IsReadyAsync(consul));
+        try
+        {
+            await RunAsync();
+        }
+        catch (InvalidOperationException) when (HasCrashedAtItsStart())
+        {
+            await KillAsync();
+            await RunAsync();
+        }
     }
 
     /// <summary>Kills the process.</summary>
@@ -73,6 +79,19 @@ internal sealed class ConsulProcess : IAsyncDisposable
         await KillAsync();
         _folder.Dispose();
     }
+
+    private async Task RunAsync()
+    {
+        _process = new WatchedProcess(new ProcessStartInfo(_binary, ["agent", "-config-file", _config]));
+        using var consul = new ConsulClient(Options, TimeProvider.System);
+        await _process.ReadyAsync(() => IsReadyAsync(consul));
+    }
+
+    // A client agent of Consul 1.7.3 starts monitorACLMode before it has made the list of servers which that reads.
+    // If that thread is the quicker one, the agent crashes before it listens. No setting avoids this while ACLs are on.
+    private bool HasCrashedAtItsStart() => _process is { HasExited: true } process
+        && process.CountOf("nil pointer dereference") > 0
+        && process.CountOf("(*Client).monitorACLMode") > 0;
 
     // Checks readiness by creating a Consul session. That works only if there is a leader and this node is registered.
     private static async Task<bool> IsReadyAsync(ConsulClient consul)
