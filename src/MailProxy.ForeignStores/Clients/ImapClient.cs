@@ -9,6 +9,8 @@ internal sealed class ImapClient(StoreWire wire) : IAsyncDisposable
 {
     private const int MaxResponse = 1024 * 1024;
 
+    private static readonly ImapResponse Data = new(ImapResponseKind.Untagged, "", "", "", "");
+
     /// <summary>Writes a folder's name, which has one character for each octet, as a quoted string.</summary>
     public static string Quote(string name) => name.AsSpan().ContainsAny('\r', '\n')
         ? throw new MoveException("the name of a folder has a line break")
@@ -99,28 +101,48 @@ internal sealed class ImapClient(StoreWire wire) : IAsyncDisposable
 
     private static ReadStatus TryRead(in ReadOnlySequence<byte> buffer, out (ImapResponse Response, byte[] Octets) value, out SequencePosition end)
     {
+        // Nearly all lines of a long answer look like "* 7 FETCH (...)". Without a literal, their end is all that is needed.
+        var line = buffer.FirstSpan[..(buffer.FirstSpan.IndexOf((byte)'\n') + 1)];
+        if (line.StartsWith("* "u8) && line.EndsWith(")\r\n"u8) && char.IsAsciiDigit((char)line[2]))
+        {
+            end = buffer.GetPosition(line.Length);
+            value = (Data, line.ToArray());
+            return ReadStatus.Done;
+        }
+
         var status = ImapResponseReader.TryRead(buffer, MaxResponse, out var response, out end);
         value = status == ReadStatus.Done ? (response!, buffer.Slice(0, end).ToArray()) : default;
         return status;
     }
 
+    // Returns what follows "* KIND" or "* NUMBER KIND", or null for another kind.
+    private static ImapData[]? ItemsAfter(string kind, ReadOnlySpan<byte> response)
+    {
+        var rest = response["* ".Length..^"\r\n".Length].TrimStart("0123456789 "u8);
+        var space = rest.IndexOf((byte)' ');
+        var word = space < 0 ? rest : rest[..space];
+        if (!Ascii.EqualsIgnoreCase(word, kind))
+        {
+            return null;
+        }
+
+        var data = ImapData.Parse(rest[word.Length..]) ?? throw new MoveException($"the store sent a malformed {kind} response");
+        return [.. data.Items];
+    }
+
     private async Task<ImapResponse> EndAsync(string kind, Action<ImapData[]> take, CancellationToken cancellationToken)
     {
-        while (true)
+        var (answer, _) = await wire.ReadUntilAsync<(ImapResponse, byte[])>(TryRead, Take, cancellationToken);
+        return answer;
+
+        bool Take((ImapResponse Response, byte[] Octets) one)
         {
-            var (response, octets) = await wire.ReadAsync<(ImapResponse, byte[])>(TryRead, cancellationToken);
-            if (response.Kind == ImapResponseKind.Tagged)
+            if (one.Response is { Kind: ImapResponseKind.Untagged, Status: "" } && ItemsAfter(kind, one.Octets) is { } items)
             {
-                return response;
+                take(items);
             }
 
-            var words = response.Text.Split(' ', 3);
-            var at = words[0].All(char.IsAsciiDigit) ? 1 : 0;
-            if (response.Status.Length == 0 && kind.Equals(words.ElementAtOrDefault(at), StringComparison.OrdinalIgnoreCase))
-            {
-                var data = ImapData.Parse(octets.AsSpan(..^2)) ?? throw new MoveException($"the store sent a malformed {kind} response");
-                take([.. data.Items.Skip(at + 2)]);
-            }
+            return one.Response.Kind == ImapResponseKind.Tagged;
         }
     }
 }

@@ -42,9 +42,7 @@ internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IMailRea
         ];
     }
 
-    public Task<MailFolder?> ReadAsync(string folder, CancellationToken cancellationToken) => ReadAsync(folder, 1, cancellationToken);
-
-    public async Task<MailFolder?> ReadAsync(string folder, uint first, CancellationToken cancellationToken)
+    public async Task<MailFolder?> ReadAsync(string folder, CancellationToken cancellationToken)
     {
         // UIDNEXT is read before the messages. So a UID below it that the list lacks was expunged, and is not just too new.
         var status = new ImapData("", []);
@@ -61,7 +59,7 @@ internal sealed class ImapMailReader(ImapClient imap, bool isDovecot) : IMailRea
         if (status.NumberOf("MESSAGES") > 0)
         {
             Require(await imap.RunAsync($"EXAMINE {Quote(folder)}", cancellationToken), folder);
-            Require(await imap.RunAsync($"UID FETCH {first}:* (RFC822.SIZE BODY.PEEK[]<0.{DigestOctets}>)", "FETCH", Take, cancellationToken), folder);
+            Require(await imap.RunAsync($"UID FETCH 1:* (RFC822.SIZE BODY.PEEK[]<0.{DigestOctets}>)", "FETCH", Take, cancellationToken), folder);
         }
 
         return new MailFolder(folder, status.NumberOf("UIDVALIDITY"), status.NumberOf("UIDNEXT"), status.ValueOf("X-GUID"), messages);

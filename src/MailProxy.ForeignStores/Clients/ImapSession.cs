@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
 using MailProxy.Protocols.Imap;
 using static MailProxy.ForeignStores.Clients.ImapClient;
 
@@ -8,6 +10,9 @@ namespace MailProxy.ForeignStores.Clients;
 internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsyncDisposable
 {
     private const int MaxFolders = 100_000;
+
+    // Messages for which memory is reserved on the store's word alone.
+    private const int MaxReserved = 100_000;
 
     // Most messages have one of a few sets of flags, so each text is kept once.
     private readonly Dictionary<string, string> _flags = [];
@@ -116,7 +121,7 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
             ?? throw new MoveException($"{PrintableText.Of(folder.Path)} is gone");
         Require(await imap.RunAsync($"SELECT {Quote(folder.Name)}", stop), folder.Path);
         var now = folder with { UidValidity = status.NumberOf("UIDVALIDITY"), UidNext = status.NumberOf("UIDNEXT") };
-        return now with { Messages = status.NumberOf("MESSAGES") == 0 ? [] : await ListMessagesAsync(now, hasGuids, stop) };
+        return now with { Messages = status.NumberOf("MESSAGES") == 0 ? [] : await ListMessagesAsync(now, status.NumberOf("MESSAGES"), hasGuids, stop) };
     }
 
     /// <summary>Closes the open folder. It is first opened read-only, or else CLOSE would expunge (RFC 9051 6.4.1).</summary>
@@ -159,6 +164,25 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
 
     private static ulong ModSeqOf(string? text) => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
+    // The NUL keeps this apart from every digest of a content.
+    private static UInt128 DigestOf(string guid, uint size, IncrementalHash sha256)
+    {
+        sha256.AppendData(Encoding.Latin1.GetBytes($"\0{guid} {size}"));
+        return BinaryPrimitives.ReadUInt128BigEndian(sha256.GetHashAndReset());
+    }
+
+    private string SharedTextOf(IReadOnlyList<ImapData> flags)
+    {
+        var sent = flags.Count == 1 ? flags[0].Text : string.Join(' ', flags.Select(flag => flag.Text));
+        if (!_flags.TryGetValue(sent, out var text))
+        {
+            text = FlagsOf(flags.Select(flag => flag.Text));
+            _flags[sent] = text;
+        }
+
+        return text;
+    }
+
     /// <summary>Returns null if the folder is gone.</summary>
     public async Task<ImapData?> StatusAsync(string name, string items, CancellationToken stop)
     {
@@ -188,19 +212,20 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
         }
 
         await ExamineAsync(folder, stop);
-        var messages = await ListMessagesAsync(folder, hasGuids, stop);
+        var messages = await ListMessagesAsync(folder, status.NumberOf("MESSAGES"), hasGuids, stop);
         Require(await imap.RunAsync("CLOSE", stop), path);
         return folder with { Messages = messages };
     }
 
-    private async Task<List<Message>> ListMessagesAsync(Folder folder, bool withGuids, CancellationToken stop)
+    private async Task<List<Message>> ListMessagesAsync(Folder folder, uint expected, bool withGuids, CancellationToken stop)
     {
-        var messages = new List<Message>();
+        var messages = new List<Message>((int)Math.Min(expected, MaxReserved));
+        using var sha256 = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var wanted = $"UID FLAGS RFC822.SIZE {(withGuids ? "X-GUID" : "INTERNALDATE")}{(folder.HighestModSeq > 0 ? " MODSEQ" : "")}";
         var answer = await imap.RunAsync($"UID FETCH 1:* ({wanted})", "FETCH", Take, stop);
         if (answer.Status == "BAD" && withGuids)
         {
-            return await ListMessagesAsync(folder, withGuids: false, stop);
+            return await ListMessagesAsync(folder, expected, withGuids: false, stop);
         }
 
         if (!TellsOfExpunge(answer))
@@ -216,13 +241,12 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
         {
             if (data is [var items] && items.ItemOf("RFC822.SIZE") is not null && items.NumberOf("UID") is var uid && uid < folder.UidNext)
             {
-                var flags = FlagsOf(items.ItemOf("FLAGS")?.Items.Select(flag => flag.Text) ?? []);
                 var modSeq = ModSeqOf(items.ItemOf("MODSEQ")?.Items is [var number] ? number.Text : null);
                 var size = items.NumberOf("RFC822.SIZE");
                 var guid = items.ValueOf("X-GUID");
-                messages.Add(new(uid, _flags.TryAdd(flags, flags) ? flags : _flags[flags], modSeq, size)
+                messages.Add(new(uid, SharedTextOf(items.ItemOf("FLAGS")?.Items ?? []), modSeq, size)
                 {
-                    Guid = guid is null or "" or "NIL" ? 0 : MailDigest.Exact(Encoding.Latin1.GetBytes($"\0{guid} {size}")),
+                    Guid = guid is null or "" or "NIL" ? 0 : DigestOf(guid, size, sha256),
                     Date = items.ValueOf("INTERNALDATE")?.GetHashCode(StringComparison.Ordinal) ?? 0,
                 });
             }

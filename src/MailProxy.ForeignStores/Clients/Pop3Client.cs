@@ -25,11 +25,18 @@ internal sealed class Pop3Client(StoreWire wire) : IAsyncDisposable
         }
 
         var lines = new List<string>();
-        while (await wire.ReadLineAsync(stop) is var line and not ".")
-        {
-            lines.Add(line.StartsWith('.') ? line[1..] : line);
-        }
-
+        await wire.ReadLinesAsync(Take, stop);
         return lines;
+
+        bool Take(string line)
+        {
+            if (line == ".")
+            {
+                return true;
+            }
+
+            lines.Add(line.StartsWith('.') ? line[1..] : line);
+            return false;
+        }
     }
 }

@@ -22,20 +22,21 @@ internal sealed class StoreWire(ConnectionContext connection, TimeProvider time)
     public Task WriteAsync(ReadOnlyMemory<byte> octets, CancellationToken stop) =>
         GuardAsync(cancel => connection.Transport.Output.WriteAsync(octets, cancel), stop);
 
-    public async ValueTask<T> ReadAsync<T>(Reader<T> reader, CancellationToken stop)
+    public ValueTask<T> ReadAsync<T>(Reader<T> reader, CancellationToken stop) => ReadUntilAsync(reader, static _ => true, stop);
+
+    /// <summary>Reads one response after the other, and returns the last. A long list so costs one read for each buffer.</summary>
+    /// <param name="take">Gets each response, and returns true for the last.</param>
+    public async ValueTask<T> ReadUntilAsync<T>(Reader<T> reader, Func<T, bool> take, CancellationToken stop)
     {
-        var input = connection.Transport.Input;
         while (true)
         {
             var read = await NextAsync(stop);
-            var status = reader(read.Buffer, out var value, out var end);
+            var status = TakeFrom(read.Buffer, reader, take, out var last);
             if (status == ReadStatus.Done)
             {
-                input.AdvanceTo(end);
-                return value!;
+                return last!;
             }
 
-            input.AdvanceTo(read.Buffer.Start, read.Buffer.End);
             if (status != ReadStatus.NeedMore || read.IsCompleted)
             {
                 _isBroken = true;
@@ -46,6 +47,9 @@ internal sealed class StoreWire(ConnectionContext connection, TimeProvider time)
 
     /// <summary>Returns a line without its end, with one character for each octet.</summary>
     public ValueTask<string> ReadLineAsync(CancellationToken stop) => ReadAsync<string>(TryReadLine, stop);
+
+    /// <inheritdoc cref="ReadUntilAsync"/>
+    public ValueTask<string> ReadLinesAsync(Func<string, bool> take, CancellationToken stop) => ReadUntilAsync(TryReadLine, take, stop);
 
     /// <summary>Passes on the next octets as they arrive.</summary>
     public async Task CopyAsync(long count, Stream target, CancellationToken stop)
@@ -87,6 +91,28 @@ internal sealed class StoreWire(ConnectionContext connection, TimeProvider time)
         var at = buffer.PositionOf((byte)'\n');
         (line, end) = at is null ? (null, buffer.Start) : (Encoding.Latin1.GetString(buffer.Slice(0, at.Value)).TrimEnd('\r'), buffer.GetPosition(1, at.Value));
         return at is not null ? ReadStatus.Done : buffer.Length > MaxLine ? ReadStatus.Malformed : ReadStatus.NeedMore;
+    }
+
+    private ReadStatus TakeFrom<T>(ReadOnlySequence<byte> buffer, Reader<T> reader, Func<T, bool> take, out T? last)
+    {
+        var status = ReadStatus.Done;
+        try
+        {
+            do
+            {
+                status = reader(buffer, out last, out var end);
+                if (status == ReadStatus.Done)
+                {
+                    buffer = buffer.Slice(end);
+                }
+            }
+            while (status == ReadStatus.Done && !take(last!));
+            return status;
+        }
+        finally
+        {
+            connection.Transport.Input.AdvanceTo(buffer.Start, status == ReadStatus.Done ? buffer.Start : buffer.End);
+        }
     }
 
     private async ValueTask<ReadResult> NextAsync(CancellationToken stop) => await GuardAsync(connection.Transport.Input.ReadAsync, stop);

@@ -19,15 +19,16 @@ internal sealed class CopyRecord(Watermarks marks, bool isListed)
 
     public static CopyRecord Parse(string text)
     {
-        var lines = text.Split('\n', StringSplitOptions.TrimEntries);
-        var record = new CopyRecord(Watermarks.Parse(text), lines.Contains("listed"));
-        foreach (var line in lines)
+        var keysBegin = text.IndexOf("\n=", StringComparison.Ordinal);
+        var head = keysBegin < 0 ? text : text[..keysBegin];
+        var record = new CopyRecord(Watermarks.Parse(head), head.Split('\n', StringSplitOptions.TrimEntries).Contains("listed"));
+        foreach (var line in text.AsSpan().EnumerateLines())
         {
             if (line is ['=', .. var digits] && ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, null, out var key))
             {
                 record._keys.Add(key);
             }
-            else if (line.Split('=') is ["move", var id] && id.All(char.IsAsciiLetterOrDigit))
+            else if (line.ToString().Split('=') is ["move", var id] && id.All(char.IsAsciiLetterOrDigit))
             {
                 record.Move = id;
             }
@@ -37,7 +38,7 @@ internal sealed class CopyRecord(Watermarks marks, bool isListed)
     }
 
     /// <summary>Records messages that the live store had under the same UIDs.</summary>
-    public void AddCopied(IEnumerable<Mail> mail) => _keys.UnionWith(mail.SelectMany(one => KeysOf(one).Take(1)));
+    public void AddCopied(IEnumerable<Mail> mail) => _keys.UnionWith(mail.Select(FirstKeyOf).Where(key => key != 0));
 
     public void AddCopied(IEnumerable<Script> scripts) => _keys.UnionWith(scripts.Select(script => (ulong)script.Digest));
 
@@ -69,6 +70,8 @@ internal sealed class CopyRecord(Watermarks marks, bool isListed)
 
         return text.ToString();
     }
+
+    private static ulong FirstKeyOf(Mail mail) => (ulong)(mail.Message.Guid != 0 ? mail.Message.Guid : mail.Digest);
 
     private static IEnumerable<ulong> KeysOf(Mail mail) => new[] { (ulong)mail.Message.Guid, (ulong)mail.Digest }.Where(key => key != 0);
 

@@ -25,12 +25,8 @@ internal static class Matching
     // Of several alike, those in the same place are paired first. So what remains is the one that came or went.
     private static (List<Mail> Mail, List<Mail> Others) Unpaired(List<Mail> mail, List<Mail> others, Func<Mail, UInt128> idOf)
     {
-        Func<Mail, (UInt128, string, uint)>[] keys =
-        [
-            one => (idOf(one), one.Folder.Path, one.Uid),
-            one => (idOf(one), one.Folder.Path, 0),
-            one => (idOf(one), "", 0),
-        ];
+        (mail, others) = WithoutEqualUids(mail, others, idOf);
+        Func<Mail, (UInt128, string)>[] keys = [one => (idOf(one), one.Folder.Path), one => (idOf(one), "")];
         foreach (var keyOf in keys)
         {
             (mail, others) = (Surplus(mail, others, keyOf), Surplus(others, mail, keyOf));
@@ -39,9 +35,36 @@ internal static class Matching
         return (mail, others);
     }
 
-    private static List<Mail> Surplus(List<Mail> mail, List<Mail> others, Func<Mail, (UInt128 Id, string, uint)> keyOf)
+    // This pairs nearly all messages while the user is on hold, so it needs no table of them: each folder is sorted by UID.
+    private static (List<Mail> Mail, List<Mail> Others) WithoutEqualUids(List<Mail> mail, List<Mail> others, Func<Mail, UInt128> idOf)
     {
-        var counts = new Dictionary<(UInt128, string, uint), int>(others.Count);
+        var folders = others.GroupBy(one => one.Folder.Path).ToDictionary(group => group.Key, group => new Queue<Mail>(group));
+        List<Mail> unpaired = [];
+        List<Mail> passed = [];
+        foreach (var one in mail)
+        {
+            var waiting = folders.GetValueOrDefault(one.Folder.Path) ?? [];
+            while (waiting.Count > 0 && waiting.Peek().Uid < one.Uid)
+            {
+                passed.Add(waiting.Dequeue());
+            }
+
+            if (waiting.TryPeek(out var other) && other.Uid == one.Uid && idOf(one) != 0 && idOf(other) == idOf(one))
+            {
+                waiting.Dequeue();
+            }
+            else
+            {
+                unpaired.Add(one);
+            }
+        }
+
+        return (unpaired, [.. passed, .. folders.Values.SelectMany(waiting => waiting)]);
+    }
+
+    private static List<Mail> Surplus(List<Mail> mail, List<Mail> others, Func<Mail, (UInt128 Id, string)> keyOf)
+    {
+        var counts = new Dictionary<(UInt128, string), int>(others.Count);
         foreach (var key in others.Select(keyOf).Where(key => key.Id != 0))
         {
             counts[key] = counts.GetValueOrDefault(key) + 1;

@@ -70,6 +70,7 @@ internal sealed class Review
         if (trustsGuids)
         {
             Unpaired = await Matching.FindUnpairedAsync(Copy.Account, Copy.Mail, Live, present, stop);
+            _guids.EnsureCapacity(present.Count);
             _guids.UnionWith(present.Select(mail => mail.Message.Guid).Where(guid => guid != 0));
         }
         else

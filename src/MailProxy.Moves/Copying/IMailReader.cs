@@ -9,9 +9,6 @@ internal interface IMailReader : IAsyncDisposable
     /// <summary>Returns null if the folder is gone.</summary>
     Task<MailFolder?> ReadAsync(string folder, CancellationToken cancellationToken);
 
-    /// <summary>The same, but messages below a UID may be left out.</summary>
-    Task<MailFolder?> ReadAsync(string folder, uint first, CancellationToken cancellationToken) => ReadAsync(folder, cancellationToken);
-
     /// <summary>
     /// True if the store lists an INBOX that it would create only when somebody reads it. To find out, this method may subscribe to INBOX.
     /// </summary>

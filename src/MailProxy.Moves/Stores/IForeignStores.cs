@@ -5,7 +5,7 @@ namespace MailProxy.Moves.Stores;
 /// <summary>Reaches the stores that are no reference stores. Each member throws <see cref="MoveException"/> if a store refuses or does not answer.</summary>
 internal interface IForeignStores
 {
-    IForeignCopies Copies => throw new MoveException("These stores give no access to their copies.");
+    IForeignCopies Copies { get; }
 
     /// <param name="output">Gets what the operator must know, such as what will not be kept.</param>
     IStoreMover MoverFor(MoveContext context, MoveSettings settings, TextWriter output);
