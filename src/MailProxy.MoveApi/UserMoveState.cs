@@ -33,7 +33,7 @@ public sealed record UserMoveState(
 /// <param name="From">The base address of the source store.</param>
 /// <param name="Hold">The id of the hold (a pause in serving the user) during which the copy was completed. The id is null if the copy is incomplete, or if the
 /// mail may have changed after it was copied.</param>
-/// <param name="HasGaps">True if a pull has left out damaged messages.</param>
+/// <param name="HasGaps">True if a pull has left out damaged messages, or the source is an old copy.</param>
 public sealed record StagedMail(string Move, string From, string? Hold, bool HasGaps = false);
 
 /// <summary>The states that a user can have at a store.</summary>

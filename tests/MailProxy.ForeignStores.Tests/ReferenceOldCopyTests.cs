@@ -54,6 +54,50 @@ public sealed class ReferenceOldCopyTests
     }
 
     [Fact]
+    public async Task A_copy_that_is_lost_just_after_its_comparison_does_not_become_the_mailbox()
+    {
+        await using var rig = await StartAsync(Kind.Mdbox, Kind.Reference);
+        var empty = rig.New.Snapshot();
+        var ends = 0;
+        rig.AtStep("freezing", () => rig.Network.Arriving += request =>
+        {
+            if (request == "new POST push" && ++ends == 2)
+            {
+                rig.New.PutBack(empty);
+            }
+        });
+
+        await rig.RunAsync(Move, TestContext.Current.CancellationToken);
+
+        Assert.InRange(ends, 2, int.MaxValue);
+        Assert.Equal("a b", (await rig.WhereAsync() == "old" ? rig.Old : rig.New).Bodies(Alice));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task What_a_purged_source_lacks_does_not_count_as_deleted_by_the_user(bool isFenced)
+    {
+        await using var rig = await StartAsync(Kind.Mdbox, Kind.Reference);
+        if (isFenced)
+        {
+            await rig.DoAsync(Move);
+            await rig.DoAsync(Move with { Store = "old" });
+        }
+
+        var earlier = rig.New.Snapshot();
+        rig.AtStep("freezing", () => earlier = isFenced ? earlier : rig.New.Snapshot());
+        await rig.DoAsync(Move with { Purge = true });
+        rig.New.PutBack(earlier);
+        await rig.PutAsync($"users/{Alice}", "old");
+
+        await rig.DoAsync(Move);
+
+        var file = Assert.Single((await Commands.RigCommands.AskAsync(rig, new SetAsideRequest())).Files);
+        Assert.Equal((3, null), (file.Messages, file.Ends));
+    }
+
+    [Fact]
     public async Task Nothing_is_purged_if_both_stores_show_one_disk()
     {
         await using var rig = await StartAsync(Kind.Reference, Kind.Reference);

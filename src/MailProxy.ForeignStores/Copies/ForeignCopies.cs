@@ -11,7 +11,7 @@ internal sealed class ForeignCopies(ForeignStoreAccess access) : IForeignCopies
         var folders = mailbox.Folders.Select(folder => new LiveFolder(
             folder.Path, folder.UidValidity, folder.UidNext, byFolder[folder.Name].ToDictionary(one => one.Uid, one => one.Digest)));
         var scripts = await live.ReadScriptsAsync(stop) ?? Scripts.None;
-        return new(live.Node.Id, [.. folders], [.. scripts.All.Select(script => script.Digest)]);
+        return new(live.Node.Id, [.. folders], [.. scripts.All.Select(script => script.Digest)]) { IsOldCopy = mailbox.Mark is not null };
     }
 
     public async Task<OldCopyFacts?> FindAsync(MoveContext context, string user, StoreNode store, CancellationToken stop)

@@ -62,11 +62,11 @@ internal sealed class ReferenceTarget(
     {
         await stores.DropOtherCopyAsync(of, stop);
         var removed = new Dictionary<ulong, uint[]>();
-        var mail = await source.ByImapAsync(
+        var whole = await source.ByImapAsync(
             async session =>
             {
-                var read = (await session.ReadAsync(withMessages: true, stop)).WithoutMark();
-                foreach (var folder in read.Folders)
+                var read = await session.ReadAsync(withMessages: true, stop);
+                foreach (var folder in read.WithoutMark().Folders)
                 {
                     var gone = await CopyAsync(session, folder, progress, stop);
                     removed[NumberOf(folder)] = gone;
@@ -75,12 +75,16 @@ internal sealed class ReferenceTarget(
                 return read;
             },
             stop);
+        var mail = whole.WithoutMark();
         var uidls = await ReadUidlsAsync(mail, stop);
         var scripts = isLast ? await source.ReadScriptsAsync(stop) : null;
         CopiedScripts = [.. (scripts ?? Scripts.None).All.Where(script => script.IsUtf8)];
         _end = new(
             isLast ? of.Id : null, NamesOf(mail), [.. mail.Subscriptions.Select(StoreLimits.NameOf).OfType<string>()], removed,
-            scripts?.ToTexts(), uidls);
+            scripts?.ToTexts(), uidls)
+        {
+            HasGaps = whole.Mark is not null,
+        };
         var state = await AskAsync(client => client.EndPushAsync(of.User, of.Id, _end, stop));
         await stores.EndPassAsync(of, isLast, state.SetAside, stop);
     }
@@ -100,8 +104,9 @@ internal sealed class ReferenceTarget(
             });
         }
 
-        // Reading a folder's list marks the copy as incomplete.
-        await AskAsync(client => client.EndPushAsync(of.User, of.Id, _end!, stop));
+        // Reading a folder's list marks the copy as incomplete. A store that has lost the copy since must not call it complete.
+        var compared = copies.ToDictionary(NumberOf, copy => PushEnd.SumOf(copy.Messages.Select(message => message.Uid)));
+        await AskAsync(client => client.EndPushAsync(of.User, of.Id, _end! with { Compared = compared }, stop));
         var all = mail.AllMail();
         if (MailboxComparison.Compare(mail, mail with { Folders = copies }, withSizes: false) is { } difference)
         {

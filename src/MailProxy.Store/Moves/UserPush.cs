@@ -76,6 +76,11 @@ internal sealed class UserPush(StoreEngine engine, Engine.Moves.StagedCopy stage
                 throw new PullFailedException($"The UIDNEXT of {name.Name} is above {Setback.MaxUid}, or not above its UIDs.");
             }
 
+            if (!end.IsAsCompared(name.Mailbox, staged.Uids(mailbox)))
+            {
+                throw new PullFailedException($"The copy of {name.Name} has changed since it was compared. Repeat the move.");
+            }
+
             ends.Add(new(mailbox, new(name.UidNext, name.HighestModSeq, name.UidNext), removed));
         }
 
@@ -87,7 +92,7 @@ internal sealed class UserPush(StoreEngine engine, Engine.Moves.StagedCopy stage
         var names = new StagedNames(
             [.. end.Names.Select(name => new StagedName(name.Name, (SpecialUse)name.SpecialUse, name.Mailbox))], end.Subscriptions, last, scripts, null,
             end.Uidls);
-        return await staged.FinishAsync(ends, names, [], end.Hold, hasGaps: false, cancellationToken);
+        return await staged.FinishAsync(ends, names, [], end.Hold, end.HasGaps, cancellationToken);
     }
 
     public void Dispose() => staged.Dispose();

@@ -9,7 +9,8 @@ public sealed class ReferenceContractTests
     private static readonly string[] Pushed = ["deliver", "push", "list", "hold", "end", "fence", "activate", "deliver"];
     private static readonly string[] All =
     [
-        .. Pulled.Union(Pushed), "release", "unfence", "drop", "flag", "low-end", "no-lease", "purge", "proven-purge", "proven-drop",
+        .. Pulled.Union(Pushed), "release", "unfence", "drop", "flag", "low-end", "compared-end",
+        "no-lease", "purge", "proven-purge", "proven-drop",
         "digests", "renumber",
     ];
 
@@ -121,6 +122,8 @@ public sealed class ReferenceContractTests
             "push" => await to.Client.PushAsync(user, move, Inbox, 7, Body([0, 0, 0, 3, .. "a\r\n"u8], ""), Stop),
             "flag" => await to.Client.PushAsync(user, move, Inbox, 7, Body([255, 255, 255, 255], @"\Seen"), Stop),
             "end" => await to.Client.EndPushAsync(user, move, End(5), Stop),
+            "compared-end" => await to.Client.EndPushAsync(
+                user, move, End(5) with { Compared = new Dictionary<ulong, ulong> { [Inbox] = PushEnd.SumOf([3]) }, HasGaps = true }, Stop),
             "low-end" => await to.Client.EndPushAsync(user, move, End(3), Stop),
             "activate" => await to.Client.ActivateAsync(user, new(move, hold ?? "none"), Stop),
             _ => await to.Client.DropStagedAsync(user, move, Stop),

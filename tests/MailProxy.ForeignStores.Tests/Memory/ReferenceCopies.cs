@@ -101,7 +101,13 @@ internal sealed class ReferenceCopies(MemoryReferenceStore store)
         RequireValid(end.Scripts?.IsValid != false && end.Uidls?.IsValid != false, "the scripts or the POP3 ids");
         var scripts = end is { Hold: null, Scripts: null } ? StageOf(user).Head?.Scripts : end.Scripts;
         var head = new ExportHead(user, Pushed, end.Hold, 0, end.Names, end.Subscriptions, scripts, null, end.Uidls);
-        return store.Steps.State(user, Finish(user, head, end.Removed, hasGaps: false));
+        foreach (var name in end.Names.Where(name => name.Mailbox != 0 && !store.IsOlder))
+        {
+            var uids = Open(user, name.Mailbox, name.UidValidity).Messages.Keys;
+            RequireValid(end.IsAsCompared(name.Mailbox, uids), "a copy that has changed since it was compared");
+        }
+
+        return store.Steps.State(user, Finish(user, head, end.Removed, end.HasGaps));
     }
 
     private static PullProgress Blank(string move, PullPhase phase) => new(move, phase, null, 0, 0, 0, 0, 0, 0, 0, 0, null);
@@ -177,7 +183,7 @@ internal sealed class ReferenceCopies(MemoryReferenceStore store)
         }
 
         var after = StageOf(user) with { Folders = folders.ToImmutable(), Displaced = [], Head = head, Hold = head.Hold };
-        var result = store.Gate.ClearRemoved(user, after);
+        var result = store.Gate.ClearRemoved(user, after, hasGaps);
         Write(user, after with { HasGaps = after.HasGaps || hasGaps });
         return result;
     }

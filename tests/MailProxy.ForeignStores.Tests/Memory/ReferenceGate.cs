@@ -40,11 +40,11 @@ internal sealed class ReferenceGate(MemoryReferenceStore store)
         return Ask(() => DeletionCases.ClearReplacedAsync(gate, RecordOf(user), _disk.ListOwn(user), () => Staged(user), isEarly, default));
     }
 
-    public DeletionResult ClearRemoved(string user, StoredStage after)
+    public DeletionResult ClearRemoved(string user, StoredStage after, bool hasGaps)
     {
         var before = _disk.ListStaged(store.Disk[user].Stage, after.Head);
         return Ask(() => DeletionCases.ClearRemovedAsync(
-            new(user, _disk), before, _disk.ListStaged(after), after.Run != after.Head!.Run, _ => "", default));
+            new(user, _disk), before, _disk.ListStaged(after), hasGaps || after.Run != after.Head!.Run, _ => "", default));
     }
 
     public KeptCopies Describe(string user)

@@ -145,7 +145,7 @@ internal sealed class StagedCopy : IDisposable
         using var view = new UserCopyView(_parts, _user);
         await view.SettleAsync(cancellationToken);
         ChangeMoves.MustBeStaged(view.Record, _user, _move);
-        var clearance = await ClearRemovedAsync(view, ends, names, cancellationToken);
+        var clearance = await ClearRemovedAsync(view, ends, names, hasGaps, cancellationToken);
         await view.CommitAsync(Finish, cancellationToken);
         return clearance.Result.Files;
 
@@ -172,7 +172,8 @@ internal sealed class StagedCopy : IDisposable
 
     public void Dispose() => _parts.Users.Release(_staged);
 
-    private Task<Clearance> ClearRemovedAsync(UserCopyView view, IReadOnlyList<StagedEnd> ends, StagedNames names, CancellationToken stop)
+    private Task<Clearance> ClearRemovedAsync(
+        UserCopyView view, IReadOnlyList<StagedEnd> ends, StagedNames names, bool hasGaps, CancellationToken stop)
     {
         var wanted = names.Names.Where(name => name.Source != 0)
             .Select(name => _staged.Mailboxes.GetValueOrDefault(NameOf(name.Source))?.Mailbox!.Id ?? throw UserCopyView.Changed())
@@ -187,8 +188,9 @@ internal sealed class StagedCopy : IDisposable
             where wanted.Contains(folder.Id)
             select folder with { UidNext = uidNexts.GetValueOrDefault(folder.Id, folder.UidNext) };
         var after = new MailCopy([.. folders], names.Scripts ?? UserScripts.None);
+        var isInDoubt = hasGaps || view.Record.Stage!.Run != names.Run;
         return DeletionCases.ClearRemovedAsync(
-            _gate, before, after, view.Record.Stage!.Run != names.Run, message => Convert.ToHexString(DigestOf(message.Link) ?? []), stop);
+            _gate, before, after, isInDoubt, message => Convert.ToHexString(DigestOf(message.Link) ?? []), stop);
     }
 
     private MailboxState BeginDisplaced(CommitGroup group, string name, uint uidValidity)

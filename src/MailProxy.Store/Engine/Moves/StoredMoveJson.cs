@@ -40,7 +40,7 @@ internal sealed record StoredMove(ForwardingRecord? Fence, StageRecord? Stage, s
 /// <param name="Touched">The time at which the last pull began, in seconds since 1970. Older versions recorded 0.</param>
 /// <param name="Run">The source's <see cref="ExportHead.Run"/> at the first pull.</param>
 /// <param name="SourceActivated">The source's <see cref="ExportHead.ActivatedMove"/> at the last pull.</param>
-/// <param name="HasGaps">True if a pull has left out damaged messages.</param>
+/// <param name="HasGaps">True if a pull has left out damaged messages, or the source is an old copy.</param>
 internal sealed record StageRecord(
     string Move, string From, string? Hold, string? Source = null, long Touched = 0, string? Run = null,
     string? SourceActivated = null, bool HasGaps = false);
