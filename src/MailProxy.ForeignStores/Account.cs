@@ -11,6 +11,8 @@ internal sealed class Account(StoreLogins logins, StoreNode node, string name, D
 
     public Doveadm? Doveadm => doveadm;
 
+    public DovecotFiles? Files { get; } = doveadm is null ? null : new(doveadm, name);
+
     public StoreKind Kind { get; } = StoreKinds.Of(node);
 
     public ContentReader Contents { get; } = new();

@@ -11,6 +11,9 @@ internal sealed class Doveadm(HttpClient http, string store, string password, Ti
     /// <summary>The exit code for a user, session or file that does not exist.</summary>
     public const int NotFound = 68;
 
+    /// <summary>Stands for an error without an exit code, such as an unknown parameter.</summary>
+    public const int NotUnderstood = -1;
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     /// <summary>Runs a command, and returns its rows.</summary>
@@ -78,7 +81,7 @@ internal sealed class Doveadm(HttpClient http, string store, string password, Ti
     private static DoveadmAnswer Read(JsonNode? answer) => answer is JsonArray and [JsonValue kind, { } value, ..] && kind.ToString() == "doveadmResponse"
         ? new(value, 0)
         : new(null, answer is JsonArray and [_, JsonObject error, ..] && error["exitCode"] is JsonValue code && code.TryGetValue<int>(out var exit) && exit != 0
-            ? exit : -1);
+            ? exit : NotUnderstood);
 }
 
 /// <param name="Rows">Null if the command failed.</param>

@@ -60,6 +60,9 @@ internal sealed class OldCopy
         }
     }
 
+    /// <summary>False for a record or a probe that MailProxy wrote.</summary>
+    public bool IsUsers(Mail mail) => mail.Digest != Probes.MessageDigest && !Notes.Contains(mail.Digest);
+
     public Task MarkAsync(CopyRecord record, DateTimeOffset since, CancellationToken stop) => Account.ByImapAsync(
         async session =>
         {

@@ -119,6 +119,10 @@ internal sealed class DeletionGate(Account copy, TwoCopies twoCopies, SetAsideWr
         }
     }
 
+    /// <summary>No file of Dovecot has the name of a probe.</summary>
+    public static Task RemoveProbeFileAsync(AltStorage storage, Guid probe, CancellationToken stop) =>
+        Deletions.DeleteFileAsync(storage, Probes.FileName(probe), stop);
+
     private bool MayGo(Review review, Mail mail)
     {
         // The store that serves the user has it.
@@ -134,7 +138,7 @@ internal sealed class DeletionGate(Account copy, TwoCopies twoCopies, SetAsideWr
         }
 
         // It is no mail, but a record or a probe that MailProxy wrote.
-        return review.Copy.Notes.Contains(mail.Digest) || mail.Digest == Probes.MessageDigest;
+        return !review.Copy.IsUsers(mail);
     }
 
     private bool MayGo(Scripts live, Script script) => live.Has(script) || setAside.Has(script) || script.Digest == Probes.Script.Digest;

@@ -15,6 +15,9 @@ internal static class Deletions
     public static Task FreeRoomAsync(Doveadm doveadm, string user, CancellationToken stop) =>
         doveadm.RequireAsync("purge", new() { ["user"] = user }, stop);
 
+    public static Task DeleteFileAsync(AltStorage storage, string name, CancellationToken stop) =>
+        storage.Files.RunAsync("fsDelete", new() { ["path"] = new JsonArray($"{storage.Folder}/{name}") }, stop);
+
     public static async Task ExpungeAsync(ImapSession session, Mail[] messages, CancellationToken stop)
     {
         var uids = string.Join(',', messages.Select(mail => mail.Uid));

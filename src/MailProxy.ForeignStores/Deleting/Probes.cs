@@ -13,4 +13,7 @@ internal static class Probes
     public static UInt128 MessageDigest { get; } = MailDigest.Of(Message);
 
     public static Script Script { get; } = new(Name, Encoding.ASCII.GetBytes($"# {Text}keep;\r\n"));
+
+    /// <summary>Only a file has a new name each time, so that no cache of NFS can call it missing.</summary>
+    public static string FileName(Guid probe) => $"{Name}-{probe:N}";
 }

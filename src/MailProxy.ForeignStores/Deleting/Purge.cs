@@ -34,7 +34,7 @@ internal sealed class Purge
         await LeaveSharedFoldersAsync(old.Mailbox, stop);
 
         var review = await Review.ForPurgeAsync(old, _live, stop);
-        var late = review.Unpaired.FindAll(mail => mail.Digest != 0 && IsUsers(old, mail) && old.Record?.IsLate(mail) == true);
+        var late = review.Unpaired.FindAll(mail => mail.Digest != 0 && old.IsUsers(mail) && old.Record?.IsLate(mail) == true);
         var missing = MissingOf(review).Except(late).ToList();
         if (Objections.Find(_order.Copies.User, review, missing, new(review.LiveMailbox, old.Record)) is { } objection)
         {
@@ -63,8 +63,6 @@ internal sealed class Purge
         return Result(old, brought, _setAside.Files.Sum(file => file.Messages + file.Scripts));
     }
 
-    private static bool IsUsers(OldCopy old, Mail mail) => mail.Digest != Probes.MessageDigest && !old.Notes.Contains(mail.Digest);
-
     // A script that the live store never had, octet for octet, is not set aside, but stays.
     private static List<Script> ChangedScriptsOf(Review review) => review.MissingScripts.FindAll(
         script => review.Copy.Record?.WasCopied(script) == true || (script.IsUtf8 && review.LiveScripts.Find(script.Name) is not null));
@@ -86,6 +84,14 @@ internal sealed class Purge
         foreach (var (folder, others) in await _old.ByImapAsync(session => SharedFolders.FindAsync(session, mailbox, _old.Name, stop), stop))
         {
             Leave(folder, $"{PrintableText.Of(folder.Path)} stays, because it is shared with {others}. Take those rights away to purge it");
+        }
+
+        if (_old.Files is { } files)
+        {
+            foreach (var folder in await new LinkedFolders(files).FindAsync(mailbox, stop))
+            {
+                Leave(folder, $"{PrintableText.Of(folder.Path)} stays, because it lies below a symbolic link, and others may use it. Remove the link");
+            }
         }
     }
 
@@ -151,6 +157,13 @@ internal sealed class Purge
             }
         }
 
+        var rest = (await session.ReadAsync(withMessages: true, stop)).WithoutMark();
+        foreach (var folder in rest.Folders.Where(folder => folder.Messages.Count > 0 && !Stays(rest, folder)))
+        {
+            Leave(folder, $"{PrintableText.Of(folder.Path)} has {folder.Messages.Count} messages now. If {_old.Node.Id} keeps deleted mail "
+                + "there, as lazy_expunge does, the room is free when that mail ends. Otherwise they are new: purge again");
+        }
+
         // The record goes last, and only if the next purge does not need it.
         if (_left.Count == 0 && mailbox.Mark is { } mark)
         {
@@ -182,7 +195,7 @@ internal sealed class Purge
         switch (await _gate.DeleteFolderAsync(session, review, folder, stop))
         {
             case Removal.Done:
-                _deleted.AddRange(folder.AllMail());
+                _deleted.AddRange(review.Copy.Mail.Where(mail => ReferenceEquals(mail.Folder, folder)));
                 break;
             case Removal.HasNewMail:
                 LeaveNewMail(folder);
@@ -204,7 +217,7 @@ internal sealed class Purge
 
     private PurgeResult Result(OldCopy old, long brought, long setAside)
     {
-        var mail = _deleted.FindAll(one => IsUsers(old, one));
+        var mail = _deleted.FindAll(old.IsUsers);
         return new(mail.Count, mail.Sum(one => one.Message.Size), brought, setAside, _setAside.Files, _left);
     }
 }

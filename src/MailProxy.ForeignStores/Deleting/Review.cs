@@ -27,7 +27,7 @@ internal sealed class Review
     public List<Mail> Unpaired { get; private set; } = [];
 
     /// <summary>The messages whose content the live store lacks.</summary>
-    public List<Mail> Missing => Unpaired.FindAll(mail => !LiveHas(mail) && mail.Digest != Probes.MessageDigest);
+    public List<Mail> Missing => Unpaired.FindAll(mail => !LiveHas(mail) && Copy.IsUsers(mail));
 
     public List<Script> MissingScripts => [.. CopyScripts.All.Where(script => !LiveScripts.Has(script) && script.Digest != Probes.Script.Digest)];
 

@@ -14,12 +14,17 @@ internal sealed class TwoCopies(Account copy, Account live, MoveContext context,
     public bool IsInboxProven { get; private set; }
 
     /// <summary>The live store has an INBOX. So a store that has no folder on its disk has other files.</summary>
-    public void AcceptEmptyDisk() => (IsProven, IsInboxProven) = (true, true);
+    public async Task ProveForEmptyDiskAsync(CancellationToken stop)
+    {
+        await RequireOwnAltStorageAsync(stop);
+        (IsProven, IsInboxProven) = (true, true);
+    }
 
     /// <summary>The probe in the INBOX is a flag. A new message would use up a UID, and Dovecot would copy the whole INBOX again.</summary>
     /// <param name="waits">True to look again when the caches of NFS have run out.</param>
     public async Task ProveForMirrorAsync(Mailbox copied, bool waits, CancellationToken stop)
     {
+        await RequireOwnAltStorageAsync(stop);
         var before = (await live.ReadAsync(stop)).Inbox;
         Message? chosen = copied.Inbox is { Messages: [.., var last] } ? last : null;
         try
@@ -39,6 +44,7 @@ internal sealed class TwoCopies(Account copy, Account live, MoveContext context,
     /// <summary>Returns the review that was made while the probes were there.</summary>
     public async Task<Review> ProveForPurgeAsync(OldCopy old, CancellationToken stop)
     {
+        await RequireOwnAltStorageAsync(stop);
         var inbox = old.Mailbox.Inbox ?? throw new MoveException($"{copy.Node.Id} shows no INBOX");
         try
         {
@@ -92,6 +98,53 @@ internal sealed class TwoCopies(Account copy, Account live, MoveContext context,
         var answer = await session.Imap.RunAsync($"UID STORE {message.Uid} {(isWanted ? '+' : '-')}FLAGS.SILENT ({Flag})", stop);
         ImapClient.Require(answer, "INBOX");
         await session.LeaveAsync(mailbox.Inbox!, stop);
+    }
+
+    private static async Task<bool> ShowsFileAsync(AltStorage written, AltStorage other, CancellationToken stop)
+    {
+        var probe = Guid.NewGuid();
+        await written.WriteAsync(Probes.FileName(probe), stop);
+        try
+        {
+            return await other.HasAsync(Probes.FileName(probe), stop);
+        }
+        finally
+        {
+            await DeletionGate.RemoveProbeFileAsync(written, probe, stop);
+        }
+    }
+
+    // No new message gets there, so the other probes cannot tell. Both Dovecots would give their files the same names.
+    private async Task RequireOwnAltStorageAsync(CancellationToken stop)
+    {
+        if (IsProven || live.Doveadm is null)
+        {
+            return;
+        }
+
+        if (await AltStorage.FindAsync(copy, stop) is not { } ofCopy || await AltStorage.FindAsync(live, stop) is not { } ofLive)
+        {
+            return;
+        }
+
+        bool isShared;
+        try
+        {
+            isShared = await ShowsFileAsync(ofCopy, ofLive, stop);
+        }
+        catch (MoveException exception)
+        {
+            throw new MoveException(
+                $"no probe could show that {copy.Node.Id} and {live.Node.Id} each have their own ALT storage: {exception.Message}",
+                exception);
+        }
+
+        if (isShared)
+        {
+            throw new MoveException(
+                $"{copy.Node.Id} and {live.Node.Id} are not two copies: both have the ALT storage {PrintableText.Of(ofCopy.Folder)}, "
+                + "where each would delete the other's mail. Give each store an ALT folder of its own");
+        }
     }
 
     // A message that the live store shows before and after the look at the copy was there all the time.

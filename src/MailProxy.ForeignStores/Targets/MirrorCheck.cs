@@ -9,6 +9,7 @@ internal sealed class MirrorCheck
     private readonly MoveContext _context;
     private readonly TwoCopies _twoCopies;
     private readonly SetAsideWriter _setAside;
+    private readonly HashSet<UInt128> _notes = [];
     private CopyRecord? _record;
 
     public MirrorCheck(Account source, Account target, MoveRecord move, MoveContext context, LockCheck requireLock, TextWriter output)
@@ -43,7 +44,7 @@ internal sealed class MirrorCheck
         if (await IsDiskEmptyAsync(stop))
         {
             review = await Review.ForMirrorAsync(OldCopy.Empty(_target), _source, await _source.ReadAsync(stop, withMessages: false), stop);
-            _twoCopies.AcceptEmptyDisk();
+            await _twoCopies.ProveForEmptyDiskAsync(stop);
         }
         else
         {
@@ -113,10 +114,15 @@ internal sealed class MirrorCheck
 
     private async Task<Review> ReadBothAsync(CancellationToken stop)
     {
-        var copy = OldCopy.ReadAsync(_target, stop);
+        var reading = OldCopy.ReadAsync(_target, stop);
         var live = _source.ReadAsync(stop);
-        await Task.WhenAll(copy, live);
-        return await Review.ForMirrorAsync(await copy, _source, await live, stop);
+        await Task.WhenAll(reading, live);
+
+        // With lazy_expunge, the record of a mark that this move has deleted turns up in another folder.
+        var copy = await reading;
+        _notes.UnionWith(copy.Notes);
+        copy.Notes.UnionWith(_notes);
+        return await Review.ForMirrorAsync(copy, _source, await live, stop);
     }
 
     private async Task ProveTwoCopiesAsync(CancellationToken stop)

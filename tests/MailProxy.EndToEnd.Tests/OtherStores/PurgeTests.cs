@@ -27,6 +27,63 @@ public sealed class PurgeTests(MixedCluster stores) : IClassFixture<MixedCluster
     }
 
     [Fact]
+    public async Task Dovecots_with_one_alt_storage_are_neither_mirrored_nor_purged()
+    {
+        var from = await stores.DovecotAsync("alt-1", "sdbox:~/sdbox:ALT=~/alt");
+        var to = await stores.DovecotAsync("alt-2", "sdbox:~/sdbox:ALT=~/alt");
+        var user = await stores.TakeUserAsync(from);
+        await stores.Cluster.DeliverAsync(user, "one");
+        await stores.MoveAsync(user, to);
+        await stores.DoveadmAsync(to, "altmove", "-u", user, "all");
+        var (old, live) = (await AltFolderAsync(from, user), await AltFolderAsync(to, user));
+        if (System.IO.Directory.Exists(old))
+        {
+            System.IO.Directory.Delete(old, recursive: true);
+        }
+
+        System.IO.Directory.CreateSymbolicLink(old, live);
+
+        Assert.Contains("both have the ALT storage", await stores.RunAsync(1, "user", "purge", user, "--from", from), StringComparison.Ordinal);
+        Assert.Contains("both have the ALT storage", await stores.RunAsync(1, "user", "move", user, from), StringComparison.Ordinal);
+        Assert.Equal(["one"], await stores.Cluster.IdsAsync(user));
+        Assert.Empty(System.IO.Directory.GetFiles(live));
+    }
+
+    [Fact]
+    public async Task A_folder_below_a_symbolic_link_is_not_purged()
+    {
+        var from = await stores.DovecotAsync("alt-1", "sdbox:~/sdbox:ALT=~/alt");
+        var user = await stores.TakeUserAsync(from);
+        await stores.DoveadmAsync(from, "mailbox", "create", "-u", user, "Team/Sub", "Own/Sub");
+        await stores.SaveAsync(from, user, "theirs", "Team/Sub");
+        await stores.SaveAsync(from, user, "own", "Own/Sub");
+        var link = (await stores.DoveadmAsync(from, "mailbox", "path", "-u", user, "-t", "dir", "Team")).Trim();
+        var team = Path.GetFullPath($"{link}/../../../team");
+        System.IO.Directory.Move(link, team);
+        System.IO.Directory.CreateSymbolicLink(link, team);
+
+        var output = await stores.MoveAsync(user, "store-2", "--purge");
+
+        Assert.Contains("Team/Sub stays, because it lies below a symbolic link", output, StringComparison.Ordinal);
+        Assert.Equal("mailbox: Team/Sub", (await stores.DoveadmAsync(from, "fetch", "-u", user, "mailbox", "all")).Trim());
+    }
+
+    [Fact]
+    public async Task A_dovecot_with_lazy_expunge_takes_a_user_back_and_the_purge_names_what_it_keeps()
+    {
+        var lazy = await stores.DovecotAsync("lazy", Mdbox, more: "mail_plugins = lazy_expunge\nplugin {\nlazy_expunge = EXPUNGED\n}\n");
+        var away = await stores.DovecotAsync("patient", Mdbox);
+        var user = await stores.TakeUserAsync(lazy);
+        await stores.Cluster.DeliverAsync(user, "one");
+        await stores.MoveAsync(user, away);
+
+        await stores.MoveAsync(user, lazy);
+
+        Assert.Contains("keeps deleted mail there", await stores.MoveAsync(user, away, "--purge"), StringComparison.Ordinal);
+        Assert.Equal(["one"], await stores.Cluster.IdsAsync(user));
+    }
+
+    [Fact]
     public async Task A_pass_that_stalls_is_repeated_and_all_mail_is_there_after_the_purge()
     {
         StallingRelay? relay = null;
@@ -74,4 +131,7 @@ public sealed class PurgeTests(MixedCluster stores) : IClassFixture<MixedCluster
 
         Assert.Contains("two", await stores.Cluster.IdsAsync(user));
     }
+
+    private async Task<string> AltFolderAsync(string store, string user) =>
+        (await stores.DoveadmAsync(store, "mailbox", "path", "-u", user, "-t", "alt-dir", "INBOX")).Split("/mailboxes/")[0];
 }

@@ -18,6 +18,7 @@ internal sealed class MemoryDovecot : MemoryStore
         ["fsDelete"] = ["fsDriver", "fsArgs", "path"],
         ["fsIter"] = ["fsDriver", "fsArgs", "path"],
         ["fsIterDirs"] = ["fsDriver", "fsArgs", "path"],
+        ["fsStat"] = ["fsDriver", "fsArgs", "path"],
         ["kick"] = ["mask"],
         ["logErrors"] = ["since"],
         ["mailboxPath"] = ["user", "type", "mailbox"],
@@ -107,8 +108,13 @@ internal sealed class MemoryDovecot : MemoryStore
             "fsDelete" => DeleteFiles(Texts(given["path"])),
             "fsIter" when $"{given["path"]}".Split('/') is ["", "home", var owner, "mail", .. var rest] => ListFiles(owner, rest),
             "fsIterDirs" when $"{given["path"]}" == "/home/" => Rows(Disk.Users.Keys.Select(path => new { path })),
+            "fsIterDirs" => ListFolders(Path.GetFullPath($"{given["path"]}")),
+            "fsStat" when $"{given["path"]}" == "/dev/null" => Rows(new { path = "/dev/null", size = 0 }),
             "kick" when Texts(given["mask"]) is [var name] => Kick(name),
             "logErrors" => ListErrors(Number(given["since"])),
+            "mailboxPath" when $"{given["type"]}" == "alt-dir" => Rows(),
+            "mailboxPath" when $"{given["type"]}" == "dir" =>
+                Rows(Texts(given["mailbox"]).Select(folder => new { path = PathOf(user, folder).Replace("/dbox-Mails", "", StringComparison.Ordinal) })),
             "mailboxPath" => Rows(Texts(given["mailbox"]).Select(folder => new { path = PathOf(user, folder) })),
             "mailboxStatus" when (bool?)given["totalSum"] == true && Texts(given["mailboxMask"]) is ["*"] => Weigh(user),
             "mailboxStatus" when Texts(given["field"]) is ["messages"] && Texts(given["mailboxMask"]) is ["*"] => Count(user),
@@ -212,6 +218,13 @@ internal sealed class MemoryDovecot : MemoryStore
         (true, "INBOX") => $"/home/{user}/mail",
         _ => $"/home/{user}/mail/.{folder}",
     };
+
+    private JsonArray ListFolders(string parent)
+    {
+        var paths = Disk.Users.SelectMany(user => user.Value.Folders.Keys.Select(folder => PathOf(user.Key, folder)));
+        var names = paths.Where(path => path.StartsWith(parent, StringComparison.Ordinal)).Select(path => path[parent.Length..].Split('/')[0]);
+        return Rows(names.Distinct().Select(path => new { path }));
+    }
 
     private JsonArray ListFiles(string user, string[] below) =>
         IsMaildir && below is [""] && Disk.Has(user, "INBOX") ? Rows(InboxFiles.Select(path => new { path })) : Rows();
