@@ -11,8 +11,15 @@ internal sealed class DovecotFiles(Doveadm doveadm, string user)
     /// <param name="type">As <c>doveadm mailbox path -t</c> takes it.</param>
     public async Task<List<string>> PathsAsync(string type, IEnumerable<string> folders, CancellationToken stop)
     {
-        var rows = await doveadm.RequireAsync("mailboxPath", Question(type, folders), stop) as JsonArray ?? [];
-        return [.. rows.Select(row => $"{row?["path"]}")];
+        var answers = await doveadm.RunAsync([.. folders.Select(folder => Question(type, folder))], isLong: false, stop);
+        var paths = new List<string>();
+        foreach (var answer in answers)
+        {
+            var rows = answer.Rows as JsonArray ?? throw new MoveException($"doveadm mailbox path ended with {answer.Exit}. See Dovecot's log");
+            paths.AddRange(rows.Select(row => $"{row?["path"]}"));
+        }
+
+        return paths;
     }
 
     /// <summary>Runs a command of <c>doveadm fs</c>.</summary>
@@ -42,14 +49,10 @@ internal sealed class DovecotFiles(Doveadm doveadm, string user)
     // The first command makes the process the user. NFS may refuse root, and a folder that root creates would shut the user out.
     private async Task<DoveadmAnswer> RunAsUserAsync(string command, JsonObject parameters, CancellationToken stop)
     {
-        var answers = await doveadm.RunAsync([("mailboxPath", Question("dir", ["INBOX"])), (command, parameters)], isLong: false, stop);
+        var answers = await doveadm.RunAsync([Question("dir", "INBOX"), (command, parameters)], isLong: false, stop);
         return answers[1];
     }
 
-    private JsonObject Question(string type, IEnumerable<string> folders) => new()
-    {
-        ["user"] = user,
-        ["type"] = type,
-        ["mailbox"] = new JsonArray([.. folders.Select(name => (JsonNode)Folder.Decode(name))]),
-    };
+    private (string, JsonObject) Question(string type, string folder) =>
+        ("mailboxPath", new() { ["user"] = user, ["type"] = type, ["mailbox"] = new JsonArray(Folder.Decode(folder)) });
 }

@@ -8,6 +8,7 @@ internal sealed class MemoryDovecot : MemoryStore
 {
     private const int HttpPort = 2480;
     private const int DsyncPort = 2425;
+    private const int Usage = 64;
     private const int NotPossible = 65;
     private const int NotFound = 68;
 
@@ -112,6 +113,7 @@ internal sealed class MemoryDovecot : MemoryStore
             "fsStat" when $"{given["path"]}" == "/dev/null" => Rows(new { path = "/dev/null", size = 0 }),
             "kick" when Texts(given["mask"]) is [var name] => Kick(name),
             "logErrors" => ListErrors(Number(given["since"])),
+            "mailboxPath" when Texts(given["mailbox"]).Length != 1 => Error(Usage),
             "mailboxPath" when $"{given["type"]}" == "alt-dir" => Rows(),
             "mailboxPath" when $"{given["type"]}" == "dir" =>
                 Rows(Texts(given["mailbox"]).Select(folder => new { path = PathOf(user, folder).Replace("/dbox-Mails", "", StringComparison.Ordinal) })),
