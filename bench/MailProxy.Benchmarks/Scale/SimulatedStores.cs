@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using MailProxy.MoveApi;
 using MailProxy.Moves;
+using MailProxy.Moves.OldCopies;
 using MailProxy.Moves.Stores;
 using MailProxy.Routing.Catalog;
 
@@ -10,6 +11,8 @@ namespace MailProxy.Benchmarks.Scale;
 internal sealed class SimulatedStores : IForeignStores, IStoreMover
 {
     private int _moved;
+
+    public IForeignCopies Copies => throw new NotSupportedException("Simulated stores have no mail to purge or merge.");
 
     /// <summary>The store that has each user's mail.</summary>
     public ConcurrentDictionary<string, string> Mail { get; } = new(StringComparer.Ordinal);
