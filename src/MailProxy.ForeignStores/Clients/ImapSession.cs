@@ -22,6 +22,12 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
     /// <summary>Picks the folders that are not the user's own, although NAMESPACE does not say so.</summary>
     public HiddenNamespaces? Hidden { get; init; }
 
+    /// <summary>True to list each message's mod-sequence, which only a pushed copy needs.</summary>
+    public bool ListsModSeqs { get; set; }
+
+    /// <summary>An earlier listing, from which the folders are taken whose counters show no change. Never for a deletion.</summary>
+    public Mailbox? Earlier { get; set; }
+
     /// <summary>Sorts flags, so that two stores' texts can be compared.</summary>
     public static string FlagsOf(IEnumerable<string> flags) =>
         string.Join(' ', flags.Where(flag => !flag.Equals(@"\Recent", StringComparison.OrdinalIgnoreCase)).Order(StringComparer.OrdinalIgnoreCase));
@@ -164,6 +170,13 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
 
     private static ulong ModSeqOf(string? text) => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
+    // RFC 7162 3.1: each change of flags raises HIGHESTMODSEQ. Without it, the counters show too little.
+    private static bool IsUnchanged(Folder earlier, Folder now, uint messages) => now.HighestModSeq > 0
+        && now.HighestModSeq == earlier.HighestModSeq
+        && now.UidValidity == earlier.UidValidity
+        && now.UidNext == earlier.UidNext
+        && messages == earlier.Messages.Count;
+
     // The NUL keeps this apart from every digest of a content.
     private static UInt128 DigestOf(string guid, uint size, IncrementalHash sha256)
     {
@@ -211,6 +224,11 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
             return folder;
         }
 
+        if (Earlier?.Folders.FirstOrDefault(one => one.Name == name) is { } earlier && IsUnchanged(earlier, folder, status.NumberOf("MESSAGES")))
+        {
+            return earlier;
+        }
+
         await ExamineAsync(folder, stop);
         var messages = await ListMessagesAsync(folder, status.NumberOf("MESSAGES"), hasGuids, stop);
         Require(await imap.RunAsync("CLOSE", stop), path);
@@ -221,7 +239,7 @@ internal sealed class ImapSession(ImapClient imap, bool hasGuids = false) : IAsy
     {
         var messages = new List<Message>((int)Math.Min(expected, MaxReserved));
         using var sha256 = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var wanted = $"UID FLAGS RFC822.SIZE {(withGuids ? "X-GUID" : "INTERNALDATE")}{(folder.HighestModSeq > 0 ? " MODSEQ" : "")}";
+        var wanted = $"UID FLAGS RFC822.SIZE {(withGuids ? "X-GUID" : "INTERNALDATE")}{(ListsModSeqs && folder.HighestModSeq > 0 ? " MODSEQ" : "")}";
         var answer = await imap.RunAsync($"UID FETCH 1:* ({wanted})", "FETCH", Take, stop);
         if (answer.Status == "BAD" && withGuids)
         {

@@ -38,6 +38,7 @@ internal sealed class DovecotMirror(Account source, Account target, Doveadm dove
             }
 
             var error = exit == RunAgain ? LoggedError.None : await ReadErrorAsync(since, stop);
+            check.ForgetInbox();
             review = await check.PrepareAsync(stop);
             if (error.IsLocked && time.GetElapsedTime(began) < LongestWait)
             {

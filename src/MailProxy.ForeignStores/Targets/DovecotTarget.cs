@@ -11,6 +11,7 @@ internal sealed class DovecotTarget(
 
     private readonly DovecotMirror _mirror = new(source, target, doveadm, check, output, time);
     private long? _firstPass;
+    private Mailbox? _sourceBeforePass;
 
     /// <summary>True if the old store is a Dovecot that speaks doveadm's own protocol. Otherwise the new one reads it by IMAP.</summary>
     public bool IsNative => source.Node.Candidates[0].Upkeep.Dsync is not null;
@@ -58,6 +59,7 @@ internal sealed class DovecotTarget(
 
         await OutlastStraysAsync(_firstPass.Value, progress, stop);
         var review = await _mirror.RunAsync(isLast, progress, stop);
+        _sourceBeforePass = IsNative ? review.LiveMailbox : null;
         await RemoveMarkAsync(review, stop);
         if (target.HasSieve && await source.ReadScriptsAsync(stop) is { } scripts)
         {
@@ -67,7 +69,7 @@ internal sealed class DovecotTarget(
 
     public async Task<LastLook> CompareAsync(CancellationToken stop)
     {
-        var both = await Task.WhenAll(source.ReadAsync(stop), target.ReadAsync(stop));
+        var both = await Task.WhenAll(source.ByImapAsync(session => ReadSourceAgainAsync(session, stop), stop), target.ReadAsync(stop));
         var (original, copy) = (both[0].WithoutMark(), both[1]);
         if (await RaiseCountersAsync(original, copy, stop))
         {
@@ -115,6 +117,13 @@ internal sealed class DovecotTarget(
         }
 
         return true;
+    }
+
+    // The user has been on hold since the last listing, so most folders need no second one.
+    private Task<Mailbox> ReadSourceAgainAsync(ImapSession session, CancellationToken stop)
+    {
+        session.Earlier = _sourceBeforePass;
+        return session.ReadAsync(withMessages: true, stop);
     }
 
     private async Task<List<string>> ForetellScriptsAsync(SieveClient sieve, Scripts scripts, CancellationToken stop)

@@ -11,6 +11,7 @@ internal sealed class MirrorCheck
     private readonly SetAsideWriter _setAside;
     private readonly HashSet<UInt128> _notes = [];
     private CopyRecord? _record;
+    private bool _hasSeenInbox;
 
     public MirrorCheck(Account source, Account target, MoveRecord move, MoveContext context, LockCheck requireLock, TextWriter output)
     {
@@ -41,7 +42,7 @@ internal sealed class MirrorCheck
     {
         var isFirst = !_twoCopies.IsProven;
         Review review;
-        if (await IsDiskEmptyAsync(stop))
+        if (!_hasSeenInbox && await IsDiskEmptyAsync(stop))
         {
             review = await Review.ForMirrorAsync(OldCopy.Empty(_target), _source, await _source.ReadAsync(stop, withMessages: false), stop);
             await _twoCopies.ProveForEmptyDiskAsync(stop);
@@ -50,6 +51,7 @@ internal sealed class MirrorCheck
         {
             await ProveTwoCopiesAsync(stop);
             review = await ReviewAsync(stop);
+            _hasSeenInbox = true;
         }
 
         if (isFirst && _move.Step == MoveStep.Copying)
@@ -81,6 +83,9 @@ internal sealed class MirrorCheck
 
         return objection;
     }
+
+    /// <summary>Call this after a failed pass, which may have left no INBOX.</summary>
+    public void ForgetInbox() => _hasSeenInbox = false;
 
     private static CopyRecord RecordOf(Review review)
     {

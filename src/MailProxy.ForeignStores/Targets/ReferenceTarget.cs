@@ -65,6 +65,7 @@ internal sealed class ReferenceTarget(
         var whole = await source.ByImapAsync(
             async session =>
             {
+                session.ListsModSeqs = true;
                 var read = await session.ReadAsync(withMessages: true, stop);
                 foreach (var folder in read.WithoutMark().Folders)
                 {
