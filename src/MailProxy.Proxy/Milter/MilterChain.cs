@@ -8,7 +8,7 @@ namespace MailProxy.Proxy.Milter;
 internal sealed class MilterChain : IAsyncDisposable
 {
     private static readonly RelayReply NoAnswer = new(451, "4.7.1 A filter of this server does not answer, please try again later.");
-    private static readonly RelayReply NoRoom = new(452, "4.3.1 This server has no room for the message now, please try again later.");
+    private static readonly RelayReply ChangedItsMind = new(451, "4.7.1 A filter of this server asks to try again later.");
 
     private readonly SessionContext _session;
     private readonly RelayServices _services;
@@ -17,7 +17,10 @@ internal sealed class MilterChain : IAsyncDisposable
     private readonly List<MessageSpool> _spools = [];
     private readonly MessageSpool _message;
 
+    private readonly List<string> _recipients = [];
     private MilterFacts _facts;
+    private RelayEnvelope? _envelope;
+    private bool _hasPaused;
 
     // True when a milter wants to discard the message. The client then gets the reply 250, and no store gets the message.
     private bool _isDiscarded;
@@ -28,13 +31,16 @@ internal sealed class MilterChain : IAsyncDisposable
     private MilterChain(SessionContext session, RelayServices services, MilterFacts facts, List<MilterServerOptions> servers)
     {
         (_session, _services, _facts, _servers) = (session, services, facts, servers);
-        _message = NewSpool();
+        _message = services.SpoolRoom.NewSpool(session.Client, services.Settings);
+        _spools.Add(_message);
     }
 
     /// <summary>
     /// True when a milter has refused a recipient that a store had accepted. The transactions with the stores must then start again without this recipient.
     /// </summary>
     public bool HasRefusedRecipients { get; private set; }
+
+    public bool IsConnected => _milters.Count > 0;
 
     public static MilterChain? For(SessionContext session, RelayServices services, RelayPolicy policy, string helo)
     {
@@ -61,6 +67,7 @@ internal sealed class MilterChain : IAsyncDisposable
     /// </summary>
     public async ValueTask<RelayReply?> OpenAsync(RelayEnvelope envelope)
     {
+        _envelope = envelope;
         var refusal = default(RelayReply);
         if (_services.Settings.Milter.ClientNames && _session.Client is { } client)
         {
@@ -73,10 +80,7 @@ internal sealed class MilterChain : IAsyncDisposable
             {
                 var milter = await MilterSession.OpenAsync(server, _facts, _services.MilterDialer, _services.Time);
                 _milters.Add(milter);
-                var verdict = await milter.ConnectAsync();
-                verdict = verdict == MilterVerdict.GoOn ? await milter.HeloAsync() : verdict;
-                verdict = verdict == MilterVerdict.GoOn ? await milter.MailAsync(envelope.Sender, Parameters(envelope)) : verdict;
-                refusal = Note(milter, "MAIL", verdict);
+                refusal = Note(milter, "MAIL", await MilterEnvelope.TellAsync(milter, envelope, []));
             }
             catch (MilterException exception)
             {
@@ -96,6 +100,12 @@ internal sealed class MilterChain : IAsyncDisposable
     /// <summary>Shows the milters a recipient that a store has accepted. Returns the reply to the client if a milter refuses, otherwise null.</summary>
     public async ValueTask<RelayReply?> RecipientAsync(string address)
     {
+        if (_hasPaused && !IsConnected)
+        {
+            // Without the earlier recipients. Otherwise a sender that pauses after each would multiply the milters' work.
+            await ResumeAsync([], budget: null);
+        }
+
         var refusal = _failureReply;
         foreach (var milter in _isDiscarded || refusal is not null ? [] : _milters)
         {
@@ -112,6 +122,11 @@ internal sealed class MilterChain : IAsyncDisposable
             {
                 break;
             }
+        }
+
+        if (refusal is null)
+        {
+            _recipients.Add(address);
         }
 
         HasRefusedRecipients |= refusal is not null;
@@ -139,9 +154,9 @@ internal sealed class MilterChain : IAsyncDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            MilterLog.NotSpooled(_services.Logger, _session.Listener.Name, _session.Id, exception.Message);
+            await _message.DisposeAsync();
             await _session.Connection.ReturnHomeAsync();
-            return NoRoom;
+            return SpoolRoom.Refuse(exception, _session, _services);
         }
     }
 
@@ -173,8 +188,7 @@ internal sealed class MilterChain : IAsyncDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            MilterLog.NotSpooled(_services.Logger, _session.Listener.Name, _session.Id, exception.Message);
-            return new(NoRoom, null);
+            return new(SpoolRoom.Refuse(exception, _session, _services), null);
         }
         finally
         {
@@ -182,13 +196,26 @@ internal sealed class MilterChain : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Closes the connections while the sender is slow. Milters that are not done are asked again when needed.</summary>
+    public async ValueTask PauseAsync()
     {
+        _hasPaused = true;
         foreach (var milter in _milters)
         {
+            if (milter.IsDone)
+            {
+                _servers.Remove(milter.Options);
+            }
+
             await milter.DisposeAsync();
         }
 
+        _milters.Clear();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await PauseAsync();
         foreach (var spool in _spools)
         {
             await spool.DisposeAsync();
@@ -197,21 +224,27 @@ internal sealed class MilterChain : IAsyncDisposable
         await _session.Connection.ReturnHomeAsync();
     }
 
-    private static IEnumerable<string> Parameters(RelayEnvelope envelope)
+    // The client was told that all this is accepted. So a milter that now refuses or discards only puts the message off.
+    private async ValueTask ResumeAsync(List<string> recipients, MilterBudget? budget)
     {
-        if (envelope.DeclaredSize is { } size)
+        await PauseAsync();
+        foreach (var server in _servers.ToList().TakeWhile(_ => _failureReply is null && !_isDiscarded))
         {
-            yield return string.Create(System.Globalization.CultureInfo.InvariantCulture, $"SIZE={size}");
-        }
-
-        if (envelope.IsEightBit)
-        {
-            yield return "BODY=8BITMIME";
-        }
-
-        if (envelope.IsInternational)
-        {
-            yield return "SMTPUTF8";
+            MilterSession? milter = null;
+            try
+            {
+                milter = await MilterSession.OpenAsync(server, _facts, _services.MilterDialer, _services.Time, budget);
+                _milters.Add(milter);
+                if (await MilterEnvelope.TellAsync(milter, _envelope!, recipients) != MilterVerdict.GoOn)
+                {
+                    _failureReply = Note(milter, "the repeated envelope", MilterVerdict.Refuse(ChangedItsMind));
+                }
+            }
+            catch (MilterException exception)
+            {
+                _servers.Remove(server);
+                Fail(server, milter, "the repeated envelope", exception);
+            }
         }
     }
 
@@ -230,6 +263,14 @@ internal sealed class MilterChain : IAsyncDisposable
         }
 
         using var budget = new MilterBudget(_services.Settings.Milter.MessageTimeout, _services.Time);
+        if (_hasPaused)
+        {
+            await ResumeAsync(_recipients, budget);
+            if (_failureReply is not null)
+            {
+                return new(_failureReply, null);
+            }
+        }
 
         foreach (var milter in _milters.Where(milter => !milter.IsDone))
         {

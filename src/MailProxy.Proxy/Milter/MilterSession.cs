@@ -39,7 +39,8 @@ internal sealed class MilterSession : IAsyncDisposable
     public bool HasLeadingSpace => _steps.HasFlag(MilterSteps.LeadingSpace);
 
     /// <summary>Connects to a milter, and negotiates which steps and changes it wants.</summary>
-    public static async ValueTask<MilterSession> OpenAsync(MilterServerOptions options, MilterFacts facts, IMilterDialer dialer, TimeProvider time)
+    public static async ValueTask<MilterSession> OpenAsync(
+        MilterServerOptions options, MilterFacts facts, IMilterDialer dialer, TimeProvider time, MilterBudget? budget = null)
     {
         using var deadline = new CancellationTokenSource(options.ConnectTimeout, time);
         Stream stream;
@@ -53,7 +54,7 @@ internal sealed class MilterSession : IAsyncDisposable
             throw MilterConnection.Failed(exception, options.ConnectTimeout);
         }
 
-        var session = new MilterSession(options, new MilterConnection(stream, time), facts);
+        var session = new MilterSession(options, new MilterConnection(stream, time) { Budget = budget }, facts);
         try
         {
             await session.NegotiateAsync();

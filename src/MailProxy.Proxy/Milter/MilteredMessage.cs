@@ -45,6 +45,10 @@ internal sealed class MilteredMessage(MilterChain chain, RelayTransaction transa
                 return refusal;
             }
         }
+        else if (transaction.HasPaused && await transaction.ResumeAsync(clock) is { } putOff)
+        {
+            return putOff;
+        }
 
         IsEdited = message.IsEdited;
         if (output.UseStores() is { } late)

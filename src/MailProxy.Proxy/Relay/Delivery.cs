@@ -8,7 +8,9 @@ namespace MailProxy.Proxy.Relay;
 /// <param name="isSmarthost">True if the message goes to the smarthost, and not to one of our own stores.</param>
 internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipient, bool isSmarthost)
 {
-    public StoreNode Node => node;
+    private int _part;
+
+    public StoreNode Node { get; set; } = node;
 
     public string Mailbox => mailbox;
 
@@ -49,10 +51,18 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     public string Group { get; init; } = "";
 
     /// <summary>Deliveries with the same key share a transaction with the store.</summary>
-    public string TransactionKey => Group.Length == 0 ? node.Key : $"{node.Key} {Group}";
+    public string TransactionKey => Group.Length == 0 && _part == 0 ? Node.Key : $"{Node.Key} {Group} {_part}";
+
+    /// <summary>Forgets the store's answer to RCPT.</summary>
+    /// <param name="part">Numbers the transactions at a store that does not take all recipients in one.</param>
+    public void AskAgain(int part)
+    {
+        _part = part;
+        (Reply, Transaction, Said, RefusalText) = (null, null, null, null);
+    }
 
     public void NoteRefusal(LmtpConnection connection, SmtpReply reply) =>
-        (Said, RefusalText) = (reply, reply.Code < 300 ? null : $"{node.Id} ({connection.Connection.Endpoint}) said {reply.Code} {reply.Lines[^1]}");
+        (Said, RefusalText) = (reply, reply.Code < 300 ? null : $"{Node.Id} ({connection.Connection.Endpoint}) said {reply.Code} {reply.Lines[^1]}");
 
     /// <summary>Takes the answer that a smarthost gave once for all recipients.</summary>
     public void Share(Delivery first) => Said = first.Said;
@@ -66,7 +76,7 @@ internal sealed class Delivery(StoreNode node, string mailbox, Recipient recipie
     {
         var isRepairable = !isSmarthost && Ascii.IsValid(mailbox.AsSpan(0, mailbox.LastIndexOf('@') + 1)) && mailbox.Contains('@', StringComparison.Ordinal);
         Reply = RelayReply.Of(isRepairable ? ProxyFailure.StoreTemporaryFailure : ProxyFailure.StoreLacksUtf8);
-        RefusalText = isRepairable ? $"{node.Id} does not offer SMTPUTF8: write the user's domain in ASCII (xn--) in the directory and at the store" : null;
+        RefusalText = isRepairable ? $"{Node.Id} does not offer SMTPUTF8: write the user's domain in ASCII (xn--) in the directory and at the store" : null;
     }
 
     public void Settle(RelayReply verdict, DeliveryOutcome outcome) => (Verdict, Outcome) = (verdict, outcome);

@@ -128,7 +128,14 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
         }
     }
 
-    /// <summary>Sends QUIT and closes the connection. Call this only between transactions.</summary>
+    /// <summary>Sends RSET. Returns false unless the store confirms it within a second.</summary>
+    public async ValueTask<bool> ResetAsync()
+    {
+        using var brief = new CancellationTokenSource(TimeSpan.FromSeconds(1));
+        return await SendAsync("RSET\r\n", "RSET", brief.Token) && await ReadReplyAsync("RSET", brief.Token) is { Code: 250 };
+    }
+
+    /// <summary>Sends QUIT and closes the connection. Never call this within a message.</summary>
     public async ValueTask QuitAsync()
     {
         // The connection is closed after one second even if the store has not read QUIT.

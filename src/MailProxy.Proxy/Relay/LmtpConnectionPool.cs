@@ -18,14 +18,32 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
     // A third of the shortest time limit for a greeting.
     private static readonly TimeSpan MakeRoomEvery = TimeSpan.FromMilliseconds(500);
 
+    // A store with a free process greets sooner than this.
+    private static readonly TimeSpan UsualOpening = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ShortageLasts = TimeSpan.FromSeconds(10);
+
     // The maximum number of idle connections to one store on one thread. Further connections are closed after their transaction.
     private const int MaxIdle = 32;
 
     private readonly Dictionary<(object? Home, string Store), Stack<LmtpConnection>> _idle = [];
     private readonly List<Opening> _starving = [];
+    private readonly List<Opening> _waiting = [];
     private readonly Lock _gate = new();
     private ITimer? _timer;
     private bool _isDisposed;
+    private long? _starvedAt;
+
+    /// <summary>True if a new connection has lately waited for a store at which no connection was idle.</summary>
+    public bool IsShortOfRoom
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _starvedAt is { } at && time.GetElapsedTime(at) < ShortageLasts;
+            }
+        }
+    }
 
     /// <summary>
     /// Takes an idle connection that belongs to the client's thread. Returns null if there is none. The newest connection is taken first, so that the oldest
@@ -90,7 +108,26 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
     }
 
     /// <summary>Closes kept connections to a store, one by one, while a new one is slow to open. Dispose the result when the opening is over.</summary>
-    public IDisposable MakeRoomAt(StoreNode node) => new Opening(this, node.Key, time);
+    public IDisposable MakeRoomAt(StoreNode node)
+    {
+        var opening = new Opening(this, node.Key, time);
+        lock (_gate)
+        {
+            _waiting.Add(opening);
+        }
+
+        return opening;
+    }
+
+    /// <summary>Returns true, once for each, if a new connection waits for the store. The caller must then close its own.</summary>
+    public bool TakeWaiting(StoreNode node)
+    {
+        lock (_gate)
+        {
+            var first = _waiting.Find(opening => opening.Store == node.Key);
+            return first is not null && time.GetElapsedTime(first.Began) > UsualOpening && _waiting.Remove(first);
+        }
+    }
 
     public void Dispose()
     {
@@ -159,11 +196,13 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
 
         public Opening(LmtpConnectionPool pool, string store, TimeProvider time)
         {
-            (_pool, Store) = (pool, store);
+            (_pool, Store, Began) = (pool, store, time.GetTimestamp());
             _timer = time.CreateTimer(static self => ((Opening)self!).MakeRoom(), this, MakeRoomEvery, MakeRoomEvery);
         }
 
         public string Store { get; }
+
+        public long Began { get; }
 
         public void Dispose()
         {
@@ -172,6 +211,7 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
             {
                 _isOver = true;
                 _pool._starving.Remove(this);
+                _pool._waiting.Remove(this);
             }
         }
 
@@ -190,6 +230,7 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
                 if (idle is null)
                 {
                     _pool._starving.Add(this);
+                    _pool._starvedAt = Began;
                 }
             }
 

@@ -18,6 +18,9 @@ internal sealed class MessageWriter(LmtpConnection connection, TimeProvider time
 
     public bool IsChunked { get; } = connection.Offers!.Has("CHUNKING");
 
+    /// <summary>True from DATA or the first BDAT on.</summary>
+    public bool HasBegun { get; private set; }
+
     /// <summary>True while a part of the message is being sent.</summary>
     public bool IsWriting => _writingSince is not null;
 
@@ -31,6 +34,7 @@ internal sealed class MessageWriter(LmtpConnection connection, TimeProvider time
     {
         if (!IsChunked)
         {
+            HasBegun = true;
             await connection.SendAsync("DATA\r\n", "DATA", cancellationToken);
         }
     }
@@ -59,6 +63,7 @@ internal sealed class MessageWriter(LmtpConnection connection, TimeProvider time
             return;
         }
 
+        HasBegun = true;
         _writingSince = time.GetTimestamp();
         try
         {

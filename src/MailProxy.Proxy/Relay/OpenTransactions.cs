@@ -12,6 +12,11 @@ internal sealed class OpenTransactions(RelayEnvelope envelope, SessionContext se
 
     public IReadOnlyList<StoreTransaction> WithRecipients => [.. _transactions.Values.Where(static transaction => transaction.Recipients.Count > 0)];
 
+    public bool IsEmpty => _transactions.Count == 0;
+
+    /// <summary>Replaces the deadline for all further steps.</summary>
+    public void Use(SessionDeadline clock) => deadline = clock;
+
     /// <summary>Returns the transaction that <see cref="OpenAsync"/> has opened for a delivery.</summary>
     public StoreTransaction For(Delivery delivery) => _transactions[delivery.TransactionKey];
 
@@ -52,6 +57,30 @@ internal sealed class OpenTransactions(RelayEnvelope envelope, SessionContext se
         }
 
         return failed;
+    }
+
+    /// <summary>Sends RCPT to all stores at the same time. Their answers go into <see cref="Delivery.Reply"/>.</summary>
+    public async ValueTask AskAsync(List<Delivery> deliveries)
+    {
+        using var limit = deadline.Within(services.Settings.Limits.StoreLogin);
+        if (deliveries is [var only])
+        {
+            await For(only).AskAsync(deliveries, deadline.Token);
+            return;
+        }
+
+        var groups = deliveries.GroupBy(For).ToList();
+        await Task.WhenAll(groups.Select(group => group.Key.AskAsync([.. group], deadline.Token).AsTask()));
+        await session.Connection.ReturnHomeAsync();
+    }
+
+    /// <summary>Ends all transactions, and leaves their connections to other senders.</summary>
+    public async ValueTask GiveBackAsync()
+    {
+        var ending = _transactions.Values.Select(static transaction => transaction.GiveBackAsync()).ToList();
+        _transactions.Clear();
+        await Task.WhenAll(ending);
+        await session.Connection.ReturnHomeAsync();
     }
 
     /// <summary>Drops the transactions whose idle connection turned out to be closed. Returns true if there were any.</summary>

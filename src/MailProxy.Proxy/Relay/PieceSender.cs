@@ -11,7 +11,7 @@ internal sealed class PieceSender(LimitOptions limits, SessionDeadline clock, Co
     // The interval between checks for stores that are too slow.
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
-    private readonly DotWriter _dots = new();
+    private DotWriter _dots = new();
     private MessagePiece? _dotted;
 
     /// <summary>Sends the piece as a BDAT chunk to stores that offer BDAT, and with dot-stuffing to all other stores.</summary>
@@ -37,6 +37,9 @@ internal sealed class PieceSender(LimitOptions limits, SessionDeadline clock, Co
             await WaitAsync(stores, Task.WhenAll(pending));
         }
     }
+
+    /// <summary>Call this if the next piece is the first of the message again.</summary>
+    public void BeginAgain() => _dots = new();
 
     public void Dispose() => _dotted?.Dispose();
 

@@ -4,7 +4,7 @@ namespace MailProxy.Proxy.Relay;
 /// Reads the client's lines and sends the replies, with PIPELINING (RFC 2920 3.2). If several lines arrive together, their replies are collected. They are sent
 /// before the proxy waits for another line. Also finds out whether the client has read the answer to its last message.
 /// </summary>
-internal sealed class RelayClient(ProtocolConnection wire, SessionContext session, DialogueSettings settings, TimeProvider time)
+internal sealed class RelayClient(ProtocolConnection wire, SessionContext session, DialogueSettings settings, RelayServices services) : IDisposable
 {
     // The maximum length of a command in bytes. RFC 5321 4.5.3.1.4 asks for 512, but parameters of extensions and long addresses in UTF-8 need more.
     private const int LineLimit = 2_048;
@@ -18,12 +18,14 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
     private RelayMessage? _lastMessage;
     private bool _closedBeforeAnswer;
 
+    public SenderPace Pace { get; } = new(session.Connection, services);
+
     /// <exception cref="OperationCanceledException">The node is shutting down, or the client sent nothing for <see cref="LimitOptions.RelayIdle"/>.</exception>
     public ValueTask<WireRead<byte[]>> NextLineAsync(CancellationToken cancellationToken)
     {
         if (_ahead is not { } line)
         {
-            return wire.ReadLineAsync(LineLimit, cancellationToken);
+            return Pace.WaitAsync(wire.ReadLineAsync(LineLimit, cancellationToken));
         }
 
         cancellationToken.ThrowIfCancellationRequested();
@@ -60,7 +62,7 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
         }
 
         var sending = wire.FlushAsync(CancellationToken.None);
-        return sending.IsCompletedSuccessfully ? sending : FinishAsync(sending.AsTask());
+        return sending.IsCompletedSuccessfully ? sending : Pace.WaitAsync(FinishAsync(sending.AsTask()));
     }
 
     /// <summary>Sends the answer to a message. Returns false if the client has left.</summary>
@@ -98,7 +100,7 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
 
         try
         {
-            await Task.Delay(RoundTrip, time, settings.Deadline.Token);
+            await Task.Delay(RoundTrip, services.Time, settings.Deadline.Token);
         }
         catch (OperationCanceledException)
         {
@@ -117,6 +119,11 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
 
     /// <summary>Writes the last reply, which is sent when the connection ends.</summary>
     public void WriteLast(string reply) => wire.Write(reply);
+
+    /// <summary>Reads one BDAT chunk and drops it. Returns false if the client left.</summary>
+    public ValueTask<bool> SkipChunkAsync(long size) => Pace.WaitAsync(ClientContent.SkipChunkAsync(wire, size, services));
+
+    public void Dispose() => Pace.Dispose();
 
     // Sends a last reply. Returns false if the client had reset the connection, as it does when an answer stays unread.
     private async ValueTask<bool> ProbeAsync(string reply)
@@ -138,7 +145,7 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
     {
         try
         {
-            return await sending.AsTask().WaitAsync(settings.Limits.Goodbye, time);
+            return await sending.AsTask().WaitAsync(settings.Limits.Goodbye, services.Time);
         }
         catch (TimeoutException)
         {
@@ -152,7 +159,7 @@ internal sealed class RelayClient(ProtocolConnection wire, SessionContext sessio
     {
         try
         {
-            await sending.WaitAsync(settings.Limits.RelayIdle, time);
+            await sending.WaitAsync(settings.Limits.RelayIdle, services.Time);
         }
         catch (TimeoutException)
         {

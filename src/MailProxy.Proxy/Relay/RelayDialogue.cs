@@ -9,7 +9,7 @@ internal sealed class RelayDialogue(
 {
     private RelayPolicy _policy = RelayPolicy.Of(session.Listener.Protocol!.Value, submitter, services.Settings.Relay);
     private readonly EnvelopeParser _parser = new(settings.Limits.MessageSize, services.Settings.Relay, submitter is not null, settings.HostName);
-    private readonly RelayClient _client = new(wire, session, settings, services.Time);
+    private readonly RelayClient _client = new(wire, session, settings, services);
     private readonly SubmissionRules? _rules = submitter is null ? null : new(submitter, session, services, settings.Deadline);
     private PipelinedRecipients? _recipients;
     private string _helo = helo;
@@ -67,7 +67,11 @@ internal sealed class RelayDialogue(
         }
     }
 
-    public ValueTask DisposeAsync() => ResetAsync();
+    public ValueTask DisposeAsync()
+    {
+        _client.Dispose();
+        return ResetAsync();
+    }
 
     // Reads a line. The session ends with 421 if the client sends no line within Limits:RelayIdle. It also ends if the client begins no message within
     // Limits:RelayEnvelope.
@@ -214,6 +218,7 @@ internal sealed class RelayDialogue(
 
         envelope = envelope with { Attempt = string.Create(CultureInfo.InvariantCulture, $"{session.Id}.{++_messages}") };
         _transaction = new RelayTransaction(envelope, session, services, _policy, settings.Deadline, _helo);
+        _client.Pace.Begin(_transaction, _milters);
         return "250 2.1.0 OK\r\n";
     }
 
@@ -316,13 +321,13 @@ internal sealed class RelayDialogue(
         {
             if (NotReady() is { } refusal)
             {
-                return await ClientContent.SkipChunkAsync(wire, chunk.Size, services) ? refusal : null;
+                return await _client.SkipChunkAsync(chunk.Size) ? refusal : null;
             }
 
             if (_transaction!.BeginMessage() is { } moved)
             {
                 await ResetAsync();
-                return await ClientContent.SkipChunkAsync(wire, chunk.Size, services) ? moved.Line : null;
+                return await _client.SkipChunkAsync(chunk.Size) ? moved.Line : null;
             }
 
             _isChunked = true;
@@ -355,17 +360,17 @@ internal sealed class RelayDialogue(
 
     private async ValueTask<RelayMessage> StartMessageAsync()
     {
-        _message = new RelayMessage(_transaction!, session, services, _policy, _milters);
+        _message = new RelayMessage(_transaction!, session, services, _policy, _milters, _client.Pace);
         await _message.BeginAsync();
         return _message;
     }
 
     private async ValueTask ResetAsync()
     {
+        _client.Pace.End();
         _message?.Dispose();
         _message = null;
-        _isChunked = false;
-        _endsTransaction = false;
+        (_isChunked, _endsTransaction) = (false, false);
         if (_milters is { } milters)
         {
             _milters = null;

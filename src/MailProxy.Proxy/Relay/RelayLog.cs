@@ -17,6 +17,19 @@ internal static partial class RelayLog
         logger, mail.Protocol, mail.Message, mail.Recipient, mail.Sender, MailFates.NameOf(mail.Fate), mail.Answer, mail.Store, mail.Mailbox, mail.Detail,
         mail.MessageId, mail.User, mail.Client);
 
+    /// <summary>Counts and logs the answer to a message.</summary>
+    public static void Answered(RelayServices services, SessionContext session, RelayTransaction transaction, MessageVerdict verdict, long size)
+    {
+        var (answer, envelope) = (verdict.Answer, transaction.Envelope);
+        services.Metrics.Relayed(session.Listener.Name, answer.Code);
+        if (services.Logger.IsEnabled(LogLevel.Information))
+        {
+            SessionLog.Relayed(
+                services.Logger, session.Listener.Name, envelope.Attempt, session.Id, envelope.Sender, verdict.ToReport(transaction.Stores), size,
+                $"{answer.Code} {answer.Text}");
+        }
+    }
+
     /// <summary>Counts and logs a refused recipient. Returns the reply to the client.</summary>
     public static RelayReply Fail(RelayServices services, SessionContext session, string address, FailureReport report)
     {

@@ -1,9 +1,8 @@
 namespace MailProxy.Proxy.Relay;
 
 /// <summary>
-/// One message on its way from the client to the stores. Each piece of the message goes to every store before the next piece is read, so nothing is written to
-/// disk. <see cref="RelayDialogue"/> calls three methods in this order: <see cref="BeginAsync"/>, one of the two Receive methods, and
-/// <see cref="AnswerAsync"/>.
+/// One message on its way from the client to the stores. While the sender is quick, each piece goes to every store before the next is read.
+/// <see cref="RelayDialogue"/> calls <see cref="BeginAsync"/>, then one of the two Receive methods, and then <see cref="AnswerAsync"/>.
 /// </summary>
 internal sealed class RelayMessage : IDisposable
 {
@@ -17,6 +16,8 @@ internal sealed class RelayMessage : IDisposable
     private readonly MessagePiece _piece = new();
     private readonly MessageChecks _checks;
     private readonly PieceSender _sender;
+    private readonly SenderPace _pace;
+    private readonly MessageCopy _copy;
 
     // Prevents duplicate deliveries when the sender retries the message.
     private readonly Repeats _repeats;
@@ -27,20 +28,22 @@ internal sealed class RelayMessage : IDisposable
     // Corrects the line ends and the header of a message from a user who has logged in. Null for mail from other servers, which is not corrected.
     private readonly SubmittedMessage? _submitted;
 
-    // The time limit for the whole message. A client that sends a byte every few minutes would otherwise keep the stores busy. A shutdown of the node does not
+    // The time limit for the whole message. A client that sends a byte every few minutes would otherwise keep its spool. A shutdown of the node does not
     // cancel it, so a message that has begun is received completely.
     private readonly SessionDeadline _clock;
 
-    // The stores that get the message. If there are milters, this list stays empty until they have accepted the message.
+    // The stores that get the message. With milters or after a pause, this list is empty until the message is complete and accepted.
     private StoreTransaction[] _stores = [];
     private bool _hasGoAhead;
     private bool _isEndSent;
 
     /// <param name="transaction">The transaction of the message, which has at least one recipient.</param>
     /// <param name="milters">The milters that check the message before any store gets it, or null if there are none.</param>
-    public RelayMessage(RelayTransaction transaction, SessionContext session, RelayServices services, RelayPolicy policy, MilterChain? milters)
+    public RelayMessage(RelayTransaction transaction, SessionContext session, RelayServices services, RelayPolicy policy, MilterChain? milters, SenderPace pace)
     {
         (_transaction, _session, _services, _policy) = (transaction, session, services, policy);
+        (_pace, pace.Message) = (pace, this);
+        _copy = new MessageCopy(session, services);
         _repeats = new Repeats(transaction, session, services, policy, mayChange: policy.IsAuthenticated || milters is not null);
         _clock = new SessionDeadline(services.Deadlines, Limits.RelayMessage, CancellationToken.None, CancellationToken.None);
         _checks = new MessageChecks(transaction.Envelope, Limits, policy.IsLmtp);
@@ -73,8 +76,23 @@ internal sealed class RelayMessage : IDisposable
     {
         if (_miltered is null)
         {
-            UseStores();
+            if (!_transaction.HasPaused)
+            {
+                UseStores();
+            }
+
             await BeginAtStoresAsync(Trace());
+        }
+    }
+
+    /// <summary>Stops using the stores. A message that is lost stays so, because some of its bytes were not kept.</summary>
+    public void Pause()
+    {
+        _checks.Use([]);
+        if (!IsLost)
+        {
+            (_stores, _hasGoAhead) = ([], false);
+            _sender.BeginAgain();
         }
     }
 
@@ -86,7 +104,7 @@ internal sealed class RelayMessage : IDisposable
         var dots = new DotReader();
         while (true)
         {
-            var (buffer, isCompleted) = await ClientContent.ReadAsync(wire, _clock, Limits);
+            var (buffer, isCompleted) = await _pace.WaitAsync(ClientContent.ReadAsync(wire, _clock, Limits));
             if (buffer.IsEmpty && isCompleted)
             {
                 return false;
@@ -131,7 +149,7 @@ internal sealed class RelayMessage : IDisposable
     {
         while (size > 0)
         {
-            var (buffer, isCompleted) = await ClientContent.ReadAsync(wire, _clock, Limits);
+            var (buffer, isCompleted) = await _pace.WaitAsync(ClientContent.ReadAsync(wire, _clock, Limits));
             var part = ClientContent.Slice(buffer, Math.Min(size, ReadLength));
             var length = (int)part.Length;
             size -= length;
@@ -184,6 +202,12 @@ internal sealed class RelayMessage : IDisposable
             return Answer(MessageVerdict.ForAll(recipients, refusal));
         }
 
+        var needsCopy = _miltered is null && _transaction.HasPaused && !IsLost;
+        if (needsCopy && await _copy.SendAsync(_transaction, this, _piece.Content.ToArray(), _clock) is { } putOff)
+        {
+            return Answer(MessageVerdict.ForAll(recipients, putOff));
+        }
+
         if ((_session.IsLockedOut ? RelayReply.Of(ProxyFailure.EndedByOperator) : _transaction.EndMessage()) is { } moved)
         {
             return Answer(MessageVerdict.ForAll(recipients, moved));
@@ -223,7 +247,7 @@ internal sealed class RelayMessage : IDisposable
 
     /// <summary>
     /// Lets the recipients' stores get all further bytes. Returns the reply if the message is refused, otherwise null. <see cref="MilteredMessage"/> calls this
-    /// method and the next three, after the milters have accepted the message.
+    /// method and the next three, after the milters have accepted the message. <see cref="MessageCopy"/> does so after a pause.
     /// </summary>
     public RelayReply? UseStores()
     {
@@ -246,7 +270,7 @@ internal sealed class RelayMessage : IDisposable
         }
     }
 
-    /// <summary>Sends bytes of a message that the milters have accepted.</summary>
+    /// <summary>Sends bytes of a message that was kept.</summary>
     public async ValueTask PassOnAsync(ReadOnlyMemory<byte> octets)
     {
         while (!octets.IsEmpty && IsWanted)
@@ -263,19 +287,12 @@ internal sealed class RelayMessage : IDisposable
     }
 
     /// <summary>Returns the Received field that this proxy adds to the message.</summary>
-    public byte[] Trace() => TraceHeader.Format(
-        _transaction.Helo,
-        _session.Client?.Address,
-        _services.Settings.HostName,
-        _policy.With(_session.IsPrivate),
-        Id,
-        _services.Time.GetUtcNow(),
-        _transaction.Recipients is [var only] ? only.Address : null,
-        _policy.IsAuthenticated && _services.Settings.Submission.TraceUser ? _session.User : null);
+    public byte[] Trace() => TraceHeader.Of(_transaction, _session, _services, _policy);
 
     public void Dispose()
     {
         _piece.Dispose();
+        _copy.Dispose();
         _sender.Dispose();
         _repeats.Dispose();
         _clock.Dispose();
@@ -290,12 +307,19 @@ internal sealed class RelayMessage : IDisposable
         }
 
         _checks.Read(_piece.Content[^count..], isScanned);
-        if (_piece.IsFull && !isLast && IsWanted && _stores.Length > 0)
+        _pace.Received(count);
+        if (_piece.IsFull && !isLast && IsWanted && _miltered is null)
         {
-            await SendAsync(isEnd: false);
+            await _copy.AppendAsync(_piece.AsOctets());
+            if (_stores.Length > 0)
+            {
+                await SendAsync(isEnd: false);
+            }
+
+            _piece.Clear();
         }
 
-        if (!IsWanted || _stores.Length == 0)
+        if (!IsWanted || _miltered is not null)
         {
             _piece.Clear();
         }
@@ -360,16 +384,8 @@ internal sealed class RelayMessage : IDisposable
 
     private string Answer(MessageVerdict verdict)
     {
-        var answer = verdict.Answer;
-        _services.Metrics.Relayed(_session.Listener.Name, answer.Code);
-        if (_services.Logger.IsEnabled(LogLevel.Information))
-        {
-            SessionLog.Relayed(
-                _services.Logger, _session.Listener.Name, Id, _session.Id, _transaction.Envelope.Sender, verdict.ToReport(_transaction.Stores), _checks.Size,
-                $"{answer.Code} {answer.Text}");
-        }
-
-        (_miltered is not null && answer.IsPositive ? _services.Traffic : null)?.Milters.End();
+        RelayLog.Answered(_services, _session, _transaction, verdict, _checks.Size);
+        (_miltered is not null && verdict.Answer.IsPositive ? _services.Traffic : null)?.Milters.End();
         _transaction.Trail.Answered(_transaction, verdict, _policy.IsLmtp, _checks.MessageId);
         return verdict.ToLines(_policy.IsLmtp);
     }

@@ -29,6 +29,14 @@ internal sealed class RelayTransaction(
     /// <summary>The transactions with stores and smarthosts. Transactions without a recipient are left out.</summary>
     public IReadOnlyList<StoreTransaction> Stores => _stores.WithRecipients;
 
+    /// <summary>True if the stores may lack accepted recipients, so that the message needs <see cref="ResumeAsync"/>.</summary>
+    public bool HasPaused { get; private set; }
+
+    public bool HoldsAnything => !_stores.IsEmpty || !_inDelivery.IsEmpty;
+
+    private bool IsAnswered =>
+        !Recipients.Exists(static recipient => recipient.Deliveries.Exists(static delivery => delivery.Outcome == DeliveryOutcome.Unknown));
+
     /// <summary>Answers one or more RCPT commands. Returns the replies, in the order of the recipients.</summary>
     public ValueTask<IReadOnlyList<RelayReply>> AddAsync(IReadOnlyList<Recipient> recipients) => AddAsync(recipients, isFromClient: true);
 
@@ -69,19 +77,18 @@ internal sealed class RelayTransaction(
     }
 
     /// <summary>
-    /// Call this when the client begins to send the message. From then on, no recipient is moved to another store until the message is delivered. If a
+    /// Call this when the client begins to send the message. From then on, no recipient is moved to another store until the delivery or a pause. If a
     /// recipient has moved since RCPT, or is being moved, the message is refused for all recipients. The sender will repeat it.
     /// </summary>
     /// <returns>The reply if the message is refused, otherwise null.</returns>
     public RelayReply? BeginMessage()
     {
         HasMessage = true;
-        if (_inDelivery.Begin(Recipients) is not { } moved)
+        if (ClaimUsers() is not { } reply)
         {
             return null;
         }
 
-        var reply = Fail(moved.User.Name, ProxyFailure.UserHeld, $"held, or moved from {moved.Route.Store?.Key}, since RCPT");
         Trail.Answered(this, MessageVerdict.ForAll(Recipients, reply), isLmtp: false, "");
         return reply;
     }
@@ -92,6 +99,38 @@ internal sealed class RelayTransaction(
     /// <returns>The reply if the message is refused, otherwise null.</returns>
     public RelayReply? EndMessage() =>
         _inDelivery.FindServedElsewhere(Recipients) is { } user ? Fail(user.Name, ProxyFailure.UserHeld, "moved to another server during the message") : null;
+
+    /// <summary>Gives the stores' connections back, and lets the users be moved. The recipients stay accepted.</summary>
+    public async ValueTask PauseAsync()
+    {
+        HasPaused = true;
+        await _stores.GiveBackAsync();
+        _inDelivery.End(IsAnswered);
+    }
+
+    /// <summary>Undoes the pause when the message is complete. Returns the reply if all of it is put off, otherwise null.</summary>
+    /// <param name="clock">The deadline for the whole message. It also applies while the node is shutting down.</param>
+    public async ValueTask<RelayReply?> ResumeAsync(SessionDeadline clock)
+    {
+        if (_inDelivery.IsEmpty && ClaimUsers() is { } moved)
+        {
+            return moved;
+        }
+
+        _stores.Use(clock);
+        try
+        {
+            var putOff = await new ResumedDeliveries(_stores, session, services).AskAsync(Recipients);
+
+            // An LMTP client hears each recipient's own reply, so the others can get the message.
+            return policy.IsLmtp ? null : putOff;
+        }
+        catch (OperationCanceledException) when (clock.Token.IsCancellationRequested)
+        {
+            const string Detail = "the time of Limits:RelayVerdict ended before the stores had accepted its recipients again";
+            return Fail(Recipients[0].Address, ProxyFailure.StoreTimeout, Detail);
+        }
+    }
 
     /// <summary>Drops all transactions with stores, and begins new ones with a changed envelope. This is needed only with milters.</summary>
     /// <param name="clock">The deadline for the whole message. It also applies while the node is shutting down.</param>
@@ -123,16 +162,19 @@ internal sealed class RelayTransaction(
     /// <summary>Drops the unfinished transactions with stores, so that the stores keep nothing.</summary>
     public async ValueTask DisposeAsync()
     {
-        var isAnswered = !Recipients.Exists(static recipient => recipient.Deliveries.Exists(static delivery => delivery.Outcome == DeliveryOutcome.Unknown));
         try
         {
             await _stores.DisposeAsync();
         }
         finally
         {
-            _inDelivery.End(isAnswered);
+            _inDelivery.End(IsAnswered);
         }
     }
+
+    private RelayReply? ClaimUsers() => _inDelivery.Begin(Recipients) is { } moved
+        ? Fail(moved.User.Name, ProxyFailure.UserHeld, $"held, or moved from {moved.Route.Store?.Key}, since RCPT")
+        : null;
 
     private void RouteAll(IReadOnlyList<Recipient> recipients, bool isFromClient)
     {
@@ -215,7 +257,7 @@ internal sealed class RelayTransaction(
                 return;
             }
 
-            await SendRecipientsAsync(deliveries);
+            await _stores.AskAsync(deliveries);
             if (!isFirst || !await _stores.ForgetStaleAsync(deliveries))
             {
                 return;
@@ -238,21 +280,6 @@ internal sealed class RelayTransaction(
         }
 
         return deliveries;
-    }
-
-    // All stores are asked at the same time. Each StoreTransaction puts the store's answer into Delivery.Reply.
-    private async ValueTask SendRecipientsAsync(List<Delivery> deliveries)
-    {
-        using var limit = deadline.Within(services.Settings.Limits.StoreLogin);
-        if (deliveries is [var only])
-        {
-            await _stores.For(only).AskAsync(deliveries, deadline.Token);
-            return;
-        }
-
-        var groups = deliveries.GroupBy(_stores.For).ToList();
-        await Task.WhenAll(groups.Select(group => group.Key.AskAsync([.. group], deadline.Token).AsTask()));
-        await session.Connection.ReturnHomeAsync();
     }
 
     // A store may refuse a recipient who has moved, and name the new store (a referral). This method then asks the new store. If the new store cannot be asked,
@@ -291,7 +318,7 @@ internal sealed class RelayTransaction(
     {
         for (var isFirst = true; await _stores.OpenAsync([delivery], mayReuse: isFirst) is null; isFirst = false)
         {
-            await SendRecipientsAsync([delivery]);
+            await _stores.AskAsync([delivery]);
             if (!isFirst || !await _stores.ForgetStaleAsync([delivery]))
             {
                 return true;

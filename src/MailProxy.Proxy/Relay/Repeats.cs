@@ -260,7 +260,7 @@ internal sealed class Repeats : IDisposable
         var recipients = _transaction.Recipients;
         var isShared = _policy.IsLmtp
             ? recipients.Exists(static recipient => recipient.Deliveries.Count > 1) : recipients.Count > 1 || recipients[0].Deliveries.Count > 1;
-        return isShared && _transaction.Stores.Any(static store => !store.HasXrepeat);
+        return isShared && (_transaction.HasPaused || _transaction.Stores.Any(static store => !store.HasXrepeat));
     }
 
     private static IEnumerable<string> MailboxesOf(IEnumerable<Delivery> deliveries) => deliveries.Select(static delivery => delivery.Mailbox);

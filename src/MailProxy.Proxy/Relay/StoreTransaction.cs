@@ -14,6 +14,7 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
 
     private readonly SmtpExtensions _offers = connection.Offers!;
     private bool _isMailSent;
+    private RelayReply? _lastFault;
 
     // The number of accepted RCPT commands that name a mailbox again, with another address.
     private int _furtherAddresses;
@@ -43,7 +44,10 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
 
     public List<Delivery> Recipients { get; } = [];
 
-    public RelayReply? Fault => connection.Fault;
+    public RelayReply? Fault => IsGivenBack ? _lastFault : connection.Fault;
+
+    /// <summary>True after <see cref="GiveBackAsync"/>. The connection may then belong to another transaction.</summary>
+    public bool IsGivenBack { get; private set; }
 
     public FailureReport FaultReport => connection.FaultReport!;
 
@@ -246,6 +250,26 @@ internal sealed class StoreTransaction(LmtpConnection connection, bool isLmtp, s
         {
             await connection.QuitAsync();
         }
+    }
+
+    /// <summary>Takes the place of <see cref="DisposeAsync"/> if the sender is slow. The store keeps no unfinished message.</summary>
+    public async Task GiveBackAsync()
+    {
+        (_lastFault, IsGivenBack) = (connection.Fault, true);
+        if (!Writer.HasBegun && _lastFault is null)
+        {
+            if (!isLmtp || pool.TakeWaiting(connection.Node))
+            {
+                CutOffTimer?.Dispose();
+                await connection.QuitAsync();
+                return;
+            }
+
+            IsDone = await connection.ResetAsync();
+        }
+
+        await DisposeAsync();
+        IsDone = false;
     }
 
     private Xrepeat AsUnderstood(Xrepeat repeat) => TakesEachAddress ? repeat : new(repeat.Attempt, repeat.Mailboxes);

@@ -6,6 +6,16 @@ namespace MailProxy.Proxy.Relay;
 /// </summary>
 internal static class TraceHeader
 {
+    public static byte[] Of(RelayTransaction transaction, SessionContext session, RelayServices services, RelayPolicy policy) => Format(
+        transaction.Helo,
+        session.Client?.Address,
+        services.Settings.HostName,
+        policy.With(session.IsPrivate),
+        transaction.Envelope.Attempt,
+        services.Time.GetUtcNow(),
+        transaction.Recipients is [var only] ? only.Address : null,
+        policy.IsAuthenticated && services.Settings.Submission.TraceUser ? session.User : null);
+
     /// <param name="helo">The client's name in EHLO, as corrected by <see cref="Submission.HelloName"/>.</param>
     /// <param name="with">The protocol's name, e.g. ESMTPS (RFC 3848).</param>
     /// <param name="recipient">The recipient, or null if there are several. The field must not reveal one recipient to another.</param>

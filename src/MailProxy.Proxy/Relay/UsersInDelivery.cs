@@ -5,6 +5,8 @@ internal sealed class UsersInDelivery(RelayServices services)
 {
     private readonly List<UserClaim> _claims = [];
 
+    public bool IsEmpty => _claims.Count == 0;
+
     /// <summary>Adds the recipients' users. Returns the first user who has moved or was put on hold since RCPT, or null if there is none.</summary>
     public (DirectoryUser User, RouteDecision Route)? Begin(List<Recipient> recipients)
     {

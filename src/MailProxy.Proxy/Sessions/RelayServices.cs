@@ -13,6 +13,8 @@ internal sealed record RelayServices : SessionServices
         (Smarthost, Rates) = (smarthost, rates);
         RelayOffers = new(Settings);
         IdleConnections = before?.IdleConnections ?? new(Time);
+        PatientWaits = before?.PatientWaits ?? new();
+        SpoolRoom = before?.SpoolRoom ?? new();
         PartialDeliveries = before?.PartialDeliveries ?? new(Time);
         Senders = before?.Senders ?? new(Time);
         Strangers = before?.Strangers ?? new(NullLogger.Instance, Time);
@@ -26,6 +28,10 @@ internal sealed record RelayServices : SessionServices
     public RelayOffers RelayOffers { get; }
 
     public LmtpConnectionPool IdleConnections { get; }
+
+    public PatientWaits PatientWaits { get; }
+
+    public SpoolRoom SpoolRoom { get; }
 
     public PartialDeliveries PartialDeliveries { get; }
 

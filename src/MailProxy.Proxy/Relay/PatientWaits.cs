@@ -1,0 +1,23 @@
+namespace MailProxy.Proxy.Relay;
+
+/// <summary>Counts a node's transactions that keep their connections while they wait for a distant sender. Thread-safe.</summary>
+internal sealed class PatientWaits
+{
+    // Several proxies share the 100 LMTP processes of a Dovecot.
+    private const int Most = 8;
+
+    private int _count;
+
+    public bool TryEnter()
+    {
+        if (Interlocked.Increment(ref _count) <= Most)
+        {
+            return true;
+        }
+
+        Leave();
+        return false;
+    }
+
+    public void Leave() => Interlocked.Decrement(ref _count);
+}
