@@ -78,6 +78,12 @@ public sealed class MemoryRelayOutsideTests() : RelayOutsideSuite(RigTransport.M
 
 public sealed class LinuxRelayOutsideTests() : RelayOutsideSuite(RigTransport.Linux);
 
+public sealed class MemorySlowSenderTests() : SlowSenderSuite(RigTransport.Memory);
+
+public sealed class PortableSlowSenderTests() : SlowSenderSuite(RigTransport.Portable);
+
+public sealed class LinuxSlowSenderTests() : SlowSenderSuite(RigTransport.Linux);
+
 public sealed class MemoryIdleConnectionTests() : IdleConnectionSuite(RigTransport.Memory);
 
 public sealed class PortableIdleConnectionTests() : IdleConnectionSuite(RigTransport.Portable);
