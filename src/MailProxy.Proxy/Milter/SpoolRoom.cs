@@ -1,5 +1,3 @@
-using MailProxy.Transport.Serving;
-
 namespace MailProxy.Proxy.Milter;
 
 /// <summary>Limits the bytes that senders have in a node's spools, in all and for each address. Thread-safe.</summary>

@@ -5,12 +5,13 @@ internal sealed class PatientWaits
 {
     // Several proxies share the 100 LMTP processes of a Dovecot.
     private const int Most = 8;
+    private const int MostInShortage = 2;
 
     private int _count;
 
-    public bool TryEnter()
+    public bool TryEnter(bool isShortOfRoom)
     {
-        if (Interlocked.Increment(ref _count) <= Most)
+        if (Interlocked.Increment(ref _count) <= (isShortOfRoom ? MostInShortage : Most))
         {
             return true;
         }

@@ -85,6 +85,14 @@ public sealed class RelayOptions
     /// <remarks>A server offers XCLIENT only to addresses that it trusts (in Postfix: smtpd_authorized_xclient_hosts).</remarks>
     public bool TellClient { get; set; }
 
+    /// <summary>
+    /// How long a transaction may wait for its sender in all, and still keep its connections to stores, relays and milters.
+    /// At most 8 transactions at a time get this long, and the others 25 ms. A slower message waits in the spool.
+    /// </summary>
+    /// <remarks>A second covers some round trips around the world.</remarks>
+    [Range(typeof(TimeSpan), "00:00:00", "00:05:00")]
+    public TimeSpan SenderPatience { get; set; } = TimeSpan.FromSeconds(1);
+
     /// <summary>True if clients are offered delivery reports (DSN).</summary>
     /// <param name="isSubmission">
     /// True if the client is a mail program. Mail programs are offered DSN whenever smarthosts are configured, because smarthosts write delivery reports.
@@ -118,6 +126,11 @@ public sealed class RelayOptions
 
     public IEnumerable<string> Validate(string path)
     {
+        foreach (var error in SettingRanges.Validate(this, path))
+        {
+            yield return error;
+        }
+
         if (Smarthost.Length > 0 && !TryParseSmarthosts(out _))
         {
             yield return $"{path}:{nameof(Smarthost)}: '{Smarthost}' is not host:port, like smtp.example.net:587, or several of them with commas in between.";

@@ -13,9 +13,6 @@ internal sealed class SenderPace(ConnectionContext client, RelayServices service
     // Every sender gets this long. Dovecot's 100 processes then outlast a few thousand new silent senders a second.
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(25);
 
-    // The few senders in PatientWaits get this long, which covers some round trips around the world.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
-
     private readonly Lock _gate = new();
     private RelayTransaction? _transaction;
     private MilterChain? _milters;
@@ -30,7 +27,7 @@ internal sealed class SenderPace(ConnectionContext client, RelayServices service
 
     private bool HoldsAnything => _transaction is { HoldsAnything: true } || _milters is { IsConnected: true };
 
-    private TimeSpan Allowed => _isPatient ? Patience : Moment;
+    private TimeSpan Allowed => _isPatient ? services.Settings.Relay.SenderPatience : Moment;
 
     public void Begin(RelayTransaction transaction, MilterChain? milters) => (_transaction, _milters) = (transaction, milters);
 
@@ -101,9 +98,9 @@ internal sealed class SenderPace(ConnectionContext client, RelayServices service
     private void Look()
     {
         var waited = _waited + services.Time.GetElapsedTime(_waitingSince!.Value);
-        if (waited >= Moment && !_isPatient && !_transaction!.HasPaused && !services.IdleConnections.IsShortOfRoom)
+        if (waited >= Moment && !_isPatient && !_transaction!.HasPaused)
         {
-            _isPatient = services.PatientWaits.TryEnter();
+            _isPatient = services.PatientWaits.TryEnter(services.IdleConnections.IsShortOfRoom);
         }
 
         if (waited >= Allowed)

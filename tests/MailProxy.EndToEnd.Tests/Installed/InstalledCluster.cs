@@ -13,7 +13,7 @@ namespace MailProxy.EndToEnd.Tests.Installed;
 
 /// <summary>
 /// The cluster of docs/install.md, with a real Consul and its access control: two reference stores, a proxy, and two nodes for operations, each from its
-/// example in config/. The test changes only names, addresses, ports and folders.
+/// example in config/. The test changes only names, addresses, ports, folders and Relay:SenderPatience.
 /// </summary>
 internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
 {
@@ -241,6 +241,8 @@ internal sealed class InstalledCluster : IMailCluster, IAsyncDisposable
 
     private void PublicProxy(JsonNode config, string name)
     {
+        // For StuckDelivery.
+        (config["Relay"] ??= new JsonObject())["SenderPatience"] = "00:05:00";
         config["Routing"]!["LastGood"]!["File"] = File("routing.json");
         config["History"]!["Folder"] = File("history");
         config["Http"]!["Listen"] = $"127.0.0.1:{Port(7080)}";

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace MailProxy.EndToEnd.Tests.Installed;
 
-/// <summary>A message whose sender has fallen silent. The proxy does not confirm a hold meanwhile, so a move of this user stands still.</summary>
+/// <summary>A message whose sender has fallen silent. Within Relay:SenderPatience the proxy confirms no hold, so a move of this user stands still.</summary>
 internal sealed class StuckDelivery(InstalledCluster cluster, string user, MailSender sender) : IAsyncDisposable
 {
     public static async Task<StuckDelivery> BeginAsync(InstalledCluster cluster, string user)

@@ -8,19 +8,41 @@ namespace MailProxy.EndToEnd.Tests.Moves;
 
 /// <summary>
 /// Has one test for each typical task of a mail director. Each test checks what the client reads, octet for octet, and where the mail is afterwards. To pause a
-/// move, a test uses a slow sender: the proxy does not confirm the move while a message to the user is in transit.
+/// move, a test uses a slow sender at a patient proxy, which does not confirm the move while a message to the user is in transit.
 /// </summary>
 [Collection(nameof(MovesCollection))]
 [Trait(Tier.Name, Tier.Slow)]
-public sealed class DirectorTests(DevClusterFixture cluster)
+public sealed class DirectorTests(DevClusterFixture cluster) : IDisposable
 {
     private const string Bye = "* BYE [UNAVAILABLE] Your mailbox has moved, please connect again.\r\n";
+
+    private readonly TempDirectory _folder = new();
+    private readonly int _patientPort = HeldPort.Take();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task A_silent_sender_does_not_stop_a_move_and_its_repeat_reaches_the_new_store()
+    {
+        var user = await NewUserAsync("before");
+        using var silent = await BeginMessageAsync(user, cluster.Port(25));
+
+        await MoveAsync(user, "store-2");
+
+        await silent.SayAsync("Subject: late\r\n\r\n.\r\n");
+        Assert.StartsWith("450 ", await silent.LineAsync(), StringComparison.Ordinal);
+        Assert.Equal(["before"], await InboxAsync(user));
+        using var again = await BeginMessageAsync(user, cluster.Port(25));
+        await EndMessageAsync(again);
+        Assert.Equal(["before", "slow"], await InboxAsync(user));
+    }
 
     [Fact]
     public async Task A_login_during_the_move_waits_and_continues_at_the_new_store()
     {
         var user = await NewUserAsync("before");
-        using var slow = await BeginMessageAsync(user);
+        await using var patient = await StartPatientProxyAsync();
+        using var slow = await BeginMessageAsync(user, _patientPort);
 
         // When this session ends, the proxy has seen the hold.
         using var witness = await PlainClient.SelectAsync(cluster.Port(143), user);
@@ -117,7 +139,8 @@ public sealed class DirectorTests(DevClusterFixture cluster)
     {
         var user = await NewUserAsync("before");
         var message = Messages.Make("appended");
-        using var slow = await BeginMessageAsync(user);
+        await using var patient = await StartPatientProxyAsync();
+        using var slow = await BeginMessageAsync(user, _patientPort);
         using var client = await PlainClient.SelectAsync(cluster.Port(143), user);
         await client.SayAsync($"c APPEND INBOX {{{message.Length}}}\r\n");
         Assert.StartsWith("+ ", await client.LineAsync(), StringComparison.Ordinal);
@@ -182,7 +205,8 @@ public sealed class DirectorTests(DevClusterFixture cluster)
     public async Task A_second_operator_who_moves_the_same_user_is_told_about_the_first()
     {
         var user = await NewUserAsync("before");
-        using var slow = await BeginMessageAsync(user);
+        await using var patient = await StartPatientProxyAsync();
+        using var slow = await BeginMessageAsync(user, _patientPort);
         await using var first = Move(user, "store-2");
         await first.SeeAsync("waiting for proxy-1");
 
@@ -255,9 +279,13 @@ public sealed class DirectorTests(DevClusterFixture cluster)
         return user;
     }
 
-    private async Task<PlainClient> BeginMessageAsync(string user)
+    private Task<SecondProxy> StartPatientProxyAsync() => SecondProxy.StartAsync(
+        cluster, _folder, "proxy-1b", "Relay:SenderPatience=00:05:00", "Listeners:1:Protocol=mx", "Listeners:1:Address=127.0.0.1",
+        $"Listeners:1:Port={_patientPort}", "Listeners:1:Tls=starttls");
+
+    private static async Task<PlainClient> BeginMessageAsync(string user, int port)
     {
-        var sender = await PlainClient.ConnectAsync(cluster.Port(25));
+        var sender = await PlainClient.ConnectAsync(port);
         foreach (var command in new[] { "HELO client.example.net", "MAIL FROM:<me@example.net>", $"RCPT TO:<{user}>" })
         {
             await sender.SayAsync(command + "\r\n");
