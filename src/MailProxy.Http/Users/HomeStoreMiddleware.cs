@@ -8,13 +8,15 @@ namespace MailProxy.Http.Users;
 /// <summary>Authenticates the user and forwards the request to the user's store. If the store fails, the client gets 503.</summary>
 internal sealed class HomeStoreMiddleware(
     HttpOptions options, CrossOrigin origins, UserAuthentication authentication, IRouter router, StoreHttpClientSettings stores, StoreForwarding forwarding,
-    RunningRequests running, RequestMetrics metrics, TimeProvider time, ILogger logger)
+    Uploads uploads, RunningRequests running, RequestMetrics metrics, TimeProvider time, ILogger logger)
 {
     // The Retry-After time for a user who is being moved to another store. Requests are refused for only some seconds, while the move copies the last changes.
     private static readonly TimeSpan RetryAfterHold = TimeSpan.FromSeconds(2);
 
     // Most stores restart within 10 seconds.
     private static readonly TimeSpan RetryAfterStore = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(5);
 
     private readonly ServedRequests _served = new(options);
     private readonly UserClaims _claims = stores.Claims ?? new(router);
@@ -50,7 +52,7 @@ internal sealed class HomeStoreMiddleware(
             return;
         }
 
-        if (origins.Answer(context) || await authentication.AuthenticateAsync(context) is not { } user)
+        if (origins.Answer(context) || await AdmitAsync(context) is not { } user)
         {
             return;
         }
@@ -82,6 +84,27 @@ internal sealed class HomeStoreMiddleware(
         }
 
         await Refusals.UnavailableAsync(context, RetryAfterHold);
+    }
+
+    // Returns null if the request needs no further answer.
+    private async ValueTask<DirectoryUser?> AdmitAsync(HttpContext context)
+    {
+        var user = await authentication.AuthenticateAsync(context);
+        if (user is null || !Uploads.HasBody(context))
+        {
+            return user;
+        }
+
+        var began = time.GetTimestamp();
+        if (!await uploads.AdmitAsync(context, user.Name, RetryAfterStore))
+        {
+            logger.LogInformation(
+                "HTTP {User}: not forwarded: the body is too large or incomplete, or the user has too many uploads at once", user.Name);
+            return null;
+        }
+
+        // The user may have been locked, or have got another home, meanwhile.
+        return time.GetElapsedTime(began) < LongWait ? user : await authentication.AuthenticateAsync(context);
     }
 
     private async Task ServeAsync(HttpContext context, string target, DirectoryUser user, RouteDecision decision)

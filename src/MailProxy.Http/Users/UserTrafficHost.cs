@@ -75,8 +75,10 @@ internal static class UserTrafficHost
 
                 var forwarding = new StoreForwarding(
                     application.Services.GetRequiredService<IHttpForwarder>(), connections, options, parts.Health, stores.Patience, time, logger);
+                var uploads = new Uploads(options, stores.Patience, time);
+                application.Lifetime.ApplicationStopped.Register(uploads.Dispose);
                 application.Run(new HomeStoreMiddleware(
-                    options, origins, authentication, router, stores, forwarding, running, metrics, time, logger).InvokeAsync);
+                    options, origins, authentication, router, stores, forwarding, uploads, running, metrics, time, logger).InvokeAsync);
             },
             kestrel =>
             {
