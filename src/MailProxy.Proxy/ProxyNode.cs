@@ -124,7 +124,7 @@ public sealed class ProxyNode : IDisposable
             _services.Shared.With(settings, RoutingOf(settings, before.Time), ConnectorOf(settings, before.Time)),
             SmarthostOf(settings, before.Logger, before.Time, before.Random));
 
-        // Dispose only stops the health probes of the old smarthosts. Existing sessions can still use the old smarthosts.
+        // Dispose only stops the health probes of the old smarthosts. Open transactions can still use the old smarthosts.
         before.Smarthost?.Dispose();
     }
 

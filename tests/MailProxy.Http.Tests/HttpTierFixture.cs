@@ -40,6 +40,9 @@ public abstract class HttpTierFixture : IAsyncLifetime
 
     protected TestAuthority Authority { get; } = new();
 
+    // The CA that the proxy trusts.
+    protected TestAuthority Trusted { get => field ?? Authority; set; }
+
     protected HttpClient Client { get; } = new(new SocketsHttpHandler { UseCookies = false, AllowAutoRedirect = false });
 
     protected Uri User => new($"http://{_tier!.UserEndPoint}");
@@ -98,9 +101,10 @@ public abstract class HttpTierFixture : IAsyncLifetime
 
     internal HttpTier Create(HttpOptions options)
     {
-        var stores = new StoreHttpClientSettings(host => Authority.ClientSettings(host, Authority.Client("proxy-1")), TokenFor)
+        var stores = new StoreHttpClientSettings(host => Trusted.ClientSettings(host, Authority.Client("proxy-1")), TokenFor)
         {
             Hold = () => Hold,
+            Trust = () => Trusted,
             Sources = _ => Sources,
         };
         var users = new UserTrafficParts(Directory, Router, stores)

@@ -15,6 +15,7 @@ internal sealed class TestStore : IAsyncDisposable
 {
     private readonly WebApplication _application;
     private ListenOptions? _listen;
+    private int _requests;
 
     private TestStore(string id, TestAuthority authority)
     {
@@ -36,11 +37,20 @@ internal sealed class TestStore : IAsyncDisposable
         _application = builder.Build();
         _application.Run(async context =>
         {
+            Interlocked.Increment(ref _requests);
             context.Response.Headers.SetCookie = "session=1";
             if (context.Request.Path == "/v1/wait")
             {
                 Waiting.TrySetResult();
                 await new TaskCompletionSource().Task.WaitAsync(context.RequestAborted);
+            }
+
+            if (context.Request.Path == "/v1/halves")
+            {
+                await context.Response.WriteAsync("first ");
+                await Waiting.Task.WaitAsync(context.RequestAborted);
+                await context.Response.WriteAsync("second");
+                return;
             }
 
             if (context.Request.Path == "/v1/full")
@@ -82,6 +92,8 @@ internal sealed class TestStore : IAsyncDisposable
 
     /// <summary>Completes when a request for <c>/v1/wait</c> has come. The store never answers that request.</summary>
     public TaskCompletionSource Waiting { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public int Requests => Volatile.Read(ref _requests);
 
     public IPEndPoint EndPoint => _listen!.IPEndPoint!;
 

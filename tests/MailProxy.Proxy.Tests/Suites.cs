@@ -84,6 +84,10 @@ public sealed class PortableSlowSenderTests() : SlowSenderSuite(RigTransport.Por
 
 public sealed class LinuxSlowSenderTests() : SlowSenderSuite(RigTransport.Linux);
 
+public sealed class PortableKeptTrustTests() : KeptTrustSuite(RigTransport.Portable);
+
+public sealed class LinuxKeptTrustTests() : KeptTrustSuite(RigTransport.Linux);
+
 public sealed class MemoryIdleConnectionTests() : IdleConnectionSuite(RigTransport.Memory);
 
 public sealed class PortableIdleConnectionTests() : IdleConnectionSuite(RigTransport.Portable);

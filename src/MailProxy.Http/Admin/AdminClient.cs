@@ -24,6 +24,7 @@ public sealed class AdminClient : IDisposable
             UseCookies = false,
             AllowAutoRedirect = false,
             UseProxy = false,
+            PooledConnectionLifetime = KeptConnections.GreatestAge,
             ConnectTimeout = settings.Patience,
             SslOptions = ClientTls.Options(settings.Authorities, settings.Certificate),
         };

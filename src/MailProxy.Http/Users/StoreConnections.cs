@@ -36,7 +36,16 @@ internal sealed class StoreConnections : IDisposable
     {
         (_transport, _sources) = (transport, settings.Sources);
         (_clear, _clearOnce) = (Create(ConnectClearAsync), Create(ConnectClearAsync, keepsConnections: false));
-        (_encrypted, _encryptedOnce) = (Create(ConnectEncryptedAsync), Create(ConnectEncryptedAsync, keepsConnections: false));
+        var trust = settings.Trust();
+        _encrypted = new(new RenewedHandler(HandlerOf(ConnectEncryptedAsync, keepsConnections: true), Renew));
+        _encryptedOnce = Create(ConnectEncryptedAsync, keepsConnections: false);
+
+        SocketsHttpHandler? Renew()
+        {
+            var before = trust;
+            trust = settings.Trust();
+            return trust == before ? null : HandlerOf(ConnectEncryptedAsync, keepsConnections: true);
+        }
 
         ValueTask<Stream> ConnectClearAsync(DnsEndPoint address, CancellationToken stop) => ConnectAsync(address, null, stop);
 
@@ -66,9 +75,11 @@ internal sealed class StoreConnections : IDisposable
         }
     }
 
-    private static HttpMessageInvoker Create(Connect connect, bool keepsConnections = true) => new(new SocketsHttpHandler
+    private static HttpMessageInvoker Create(Connect connect, bool keepsConnections = true) => new(HandlerOf(connect, keepsConnections));
+
+    private static SocketsHttpHandler HandlerOf(Connect connect, bool keepsConnections) => new()
     {
-        PooledConnectionLifetime = keepsConnections ? Timeout.InfiniteTimeSpan : TimeSpan.Zero,
+        PooledConnectionLifetime = keepsConnections ? KeptConnections.GreatestAge : TimeSpan.Zero,
         UseProxy = false,
         UseCookies = false,
         AllowAutoRedirect = false,
@@ -83,7 +94,7 @@ internal sealed class StoreConnections : IDisposable
         ConnectCallback = (connection, cancellationToken) => connection.InitialRequestMessage.Options.TryGetValue(ConnectionAttempt.Key, out var attempt)
             ? attempt.ConnectAsync(stop => connect(connection.DnsEndPoint, stop), cancellationToken)
             : throw new InvalidOperationException("The request has no connection attempt."),
-    });
+    };
 
     // The transport serves each connection on the thread that opened it. So the connection to the store is opened on the thread of the client's connection.
     private static async ValueTask<Stream> ConnectOnAsync(

@@ -124,7 +124,7 @@ internal sealed class StoreApiClients(
             UseProxy = false,
             UseCookies = false,
             ConnectTimeout = Connect,
-            PooledConnectionLifetime = patience == Timeout.InfiniteTimeSpan ? TimeSpan.Zero : Timeout.InfiniteTimeSpan,
+            PooledConnectionLifetime = patience == Timeout.InfiniteTimeSpan ? TimeSpan.Zero : Runtime.KeptConnections.GreatestAge,
             SslOptions = new SslClientAuthenticationOptions { TargetHost = address.Host },
         };
         if (certificate is not null)

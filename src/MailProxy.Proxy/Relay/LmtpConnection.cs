@@ -15,6 +15,12 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
 
     public StoreConnection Connection => connection;
 
+    /// <summary>The <see cref="StoreTlsIdentity.Version"/> with which the connection was made.</summary>
+    public required object Trust { get; init; }
+
+    /// <summary>A timestamp of <see cref="TimeProvider"/>.</summary>
+    public required long OpenedAt { get; init; }
+
     public ProtocolConnection Wire { get; } = new(connection.Connection);
 
     /// <summary>The extensions that the store offers, or null if it was not asked yet.</summary>

@@ -49,7 +49,7 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
     /// Takes an idle connection that belongs to the client's thread. Returns null if there is none. The newest connection is taken first, so that the oldest
     /// ones can expire.
     /// </summary>
-    public LmtpConnection? TryTake(StoreNode node, ConnectionContext client)
+    public LmtpConnection? TryTake(StoreNode node, ConnectionContext client, StoreTlsIdentity tls)
     {
         while (true)
         {
@@ -62,17 +62,17 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
                 }
             }
 
-            if (IsCurrent(idle, node) && !idle.Connection.Connection.ConnectionClosed.IsCancellationRequested)
+            if (IsCurrent(idle, node) && IsTrusted(idle, tls) && !idle.Connection.Connection.ConnectionClosed.IsCancellationRequested)
             {
                 return idle;
             }
 
-            // The store has closed the connection, or the store's address is gone from the catalog.
+            // The store has closed the connection, its registration has changed, or the trust has ended.
             _ = idle.CutAsync().AsTask();
         }
     }
 
-    /// <summary>Keeps a connection whose transaction is complete. Returns false if it is closed, must make room, or finds the pool full.</summary>
+    /// <summary>Keeps a connection whose transaction is complete. Returns false if it is closed, is old, must make room, or finds the pool full.</summary>
     public bool TryKeep(LmtpConnection idle)
     {
         var connection = idle.Connection.Connection;
@@ -83,7 +83,7 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
                 return false;
             }
 
-            if (TakeStarving(idle.Node.Key))
+            if (TakeStarving(idle.Node.Key) || time.GetElapsedTime(idle.OpenedAt) >= KeptConnections.GreatestAge - IdleLimit)
             {
                 return false;
             }
@@ -147,7 +147,7 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
     // The catalog keeps the same object for an address as long as the address is listed. So it is enough to compare references.
     private static bool IsCurrent(LmtpConnection idle, StoreNode node)
     {
-        foreach (var candidate in idle.Node.Tls == node.Tls ? node.Candidates : [])
+        foreach (var candidate in idle.Node.Tls == node.Tls && idle.Node.ProxyHeader == node.ProxyHeader ? node.Candidates : [])
         {
             if (candidate.For(StoreService.Lmtp) == idle.Connection.Endpoint)
             {
@@ -156,6 +156,18 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
         }
 
         return false;
+    }
+
+    private bool IsTrusted(LmtpConnection idle, StoreTlsIdentity tls)
+    {
+        if (idle.Connection.Connection.Tls() is not { IsEncrypted: true } encrypted)
+        {
+            return true;
+        }
+
+        var now = time.GetUtcNow().UtcDateTime;
+        var hasExpired = encrypted.VerifiedPeerCertificate?.NotAfter.ToUniversalTime() < now;
+        return idle.Trust == tls.Version && !hasExpired;
     }
 
     private void Sweep()

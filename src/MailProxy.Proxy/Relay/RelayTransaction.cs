@@ -117,6 +117,15 @@ internal sealed class RelayTransaction(
             return moved;
         }
 
+        // An operator's hold lets deliveries finish, but this one has not begun at the store.
+        foreach (var (user, _) in Recipients.SelectMany(static recipient => recipient.Users))
+        {
+            if (services.Routing.Route(user, MailProtocol.Lmtp).Report is { Failure: ProxyFailure.UserHeld } held)
+            {
+                return RelayLog.Fail(services, session, user.Name, held);
+            }
+        }
+
         _stores.Use(clock);
         try
         {
@@ -211,7 +220,7 @@ internal sealed class RelayTransaction(
         { Outcome: LookupOutcome.Found, Users.Count: 0, Elsewhere.Count: 0 } => Fail(recipient.Address, ProxyFailure.NoSuchUser, "an alias without members"),
         { Outcome: LookupOutcome.Found } found => RouteUsers(recipient, found.Users) ?? SmarthostRoute.AddMembers(this, recipient, session, services),
         { Outcome: LookupOutcome.NoSuchUser } found => Fail(recipient.Address, ProxyFailure.NoSuchUser, found.Detail),
-        { Outcome: LookupOutcome.NotOurDomain } when policy.MayLeave && services.Smarthost is not null =>
+        { Outcome: LookupOutcome.NotOurDomain } when policy.MayLeave && services.NewestSmarthost is not null =>
             SmarthostRoute.Add(this, recipient, recipient.Address, session, services),
         { Outcome: LookupOutcome.NotOurDomain } found => Fail(recipient.Address, ProxyFailure.RelayDenied, found.Detail),
         var found => Fail(recipient.Address, ProxyFailure.DirectoryUnavailable, found.Detail),

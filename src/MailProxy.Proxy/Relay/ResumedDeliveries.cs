@@ -60,10 +60,9 @@ internal sealed class ResumedDeliveries(OpenTransactions stores, SessionContext 
             }
         }
 
-        foreach (var delivery in deliveries)
+        foreach (var delivery in deliveries.Where(static delivery => !delivery.IsSmarthost))
         {
-            var node = delivery.IsSmarthost ? services.Smarthost!.Node : current.GetValueOrDefault(delivery.Node.Key);
-            delivery.Node = node ?? delivery.Node;
+            delivery.Node = current.GetValueOrDefault(delivery.Node.Key, delivery.Node);
         }
     }
 

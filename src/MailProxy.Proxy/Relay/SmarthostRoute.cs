@@ -8,10 +8,10 @@ internal static class SmarthostRoute
     /// <summary>Adds a delivery to the smarthost. Returns the reply if the recipient must be refused, otherwise null.</summary>
     public static RelayReply? Add(RelayTransaction transaction, Recipient recipient, string mailbox, SessionContext session, RelayServices services)
     {
-        var smarthost = services.Smarthost!;
-        if (smarthost.Node is not { State: not StoreState.Offline } relays)
+        var smarthost = services.NewestSmarthost;
+        if (smarthost?.Node is not { State: not StoreState.Offline } relays)
         {
-            var detail = smarthost.Node?.StateDetail ?? smarthost.Notice ?? "no relay is known";
+            var detail = smarthost?.Node?.StateDetail ?? smarthost?.Notice ?? "no relay is known";
             return RelayLog.Fail(services, session, recipient.Address, new FailureReport(ProxyFailure.StoreUnreachable, detail, null));
         }
 
@@ -29,7 +29,7 @@ internal static class SmarthostRoute
         foreach (var address in recipient.Found!.Elsewhere)
         {
             var mailbox = MailboxText.OfOutside(address, transaction.Envelope.IsInternational);
-            if (services.Smarthost is null || mailbox is null)
+            if (services.NewestSmarthost is null || mailbox is null)
             {
                 var problem = mailbox is null ? "this message cannot be sent to that address: correct it in the directory"
                     : "there is no relay for other domains: set Relay:Smarthost or Relay:PoolService, or remove that member";

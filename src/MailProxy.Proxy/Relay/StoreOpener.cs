@@ -10,11 +10,17 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
     {
         if (isSmarthost)
         {
+            // The addresses and the account must be of the same reload, or one relay would get another's password.
+            if (services.NewestSmarthost is not { Node: { } relays } smarthost)
+            {
+                return Outcome<StoreTransaction>.Failed(ProxyFailure.StoreUnreachable, "no relay is known any more");
+            }
+
             // A session without a user carries incoming mail that an alias forwards to the smarthost. In that case, the proxy does not send the client's IP
             // address by XCLIENT, because smarthosts often accept mail only from IP addresses that they know.
-            var hop = services.Smarthost!.Hop;
-            var opened = await ConnectAsync(node, hop with { TellsClient = hop.TellsClient && session.User is not null }, mayReuse: false, deadline);
-            services.Smarthost.NoteLogin(opened.Report);
+            var hop = smarthost.Hop;
+            var opened = await ConnectAsync(relays, hop with { TellsClient = hop.TellsClient && session.User is not null }, mayReuse: false, deadline);
+            smarthost.NoteLogin(opened.Report);
             return opened;
         }
 
@@ -34,7 +40,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
     }
 
     private ValueTask<Outcome<StoreTransaction>> ReuseAsync(StoreNode node, NextHop hop, SessionDeadline deadline) =>
-        services.IdleConnections.TryTake(node, session.Connection) is { } idle
+        services.IdleConnections.TryTake(node, session.Connection, services.Settings.StoreTls) is { } idle
             ? BeginAsync(idle, hop, services.Settings.Limits.StoreLogin, null, deadline) : default;
 
     private async ValueTask<Outcome<StoreTransaction>> ConnectAsync(StoreNode node, NextHop hop, bool mayReuse, SessionDeadline deadline)
@@ -76,6 +82,8 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
     {
         while (true)
         {
+            // Read before the handshake, so that a change during it counts.
+            var trust = services.Settings.StoreTls.Version;
             var connected = await hop.Connector.ConnectAsync(attempts, session.Connection, toldOf: null);
             if (!connected.IsDone)
             {
@@ -83,7 +91,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
                 return connected.As<StoreTransaction>();
             }
 
-            var connection = new LmtpConnection(node, connected.Value);
+            var connection = new LmtpConnection(node, connected.Value) { Trust = trust, OpenedAt = services.Time.GetTimestamp() };
             var opened = await BeginAsync(connection, hop, attempts.GreetingLimit, attempts, deadline);
             if (!hop.Connector.Judge(attempts, connected.Value.Endpoint, opened))
             {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using MailProxy.Directory.Pipeline.Throttle;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -6,11 +7,15 @@ namespace MailProxy.Proxy.Sessions;
 /// <summary>What sessions need in which this node itself takes messages: MX, LMTP, and submission in the mode relay.</summary>
 internal sealed record RelayServices : SessionServices
 {
+    private readonly StrongBox<SmarthostConnector?> _newestSmarthost;
+
     /// <param name="before">The services before a reload of the settings. Their connections and what they remember are kept.</param>
     public RelayServices(SessionServices shared, SmarthostConnector? smarthost, SubmissionRates rates, RelayServices? before = null)
         : base(shared)
     {
         (Smarthost, Rates) = (smarthost, rates);
+        _newestSmarthost = before?._newestSmarthost ?? new();
+        _newestSmarthost.Value = smarthost;
         RelayOffers = new(Settings);
         IdleConnections = before?.IdleConnections ?? new(Time);
         PatientWaits = before?.PatientWaits ?? new();
@@ -22,6 +27,9 @@ internal sealed record RelayServices : SessionServices
     }
 
     public SmarthostConnector? Smarthost { get; }
+
+    /// <summary>The relays, CAs and account of the last reload. Mail uses these, because a session may send for days.</summary>
+    public SmarthostConnector? NewestSmarthost => _newestSmarthost.Value;
 
     public SubmissionRates Rates { get; }
 

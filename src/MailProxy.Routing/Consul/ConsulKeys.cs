@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-
 namespace MailProxy.Routing.Consul;
 
 /// <summary>The names of the keys that MailProxy reads and writes in Consul.</summary>

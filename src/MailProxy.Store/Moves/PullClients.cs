@@ -30,6 +30,7 @@ public static class PullClients
             AllowAutoRedirect = false,
             UseProxy = false,
             UseCookies = false,
+            PooledConnectionLifetime = KeptConnections.GreatestAge,
             ConnectTimeout = ConnectLimit,
             MaxConnectionsPerServer = connections,
             SslOptions = tls,

@@ -15,6 +15,7 @@ internal static class ProxyHttp
         {
             Hold = () => reload.Running.Limits.Hold,
             Patience = () => reload.Running.Limits.StoreLogin,
+            Trust = () => core.Certificates.Stores.Identity.Version,
             Claims = core.Proxy.Claims,
             Sources = host => reload.Running.Stores.SourcesAt(host, core.Routing.Router),
         };

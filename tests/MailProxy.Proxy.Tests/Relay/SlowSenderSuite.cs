@@ -150,21 +150,23 @@ public abstract class SlowSenderSuite(RigTransport on)
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_user_who_is_held_or_moved_during_a_pause_gets_the_repeat(bool isHeld)
+    [InlineData("held")]
+    [InlineData("moving")]
+    [InlineData("moved")]
+    public async Task A_user_who_is_held_or_moved_during_a_pause_gets_the_repeat(string state)
     {
         await using var rig = new ProxyRig(on);
         var (one, two) = (await WatchedStore.StartAsync(rig, "store-1"), await WatchedStore.StartAsync(rig, "store-2"));
         var client = await rig.BeginAsync(MailProtocol.Mx, Alice);
         await client.SayAsync("DATA", "354 *");
         await rig.PauseAsync(one);
-        if (isHeld)
+        rig.Router.Hold(Alice, state == "held");
+        if (state == "moving")
         {
             rig.Router.HoldForMove(Alice, "move-1");
         }
 
-        rig.Router.Pin(Alice, isHeld ? "store-1" : "store-2");
+        rig.Router.Pin(Alice, state == "moved" ? "store-2" : "store-1");
         await client.SayAsync(Dotted(Message(1)) + ".", "450 *");
         rig.Router.Hold(Alice, false);
         rig.Router.Pin(Alice, "store-2");

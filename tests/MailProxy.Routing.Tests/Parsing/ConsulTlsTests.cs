@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using MailProxy.Routing.Consul;
 using MailProxy.Routing.Consul.Client;
 using MailProxy.Testing;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace MailProxy.Routing.Tests.Parsing;
@@ -47,6 +48,32 @@ public sealed class ConsulTlsTests : IDisposable
         File.WriteAllText(options.ClientKey, "nothing");
         var error = Assert.Throws<ConsulException>(() => new ConsulClient(options, null, TimeProvider.System));
         Assert.Contains(options.ClientKey, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Changed_files_are_used_as_soon_as_they_are_valid()
+    {
+        var (options, time) = (Options(ServerName), new FakeTimeProvider());
+        using var consul = new ConsulClient(options, null, time);
+        using var renewed = _authority.Client("proxy-2");
+        foreach (var (file, content, subject) in new[]
+        {
+            (options.ClientCertificate, renewed.ExportCertificatePem(), "CN=proxy-1"),
+            (options.ClientKey, renewed.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem(), "CN=proxy-2"),
+        })
+        {
+            await File.WriteAllTextAsync(file, content, None);
+            time.Advance(TimeSpan.FromSeconds(5));
+            var asked = consul.Status.LeaderAsync(None);
+            Assert.Equal(subject, await AnswerAsync());
+            await asked;
+        }
+
+        await File.WriteAllTextAsync(Path.Combine(options.CaPath, "ca.pem"), new TestAuthority().Authorities[0].ExportCertificatePem(), None);
+        time.Advance(TimeSpan.FromSeconds(5));
+        var refused = consul.Status.LeaderAsync(None);
+        await Assert.ThrowsAnyAsync<Exception>(AnswerAsync);
+        await Assert.ThrowsAsync<ConsulException>(() => refused);
     }
 
     public void Dispose()

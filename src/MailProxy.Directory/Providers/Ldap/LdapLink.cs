@@ -14,8 +14,10 @@ internal sealed class LdapLink : IDisposable
     public LdapLink(LdapConnection connection, TimeProvider time, TimeSpan limit)
     {
         (_connection, _time, _limit) = (connection, time, limit);
-        RestsSince = time.GetTimestamp();
+        OpenedAt = RestsSince = time.GetTimestamp();
     }
+
+    public long OpenedAt { get; }
 
     public long RestsSince { get; set; }
 

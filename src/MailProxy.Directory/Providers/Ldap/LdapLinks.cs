@@ -14,7 +14,7 @@ internal sealed class LdapLinks(TimeProvider time, TimeSpan idleLimit)
         {
             while (_resting.TryPop(out var link))
             {
-                if (time.GetElapsedTime(link.RestsSince) < idleLimit)
+                if (time.GetElapsedTime(link.RestsSince) < idleLimit && time.GetElapsedTime(link.OpenedAt) < KeptConnections.GreatestAge)
                 {
                     return link;
                 }

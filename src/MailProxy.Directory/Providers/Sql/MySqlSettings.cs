@@ -34,13 +34,15 @@ internal static class MySqlSettings
     public static IEnumerable<MySqlConnectionStringBuilder> ForEachHost(SqlDirectoryOptions options)
     {
         var seconds = (uint)Math.Ceiling(options.Timeout.TotalSeconds);
-        return HostsOf(new MySqlConnectionStringBuilder(options.ConnectionString)).Select(host => new MySqlConnectionStringBuilder(options.ConnectionString)
+        var given = new MySqlConnectionStringBuilder(options.ConnectionString);
+        return HostsOf(given).Select(host => new MySqlConnectionStringBuilder(options.ConnectionString)
         {
             Server = host,
 
             // MySqlHost limits the connections in use. The second half replaces those that it has given up, which the pool still counts.
             MaximumPoolSize = 2 * (uint)options.Connections,
             MinimumPoolSize = 0,
+            ConnectionLifeTime = given.ConnectionLifeTime > 0 ? given.ConnectionLifeTime : (uint)KeptConnections.GreatestAge.TotalSeconds,
 
             // Pooled connections are not reset, because the proxy changes no session state, and a reset would discard the prepared statements.
             ConnectionReset = false,

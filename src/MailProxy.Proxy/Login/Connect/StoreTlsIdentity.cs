@@ -12,6 +12,9 @@ public sealed class StoreTlsIdentity(X509Certificate2Collection? authorities, X5
 {
     private volatile Files _files = new(authorities, clientCertificate);
 
+    /// <summary>Another object after each loading of the certificates. Connections that were made before must not be used again.</summary>
+    public object Version => _files;
+
     public X509Certificate2Collection? Authorities => _files.Authorities;
 
     public X509Certificate2? ClientCertificate => _files.ClientCertificate;

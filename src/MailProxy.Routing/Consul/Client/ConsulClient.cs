@@ -18,7 +18,7 @@ public sealed class ConsulClient : IConsulClient
             throw new ConsulException(ConsulFault.Permanent, $"Consul's address: {problem}");
         }
 
-        _http = new ConsulHttp(handler ?? ConsulHandler.Create(address, options), address, options, new ConsulToken(options), time);
+        _http = new ConsulHttp(handler ?? ConsulTlsFiles.CreateHandler(address, options, time), address, options, new ConsulToken(options), time);
         var txn = new TxnEndpoint(_http);
         (Txn, Kv) = (txn, new KvEndpoint(_http, txn));
         Health = new HealthEndpoint(_http);

@@ -1,6 +1,5 @@
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using MailProxy.Transport.Tls;
 
@@ -22,6 +21,7 @@ internal static class ConsulHandler
             UseCookies = false,
             AutomaticDecompression = System.Net.DecompressionMethods.GZip,
             MaxConnectionsPerServer = MaxConnections,
+            PooledConnectionLifetime = KeptConnections.GreatestAge,
             ConnectTimeout = TimeSpan.FromSeconds(5),
         };
         if (address.SocketPath is { } path)

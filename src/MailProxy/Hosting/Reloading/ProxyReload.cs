@@ -4,6 +4,8 @@ internal sealed class ProxyReload(
     ProxyCore parts, ConfigSource<ProxyConfig>? source, AdminAccess? access, NodeListeners listeners, Func<bool> isDraining)
     : NodeReload<ProxyConfig>(parts.Config.Node.Name, parts.Config, source, parts.Time, parts.Logger)
 {
+    private string _directoryTrust = DirectoryTrust.DigestOf(parts.Config.Directory);
+
     /// <summary>The reasons why changed certificates or keys are not used. The old ones stay in use.</summary>
     public IEnumerable<string> Refusals =>
         new[] { parts.Certificates.Server?.Refusal, parts.Certificates.Stores.Refusal, parts.Tokens?.Refusal, access?.Refusal }.OfType<string>();
@@ -48,11 +50,14 @@ internal sealed class ProxyReload(
             parts.Certificates.Stores.Use(next.Stores.Tls);
         }
 
-        if (IsIn("Directory", changed) || changed.Contains($"{nameof(next.Authentication)}:{nameof(next.Authentication.MasterSeparator)}"))
+        var directoryTrust = DirectoryTrust.DigestOf(next.Directory);
+        if (IsIn("Directory", changed) || directoryTrust != _directoryTrust
+            || changed.Contains($"{nameof(next.Authentication)}:{nameof(next.Authentication.MasterSeparator)}"))
         {
             var directory = UserDirectoryFactory.Create(next.Directory, parts.Loggers, parts.Time, parts.Shared, next.Authentication.MasterSeparator);
             await directory.StartAsync(CancellationToken.None);
             parts.Directory.Switch(directory);
+            _directoryTrust = directoryTrust;
         }
 
         parts.Proxy.Use(settings);
