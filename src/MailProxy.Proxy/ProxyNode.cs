@@ -51,6 +51,7 @@ public sealed class ProxyNode : IDisposable
             shared,
             new LoginServices(shared, new SessionRegistry(router)),
             new RelayServices(shared, SmarthostOf(settings, logger, time, random), new SubmissionRates(sharedRates, time)));
+        Health.Sessions = new OpenSessions(_services.Login.Registry);
         Sessions = new LiveSessions(_services.Login.Registry, Deadlines);
     }
 

@@ -15,5 +15,6 @@ namespace MailProxy.Routing;
 [JsonSerializable(typeof(PlaceDocument))]
 [JsonSerializable(typeof(MemberDocument))]
 [JsonSerializable(typeof(SilenceDocument))]
+[JsonSerializable(typeof(LoadDocument))]
 [JsonSerializable(typeof(ProxyDocument))]
 internal sealed partial class RoutingJson : JsonSerializerContext;

@@ -60,6 +60,8 @@ public sealed class RoutingService : IRoutingSource
     /// <summary>When this proxy found that Consul has lost routes, which stay in use. Null if it has not.</summary>
     public DateTimeOffset? LostSince => _loss.Since;
 
+    public IReadOnlyList<StoppedTakeover> StoppedTakeovers => [.. _places.Stopped];
+
     internal RoutingView View => _router.View;
 
     internal StoreReach? Reach => _membership?.Reach;

@@ -322,7 +322,9 @@ internal sealed class UserLogin(
         }
 
         _serverFailedAt ??= services.Time.GetTimestamp();
-        if (WaitedForServer >= patience)
+
+        // No other server will take the user from a full one, so there is nothing to wait for.
+        if (WaitedForServer >= patience || _addresses?.IsFull == true)
         {
             return Fail(report);
         }

@@ -4,6 +4,7 @@ namespace MailProxy.Proxy.Relay;
 /// <param name="node">The store, as it was in the catalog when the connection was made.</param>
 internal sealed class LmtpConnection(StoreNode node, StoreConnection connection) : IAsyncDisposable
 {
+    private EndpointLoad? _load;
     private int _waits;
     private volatile int _wait;
     private volatile bool _isCutOff;
@@ -165,5 +166,19 @@ internal sealed class LmtpConnection(StoreNode node, StoreConnection connection)
         return DisposeAsync();
     }
 
-    public ValueTask DisposeAsync() => connection.DisposeAsync();
+    /// <summary>Counts the connection as load of its server, until it is closed. Call this once the server has answered. Idempotent.</summary>
+    public void CountAsLoad(TimeProvider time)
+    {
+        if (_load is null)
+        {
+            _load = connection.Endpoint.Load;
+            _load.Greeted(time.GetTimestamp());
+        }
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        Interlocked.Exchange(ref _load, null)?.Release();
+        return connection.DisposeAsync();
+    }
 }

@@ -161,6 +161,7 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
         }
 
         var offers = connection.Offers = opened.Value;
+        connection.CountAsLoad(services.Time);
         if (leg.User.Length > 0 && await LogInAsync(connection, leg, offers, cancellationToken) is { } refused)
         {
             return Outcome<StoreTransaction>.Failed(refused);

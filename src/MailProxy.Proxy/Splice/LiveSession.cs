@@ -23,6 +23,7 @@ internal sealed class LiveSession(
     private ISplice? _splice;
     private string? _endReason;
     private ProxyFailure _endFailure;
+    private long _movedOutWhenAsked;
     private bool _isCut;
     private bool _isStoreGone;
 
@@ -40,6 +41,14 @@ internal sealed class LiveSession(
     public int Place => use.Place;
 
     public string StoreId => context.Route!.StoreId!;
+
+    /// <summary>The store's address, or null until the splice has started.</summary>
+    public EndpointHealth? Endpoint => _endpoint;
+
+    /// <summary>True if no command is under way. Other threads may see an outdated value.</summary>
+    public bool IsIdle => _follower?.Stand == SpliceStand.Boundary;
+
+    public bool HasStoreLeft => Volatile.Read(ref _splice)?.HasStoreLeft == true;
 
     public bool IsAsked => Volatile.Read(ref _endReason) is not null;
 
@@ -62,6 +71,7 @@ internal sealed class LiveSession(
         {
             if (_endReason is null)
             {
+                _movedOutWhenAsked = MovedOut;
                 (_endFailure, _endReason) = (failure, reason);
             }
         }
@@ -93,6 +103,7 @@ internal sealed class LiveSession(
     {
         _store = store.Connection;
         _endpoint = store.Endpoint;
+        _endpoint.Load.SessionBegan();
         _deadline = null;
         served.HandOver(this);
         var follower = _follower = ProtocolFollowers.Of(context.Listener.Protocol!.Value);
@@ -130,6 +141,7 @@ internal sealed class LiveSession(
 
     public void Ended(SpliceResult result)
     {
+        _endpoint?.Load.SessionEnded();
         context.BytesIn = result.BytesToStore;
         context.BytesOut = result.BytesToClient;
         context.EndedBy = result.End switch
@@ -181,7 +193,9 @@ internal sealed class LiveSession(
         var hasFinished = false;
         try
         {
-            hasFinished = await CloseStoreAsync();
+            // Dovecot's process for TLS closes the connection even if the process with the mailbox hangs. That must not spare it the fence.
+            var hangs = use.IsAtSparedServer && IsUnanswered();
+            hasFinished = await CloseStoreAsync() && !hangs;
             await client;
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException or InvalidOperationException)
@@ -196,6 +210,10 @@ internal sealed class LiveSession(
         served.End();
         await EndUseAsync(hasFinished);
     }
+
+    // An idle POP3 session is at no boundary either, because its goodbye must wait for a command.
+    private bool IsUnanswered() =>
+        !_isStoreGone && _follower?.Stand == SpliceStand.Busy && MovedOut == _movedOutWhenAsked && context.Listener.Protocol != MailProtocol.Pop3;
 
     // Closes the connection to the store's server. Returns true if the server has closed its side, which shows that it has finished with the mailbox.
     private async ValueTask<bool> CloseStoreAsync()

@@ -6,8 +6,12 @@ public sealed record CheckResults(IReadOnlyList<StoreWarning> Warnings, bool Has
 {
     public static CheckResults None { get; } = new([], HasStoppedReporting: false);
 
+    /// <summary>True if checks are critical, but only such as may have failed because the server is full.</summary>
+    public bool MayFailByLoad { get; init; }
+
     public bool Equals(CheckResults? other) =>
-        other is not null && HasStoppedReporting == other.HasStoppedReporting && Warnings.SequenceEqual(other.Warnings);
+        other is not null && HasStoppedReporting == other.HasStoppedReporting && MayFailByLoad == other.MayFailByLoad
+        && Warnings.SequenceEqual(other.Warnings);
 
     public override int GetHashCode() => HashCode.Combine(Warnings.Count, HasStoppedReporting);
 }

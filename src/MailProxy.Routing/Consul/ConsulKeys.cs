@@ -77,11 +77,20 @@ internal sealed record ConsulKeys(string Prefix)
     public string Silence(string store, string server, string node) => $"{Places}{store}/silent/{server}/{node}";
 
     /// <summary>Splits a key from <see cref="Silence"/> into the names of the store, the server and the proxy's node. Returns false for other keys.</summary>
-    public bool TryReadSilence(string key, out string store, out string server, out string node)
+    public bool TryReadSilence(string key, out string store, out string server, out string node) =>
+        TryReadReport(key, "silent", out store, out server, out node);
+
+    /// <summary>The key with which a proxy tells the others what it holds at a server that fails.</summary>
+    public string Load(string store, string server, string node) => $"{Places}{store}/load/{server}/{node}";
+
+    public bool TryReadLoad(string key, out string store, out string server, out string node) =>
+        TryReadReport(key, "load", out store, out server, out node);
+
+    private bool TryReadReport(string key, string kind, out string store, out string server, out string node)
     {
         (store, server, node) = ("", "", "");
-        if (key.StartsWith(Places, StringComparison.Ordinal) && key[Places.Length..].Split('/') is [var first, "silent", var second, var third]
-            && first.Length > 0 && second.Length > 0 && third.Length > 0)
+        if (key.StartsWith(Places, StringComparison.Ordinal) && key[Places.Length..].Split('/') is [var first, var folder, var second, var third]
+            && folder == kind && first.Length > 0 && second.Length > 0 && third.Length > 0)
         {
             (store, server, node) = (first, second, third);
             return true;

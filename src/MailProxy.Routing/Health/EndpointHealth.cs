@@ -46,6 +46,11 @@ public sealed class EndpointHealth(string address, int port)
     /// <summary>Says whether the server does its work at this port after the greeting.</summary>
     public ServiceRecord Work { get; } = new();
 
+    public EndpointLoad Load { get; } = new();
+
+    /// <summary>The timestamp at which the server last greeted a user or stored a message here. Null if it never has.</summary>
+    internal long? WorkedAt => Math.Max(Load.GreetedAt, Work.ServedAt) is var at and > ServiceRecord.Never ? at : null;
+
     /// <summary>The rest of a sentence, if the certificate that the last probe saw ends soon. Otherwise null.</summary>
     public string? CertificateEnd { get; set; }
 

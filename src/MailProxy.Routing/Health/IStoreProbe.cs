@@ -11,4 +11,9 @@ public interface IStoreProbe
 }
 
 /// <param name="IsOfCertificate">True if this proxy has refused the store's certificate.</param>
-public sealed record ProbeProblem(string Text, bool IsOfCertificate = false);
+/// <param name="IsRefused">True if nothing listens at the port.</param>
+public sealed record ProbeProblem(string Text, bool IsOfCertificate = false, bool IsRefused = false)
+{
+    /// <summary>True if no load can be the cause.</summary>
+    public bool IsDefinite => IsOfCertificate || IsRefused;
+}

@@ -1,16 +1,23 @@
 namespace MailProxy.Routing.Health;
 
 /// <summary>
-/// Decides whether a server is dead, or fails at one of its services. A service is faulty only if the same service of another server is not. Otherwise the
-/// cause is the storage, the directory or the configuration, and moving users would not help.
+/// Decides whether a server is dead, full, or fails at one of its services. A service is faulty only if the same service of another server is not. Otherwise
+/// the cause is the storage, the directory or the configuration, and moving users would not help.
 /// </summary>
 internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions options, TimeProvider time) : IServerProbe
 {
+    // At its limit, a server usually lets logins wait for a process. One that refuses them at once is more likely broken.
+    private const int MoreIfPrompt = 5;
+
     /// <summary>Quick failures must go on for this long. A restart of the server also breaks the logins of many users, but only for a moment.</summary>
     public static readonly TimeSpan Lasting = TimeSpan.FromSeconds(5);
 
     // The time limit for testing a server. The limit is short, because the users of a frozen server wait for the result.
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(1.5);
+
+    // If the greeting takes longer than this, other signs of life are looked for in the rest of the time.
+    private static readonly TimeSpan Late = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan LifeLimit = TimeSpan.FromSeconds(1);
 
     // When the storage comes back, the servers do not recover at the same moment. So a server must still fail this long after another one has worked.
     private static readonly TimeSpan Lag = TimeSpan.FromSeconds(2);
@@ -19,49 +26,147 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
     private static readonly StoreService[] Order =
         [StoreService.Imaps, StoreService.Imap, StoreService.Pop3s, StoreService.Pop3, StoreService.Lmtp, StoreService.Submission, StoreService.Sieve];
 
-    public async Task<string?> ProbeAsync(StoreNode store, StoreCandidate server, CancellationToken cancellationToken)
+    private readonly LifeSigns _life = new(health, options, time);
+
+    public static IEnumerable<StoreService> ServicesOf(StoreCandidate server) => Order.Where(service => server.For(service) is not null);
+
+    public async Task<ServerProblem?> ProbeAsync(StoreNode store, StoreCandidate server, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
-        var problem = await LookAsync(store, server, Array.Find(Order, service => server.For(service) is not null), cancellationToken);
+        var main = ServicesOf(server).FirstOrDefault();
+        using var patience = new CancellationTokenSource(Limit, time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        var looking = LookAsync(store, server, main, cancellationToken);
+        await ((Task)looking).WaitAsync(Late, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var isClear = looking.IsCompleted && await looking is null or { IsDefinite: true };
+        var living = isClear ? Task.FromResult(false) : _life.FindAsync(store, server, main, mayEndSession: true, limit.Token);
+        var problem = await looking;
+        if (problem is null or { IsDefinite: true })
+        {
+            await limit.CancelAsync();
+        }
+
+        var isAlive = await living;
+        cancellationToken.ThrowIfCancellationRequested();
 
         // A storm at one service slows down the others.
-        return Array.Exists(Order, service => server.For(service) is { } endpoint && health.Queues.Of(endpoint).WasBusySince(began)) ? null : problem;
+        if (problem is null || ServicesOf(server).Any(service => health.Queues.Of(server.For(service)!).WasBusySince(began)))
+        {
+            return null;
+        }
+
+        return new(main, problem.Text, problem.IsDefinite, isAlive);
     }
 
-    public async Task<ServiceVerdict> JudgeAsync(StoreNode store, StoreCandidate server, CancellationToken cancellationToken)
+    public async Task<bool> LivesAsync(StoreNode store, StoreCandidate server, StoreService silent, CancellationToken cancellationToken)
     {
-        var isInDoubt = false;
-        foreach (var service in Order.Where(service => server.For(service) is not null))
-        {
-            var (endpoint, name) = (server.For(service)!, StoreHealthMonitor.NameOf(service));
-            var others = store.Candidates.Where(other => other.Server != server.Server && other.For(service) is not null).ToList();
-            if (RunOf(endpoint) is { FullAt: not null } run)
-            {
-                isInDoubt = true;
-                if (IsToBlame(endpoint, [.. others.Select(other => other.For(service)!)]))
-                {
-                    return new(new ServiceFault(service, Greets: true), $"{name} fails for {options.SilentUsers} users in a row: {run.Reason}", true);
-                }
-            }
+        using var patience = new CancellationTokenSource(LifeLimit, time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        return await _life.FindAsync(store, server, silent, mayEndSession: false, limit.Token);
+    }
 
-            if (endpoint is { IsDown: true, IsSilent: false } && await LookAsync(store, server, service, cancellationToken) is { } problem)
+    public async Task<ServiceVerdict> JudgeAsync(StoreNode store, StoreCandidate server, ServerProblem? problem, CancellationToken cancellationToken)
+    {
+        var verdicts = await Task.WhenAll(ServicesOf(server).Select(service => JudgeServiceAsync(store, server, service, problem, cancellationToken)));
+        var explainsAll = verdicts.Any(verdict => verdict.ExplainsAll);
+        if (explainsAll)
+        {
+            // Otherwise these failures would count against the server as soon as it has room again.
+            foreach (var endpoint in server.Endpoints.Where(endpoint => endpoint.Load.Full is not { Greets: true }))
             {
-                isInDoubt = true;
-                if ((await Task.WhenAll(others.Select(other => LookAsync(store, other, service, cancellationToken)))).Contains(null))
-                {
-                    return new(new ServiceFault(service, Greets: false), $"{name}: {problem}", true);
-                }
+                endpoint.Work.Excuse(time.GetTimestamp());
             }
         }
 
-        return new(null, "", isInDoubt);
+        return verdicts.FirstOrDefault(verdict => verdict.Fault is not null && (verdict.IsDefinite || !explainsAll), new(null, "", false)) with
+        {
+            IsInDoubt = verdicts.Any(verdict => verdict.IsInDoubt),
+            IsFull = verdicts.Any(verdict => verdict.IsFull),
+            ExplainsAll = explainsAll,
+        };
     }
 
     // A probe cannot log in. So a proxy without users at the service agrees: a standby proxy would otherwise block every move.
     public async Task<bool> AgreesAsync(StoreNode store, StoreCandidate server, ServiceFault fault, CancellationToken cancellationToken) =>
-        Order.Contains(fault.Service) && server.For(fault.Service) is { } endpoint && (fault.Greets
+        Order.Contains(fault.Service) && server.For(fault.Service) is { Load.IsFull: false } endpoint && (fault.Greets
             ? !endpoint.Work.HasServedWithin(options.SilentAfter > Lasting ? options.SilentAfter : Lasting, time)
             : await LookAsync(store, server, fault.Service, cancellationToken) is not null);
+
+    private async Task<ServiceVerdict> JudgeServiceAsync(
+        StoreNode store, StoreCandidate server, StoreService service, ServerProblem? main, CancellationToken cancellationToken)
+    {
+        var (endpoint, name) = (server.For(service)!, StoreHealthMonitor.NameOf(service));
+        var others = store.Candidates.Where(other => other.Server != server.Server && other.For(service) is not null).ToList();
+        var isInDoubt = false;
+        if (RunOf(endpoint) is { FullAt: not null } run)
+        {
+            isInDoubt = true;
+            if (ExplainByLoad(server, service, run) is { } crowded)
+            {
+                return crowded;
+            }
+
+            if (IsToBlame(endpoint, [.. others.Select(other => other.For(service)!)]))
+            {
+                endpoint.Load.Full = null;
+                return new(new ServiceFault(service, Greets: true), $"{name} fails for {options.SilentUsers} users in a row: {run.Reason}", true);
+            }
+        }
+
+        var isMain = main?.Service == service;
+        var problem = isMain ? new ProbeProblem(main!.Text) : null;
+        var isSuspect = endpoint is { IsDown: true, IsSilent: false } || server.Checks.MayFailByLoad;
+        if (!isMain && isSuspect)
+        {
+            problem = await LookAsync(store, server, service, cancellationToken);
+        }
+
+        if (problem is { IsDefinite: false } && ExplainByLoad(server, service, run: null) is { } full)
+        {
+            return full;
+        }
+
+        endpoint.Load.Full = null;
+        if (problem is null)
+        {
+            return new(null, "", isInDoubt);
+        }
+
+        if (isMain || (await Task.WhenAll(others.Select(other => LookAsync(store, other, service, cancellationToken)))).Contains(null))
+        {
+            return new(new ServiceFault(service, Greets: false), $"{name}: {problem.Text}", true) { IsDefinite = problem.IsDefinite };
+        }
+
+        return new(null, "", true);
+    }
+
+    // Returns null unless the proxies' connections explain the failures. Without a run, the service does not greet.
+    private ServiceVerdict? ExplainByLoad(StoreCandidate server, StoreService service, FailureRun? run)
+    {
+        var endpoint = server.For(service)!;
+        var load = ServiceLoad.At(server, service);
+        var many = run is { HasWaited: false } ? MoreIfPrompt * options.FullFrom : options.FullFrom;
+
+        // Logins and deliveries that hang are no excuse for themselves, so only sessions count after the greeting.
+        var (crowding, held, admitted) = run is null
+            ? (endpoint.Load.BeforeGreeting, load.Connections, load.Greetings)
+            : (endpoint.Load.AfterGreeting, load.Sessions, load.Logins);
+        var state = crowding.Judge(held, admitted, many, options.SilentWindow, time);
+        if (state == CrowdingState.HasRoom)
+        {
+            return null;
+        }
+
+        if (state == CrowdingState.Recovering && run is not null)
+        {
+            // Only logins that begin from now on can show whether the room has helped.
+            endpoint.Work.Excuse(time.GetTimestamp());
+        }
+
+        var isFull = state == CrowdingState.Full;
+        endpoint.Load.Full = isFull ? new FullService(service, Greets: run is not null, held) : null;
+        return new(null, "", true) { IsFull = isFull, ExplainsAll = load.Sessions >= options.FullFrom };
+    }
 
     private bool IsToBlame(EndpointHealth endpoint, List<EndpointHealth> others)
     {
@@ -89,6 +194,6 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
 
     private FailureRun? RunOf(EndpointHealth endpoint) => endpoint.Work.Run is { } run && time.GetElapsedTime(run.LastAt) < options.SilentWindow ? run : null;
 
-    private async Task<string?> LookAsync(StoreNode store, StoreCandidate server, StoreService service, CancellationToken cancellationToken) =>
-        server.For(service) is { } endpoint ? (await health.LookAsync(store, service, endpoint, Limit, cancellationToken))?.Text : null;
+    private async Task<ProbeProblem?> LookAsync(StoreNode store, StoreCandidate server, StoreService service, CancellationToken cancellationToken) =>
+        server.For(service) is { } endpoint ? await health.LookAsync(store, service, endpoint, Limit, cancellationToken) : null;
 }

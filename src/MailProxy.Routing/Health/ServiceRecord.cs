@@ -6,7 +6,7 @@ namespace MailProxy.Routing.Health;
 /// </summary>
 public sealed class ServiceRecord
 {
-    private const long Never = long.MinValue / 2;
+    internal const long Never = long.MinValue / 2;
 
     private readonly Lock _gate = new();
 
@@ -66,6 +66,7 @@ public sealed class ServiceRecord
             _run = new FailureRun(firstAt, isFull ? last?.FullAt ?? now : null, now, reason, isOverdue)
             {
                 IsLasting = isOverdue || time.GetElapsedTime(firstAt, now) >= ServerJudge.Lasting,
+                HasWaited = last?.HasWaited == true || time.GetElapsedTime(began, now) >= ServerJudge.Lasting,
                 OtherServedAt = isFull ? last?.OtherServedAt : null,
             };
             return isFull;
@@ -109,6 +110,9 @@ internal sealed record FailureRun(long FirstAt, long? FullAt, long LastAt, strin
 {
     /// <summary>True if the run is more than the failures of one moment.</summary>
     public bool IsLasting { get; init; }
+
+    /// <summary>True if the server kept somebody waiting for seconds before it failed.</summary>
+    public bool HasWaited { get; init; }
 
     /// <summary>The time at which another server was first seen to work after <see cref="FullAt"/>, or null.</summary>
     public long? OtherServedAt { get; init; }

@@ -12,6 +12,14 @@ internal static partial class StoreHealthLog
         "Store {Store}: {Service} at {Address} is down: it accepts connections, but has not answered the logins of {Users} users in a row, the last one: {Reason}. Check what it needs for a login (its directory, its disk). The next few logins are still tried, then one every {Seconds:0.#} s; the others get a temporary failure at once, unless the store has another address")]
     public static partial void Silent(ILogger logger, string store, string service, string address, int users, string reason, double seconds);
 
+    [LoggerMessage(26, LogLevel.Warning, "Store {Store}: {Server} is full, and keeps its users: {Reason}")]
+    public static partial void ServerFull(ILogger logger, string store, string server, string reason);
+
+    [LoggerMessage(
+        27, LogLevel.Warning,
+        "Store {Store}: {Server} {Reason}. Repair the server, or give its users to another with 'mailproxy servers drain'")]
+    public static partial void TakeoverStopped(ILogger logger, string store, string server, string reason);
+
     [LoggerMessage(21, LogLevel.Information, "Store {Store}: {Service} at {Address} works again after {Seconds:0} s; its users return a few at a time")]
     public static partial void Closed(ILogger logger, string store, string service, string address, double seconds);
 

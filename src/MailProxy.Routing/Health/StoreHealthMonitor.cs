@@ -38,6 +38,10 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
 
     public StoreQueues Queues => field ??= new(options, _metrics, time);
 
+    public IOpenSessions? Sessions { get; set; }
+
+    public FullnessTest Fullness => new(this, options);
+
     public TimeSpan ProbeTimeout => options.ProbeTimeout;
 
     /// <summary>One line for <c>/readyz?verbose</c> that lists the addresses that are down. Null if no address is down.</summary>
@@ -394,7 +398,3 @@ public sealed class StoreHealthMonitor(StoreHealthOptions options, ILogger logge
         public bool IsProbed { get; set; }
     }
 }
-
-/// <summary>A store's address that is down for this proxy.</summary>
-/// <param name="Service">The service, e.g. <c>imap</c> or <c>lmtp</c>.</param>
-public sealed record DownAddress(string Store, string Service, string Address, DateTimeOffset Since, string Reason);

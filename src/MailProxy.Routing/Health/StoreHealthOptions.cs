@@ -32,6 +32,14 @@ public sealed class StoreHealthOptions
     [Range(typeof(TimeSpan), "00:00:00.1", "00:10:00")]
     public TimeSpan SilentWindow { get; set; } = TimeSpan.FromMinutes(2);
 
+    /// <summary>
+    /// A living server that keeps newcomers out counts as full, and keeps its users, if all proxies together hold this many connections to that service.
+    /// If it greets and then refuses logins at once, five times as many are needed.
+    /// </summary>
+    /// <remarks>Far below the default limits of mail servers. A server that is taken for full by mistake is found out as soon as sessions end.</remarks>
+    [Range(2, 1_000_000)]
+    public int FullFrom { get; set; } = 10;
+
     /// <summary>Time between two logins that test a store which did not answer logins.</summary>
     /// <remarks>
     /// A probe cannot tell whether logins work again, because it has no account at the store. A test login may take as long as Limits:StoreLogin, which by

@@ -30,7 +30,7 @@ internal static class PlaceMachine
         }
 
         // Fence commands come last, so that a command that keeps failing does not stop the other steps.
-        return Leave(scene, table) ?? Finish(scene, table) ?? TakeBack(scene, table) ?? AllowBack(scene, table)
+        return Leave(scene, table) ?? Finish(scene, table) ?? TakeBack(scene, table) ?? StopSparing(scene, table) ?? AllowBack(scene, table)
             ?? (table.IsChanging || !scene.HaveConfirmed(table.Epoch) ? null : Return(scene, table) ?? Move(scene, table) ?? Close(scene, table))
             ?? Command(scene, table) ?? PlaceStep.None;
     }
@@ -59,16 +59,12 @@ internal static class PlaceMachine
         return new PlaceTable(empty.Epoch, scene.Self, change.Servers, change.Owners, change.Next);
     }
 
-    // If most proxies cannot log in to a server, takes the users away from that server. Does nothing if more than half of the servers would then be out of use.
-    // With so many failures, the fault is probably in the storage or the network.
+    // If most proxies cannot log in to a server, takes the users away from that server.
     private static PlaceStep? Leave(PlaceScene scene, PlaceTable table)
     {
-        var silent = table.Servers.Where(server => !server.IsOut && scene.Silent.ContainsKey(server.Name)).Select(server => server.Name).ToHashSet();
-
-        // Drained servers that are down are not counted, because they may be switched off for maintenance.
-        var counted = table.Servers
-            .Where(server => silent.Contains(server.Name) || (scene.Listed.ContainsKey(server.Name) && !(server.IsOut && server.IsDrained))).ToList();
-        if (silent.Count == 0 || 2 * (silent.Count + counted.Count(server => server.IsOut)) > counted.Count)
+        var silent = TakeoverBrake.Failing(scene, table).Where(server => TakeoverBrake.ReasonFor(server, scene, table) is null)
+            .Select(server => server.Name).ToHashSet();
+        if (silent.Count == 0)
         {
             return null;
         }
@@ -79,9 +75,12 @@ internal static class PlaceMachine
             if (silent.Contains(change.Servers[index].Name))
             {
                 var server = change.Servers[index];
+                var isAlive = scene.Faulty.ContainsKey(server.Name);
                 change.Servers[index] = server.Becomes(ServerState.Leaving, scene.Now, scene.Silent[server.Name]) with
                 {
-                    Fence = scene.HasFence ? change.Epoch : 0,
+                    Fence = scene.HasFence && !isAlive ? change.Epoch : 0,
+                    IsSpared = scene.HasFence && isAlive,
+                    FailedAt = scene.Now,
                     Lift = 0,
                     Rest = scene.Faulty.TryGetValue(server.Name, out var fault) ? ServerRest.For(fault, server.Rest, scene.Now) : null,
                 };
@@ -89,6 +88,19 @@ internal static class PlaceMachine
         }
 
         PlaceBalance.Evacuate(change, scene);
+        return PlaceStep.Write(change.Done());
+    }
+
+    // The table names the fence before the command runs. Otherwise a confirmation could come between, and nobody would lift the fence.
+    private static PlaceStep? StopSparing(PlaceScene scene, PlaceTable table)
+    {
+        if (table.Servers.FirstOrDefault(server => server.IsSpared && scene.Now - server.Since >= PlaceScene.SparedFor) is not { } late)
+        {
+            return null;
+        }
+
+        var change = new PlaceChange(table, scene.Self);
+        change.Servers[table.IndexOf(late.Name)] = late with { IsSpared = false, Fence = scene.HasFence ? change.Epoch : 0 };
         return PlaceStep.Write(change.Done());
     }
 

@@ -13,6 +13,10 @@ internal sealed record PlaceScene(
     /// <summary>The minimum time that a server stays out of use before it can return and get users again.</summary>
     public static readonly TimeSpan ReturnAfter = TimeSpan.FromSeconds(5);
 
+    /// <summary>The time in which a living server must close its sessions to escape the fence.</summary>
+    /// <remarks>Just above <see cref="PlaceUse.Leftover"/>: a connection that broke before is forgotten by then, and one that hangs now is not.</remarks>
+    public static readonly TimeSpan SparedFor = TimeSpan.FromSeconds(11);
+
     private static readonly HashSet<(string Server, long Epoch)> Nothing = [];
 
     /// <summary>True if the operator has configured a fence command, which keeps a server from writing.</summary>
@@ -34,6 +38,9 @@ internal sealed record PlaceScene(
 
     /// <summary>Those servers of <see cref="Silent"/> that are alive, but fail at one of their services.</summary>
     public IReadOnlyDictionary<string, ServiceFault> Faulty { get; init; } = FrozenDictionary<string, ServiceFault>.Empty;
+
+    /// <summary>More about the servers of <see cref="Silent"/>.</summary>
+    public IReadOnlyDictionary<string, ServerFailure> Failures { get; init; } = FrozenDictionary<string, ServerFailure>.Empty;
 
     /// <summary>The time since the table was last changed.</summary>
     public TimeSpan Age { get; init; }

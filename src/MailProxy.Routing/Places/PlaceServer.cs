@@ -27,8 +27,15 @@ public sealed record PlaceServer(string Name, ServerState State, DateTimeOffset 
     /// <summary>Not null if the server was alive when it last had to leave, but failed at one of its services.</summary>
     public ServerRest? Rest { get; init; }
 
+    /// <summary>True if the server is leaving alive. It is fenced only if it does not close its sessions in time.</summary>
+    public bool IsSpared { get; init; }
+
+    /// <summary>When the server last lost its users because it failed. Null if it never has.</summary>
+    public DateTimeOffset? FailedAt { get; init; }
+
     /// <summary>True if the server counts as dead or frozen.</summary>
     public bool IsOut => State is ServerState.Leaving or ServerState.Gone;
 
-    public PlaceServer Becomes(ServerState state, DateTimeOffset now, string why = "") => this with { State = state, Since = now, Why = why };
+    public PlaceServer Becomes(ServerState state, DateTimeOffset now, string why = "") =>
+        this with { State = state, Since = now, Why = why, IsSpared = false };
 }

@@ -18,7 +18,8 @@ internal static class PlaceTableFormat
         new PlaceDocument(table.Epoch, table.By, [.. table.Servers.Select((server, index) => new PlaceServerDocument(
             server.Name, server.State.ToString().ToLowerInvariant(), server.Since, server.Why.Length > 0 ? server.Why : null, server.IsDrained ? true : null,
             NullIfZero(server.Fence), NullIfZero(server.Lift), NullIfZero(server.Taken), Ranges(table.Count, place => table.OwnerOf(place) == index),
-            Ranges(table.Count, place => table.NextOf(place) == index && table.OwnerOf(place) != index), server.Rest))]),
+            Ranges(table.Count, place => table.NextOf(place) == index && table.OwnerOf(place) != index), server.Rest,
+            server.IsSpared ? true : null, server.FailedAt))]),
         RoutingJson.Default.PlaceDocument);
 
     public static bool TryRead(
@@ -70,6 +71,8 @@ internal static class PlaceTableFormat
                 Lift = server.Lift ?? 0,
                 Taken = server.Taken ?? 0,
                 Rest = server.Rest,
+                IsSpared = server.Spared == true && state == ServerState.Leaving,
+                FailedAt = server.Failed,
             });
         }
 
@@ -143,4 +146,4 @@ internal sealed record PlaceDocument(long? Epoch, string? By, IReadOnlyList<Plac
 /// <summary>A server in the JSON value of the Consul key <c>mailproxy/places/STORE</c>.</summary>
 internal sealed record PlaceServerDocument(
     string? Name, string? State, DateTimeOffset Since, string? Why, bool? Drained, long? Fence, long? Lift, long? Taken, string? Places, string? Gets,
-    ServerRest? Rest);
+    ServerRest? Rest, bool? Spared, DateTimeOffset? Failed);

@@ -18,6 +18,9 @@ public readonly struct PlaceUse
     /// <summary>True if a login, session or delivery was counted. <see cref="End"/> must then be called.</summary>
     public bool IsCounted => _uses is not null;
 
+    /// <summary>See <see cref="PlaceServer.IsSpared"/>.</summary>
+    public bool IsAtSparedServer => _uses?.IsSpared == true;
+
     /// <summary>The index in <see cref="PlaceUses"/>, or -1 if nothing is counted.</summary>
     public int Place => _uses is null ? -1 : _place;
 

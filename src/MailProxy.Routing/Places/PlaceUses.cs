@@ -52,6 +52,9 @@ public sealed class PlaceUses
         return new PlaceUse(this, place, pin);
     }
 
+    /// <summary>See <see cref="PlaceServer.IsSpared"/>.</summary>
+    internal bool IsSpared { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     internal bool IsSilent => _isSilent?.Invoke() == true;
 
     /// <summary>

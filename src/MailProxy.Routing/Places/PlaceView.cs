@@ -11,6 +11,22 @@ internal sealed record PlaceView(IReadOnlyDictionary<string, PlaceTable> Tables,
     /// <summary>The stores that cannot get a table, because some proxy does not take part. Their users need not wait for the table.</summary>
     public IReadOnlyCollection<string> Unshared { get; init; } = [];
 
+    /// <summary>The servers that were full a moment ago.</summary>
+    public IReadOnlyCollection<(string Store, string Server)> Full { get; init; } = [];
+
+    /// <summary>Returns the store with its full servers in use, even if Consul's checks find no room there.</summary>
+    public StoreNode WithFullServers(StoreNode store)
+    {
+        bool IsExcused(StoreCandidate server) => server.Checks.MayFailByLoad && Full.Contains((store.Id, server.Server));
+        if (!store.Candidates.Any(IsExcused))
+        {
+            return store;
+        }
+
+        var servers = store.Candidates.Select(server => IsExcused(server) ? server.Usable(store.Health) : server);
+        return store.With(store.Health, [.. servers]) with { State = StoreState.Online };
+    }
+
     /// <summary>True if each user of a store must be on only one server at a time.</summary>
     public static bool IsOneServer(StoreNode store) => !store.IsSpreadFree && store.Candidates.Count > 1;
 

@@ -45,7 +45,8 @@ internal sealed record RoutingView
     public ViewParts Loaded { get; init; }
 
     /// <summary>Returns a copy in which <see cref="Stores"/> is up to date.</summary>
-    public RoutingView WithStores() => this with { Stores = Services.ToDictionary(s => s.Key, s => Places?.Place(Judge(s.Value)) ?? Judge(s.Value)) };
+    public RoutingView WithStores() =>
+        this with { Stores = Services.ToDictionary(s => s.Key, s => Places?.Place(Judge(Places.WithFullServers(s.Value))) ?? Judge(s.Value)) };
 
     // An operator can take a store offline, but cannot make a failed store healthy.
     private StoreNode Judge(StoreNode node) => UnreadableStates.TryGetValue(node.Id, out var problem)

@@ -9,6 +9,9 @@ public interface ISplice
     /// <summary>The number of octets moved to the client. Any thread may read this number, but it may be slightly outdated.</summary>
     long MovedToClient { get; }
 
+    /// <summary>True if the store was the first to close or break its side. Any thread may read this, but it may be slightly outdated.</summary>
+    bool HasStoreLeft => false;
+
     /// <summary>
     /// Stops both directions soon, and gives both connections back to the splice's owner. The owner may write a goodbye to <c>Transport.Output</c>, but cannot
     /// use Input. The owner must dispose both connections. This method may be called from any thread, even after the splice has ended.

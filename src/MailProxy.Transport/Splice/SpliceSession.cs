@@ -32,6 +32,8 @@ internal sealed class SpliceSession(MailConnection client, MailConnection store,
 
     public long MovedToClient => _toClient?.Moved ?? 0;
 
+    public bool HasStoreLeft => (SpliceEnd)Volatile.Read(ref _end) is SpliceEnd.StoreClosed or SpliceEnd.StoreReset;
+
     /// <summary>A token that is cancelled when both pumps must stop immediately.</summary>
     public CancellationToken Stopping => _stop.Token;
 

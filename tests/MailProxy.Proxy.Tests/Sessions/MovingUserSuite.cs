@@ -56,6 +56,23 @@ public abstract class MovingUserSuite(RigTransport on)
         await client.ExpectAsync("\\* BYE *");
     }
 
+    [Fact]
+    public async Task The_loss_of_a_servers_sessions_shows_before_their_clients_have_left()
+    {
+        await using var rig = new ProxyRig(on);
+        await using var store = await rig.StoreAsync("store-1", 143);
+        var client = await LogInAsync(rig);
+        var proxy = await store.AcceptImapLoginAsync();
+        await client.ExpectAsync("a OK *");
+        await client.SendLineAsync("b NOOP");
+        await proxy.ExpectAsync("b NOOP");
+
+        var areLost = rig.Node.Health.Sessions!.WatchLoss(rig.Router.Route(Alice, "store-1").Store!.Candidates[0]);
+        Assert.False(areLost());
+        await proxy.DisposeAsync();
+        await Eventually.TrueAsync(areLost);
+    }
+
     // As long as a login is counted at a server, its user cannot move to another server.
     [Fact]
     public async Task A_login_that_client_and_store_leave_is_not_counted_for_ever()

@@ -1,8 +1,11 @@
+using System.Collections.Frozen;
+using MailProxy.Routing.Catalog;
 using MailProxy.Routing.Consul.Client.Model;
 using MailProxy.Routing.Consul;
 using MailProxy.Routing.Consul.Servers;
 using MailProxy.Routing.Places;
 using MailProxy.Routing.Rules;
+using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace MailProxy.Routing.Tests.Servers;
@@ -69,6 +72,28 @@ public sealed class PlaceBookTests
         _book.UsesOf(Store, "mail-1").Begin(0, pin).EndUnlessSilent(TimeProvider.System);
 
         Assert.Equal((left, left), (_book.UsesOf(Store, "mail-1").Of(0), pin.Of(PlaceUses.Away)));
+    }
+
+    [Theory]
+    [InlineData(StoreService.Imap, true)]
+    [InlineData(StoreService.Lmtp, false)]
+    public void A_living_server_escapes_the_fence_with_a_hung_login_but_not_with_a_hung_delivery(StoreService service, bool isSettled)
+    {
+        var time = new FakeTimeProvider();
+        var book = new PlaceBook(_keys, _router, time, new RecordingLogger());
+        var ports = new Dictionary<StoreService, int> { [service] = 1 }.ToFrozenDictionary();
+        var store = new StoreNode(Store, "10.0.0.1", ports, StoreTlsMode.None, null, StoreState.Online);
+        store = store.With(store.Health, [new(store.Address, ports, store.Health, server: "mail-1")]);
+        _router.Publish(view => view with { Services = new Dictionary<string, StoreNode> { [Store] = store } }, RouteChange.Nobody);
+        var change = new PlaceChange(Table(owner: 0, next: 1), "proxy-1");
+        change.Servers[0] = change.Servers[0] with { State = ServerState.Leaving, IsSpared = true, Rest = new(default, 10) };
+        var table = change.Done();
+
+        book.UsesOf(Store, "mail-1").Begin(0);
+        store.Candidates[0].For(service)!.Load.Greeted(time.GetTimestamp());
+        Assert.False(book.IsSettled(Store, table));
+        time.Advance(TimeSpan.FromSeconds(5));
+        Assert.Equal(isSettled, book.IsSettled(Store, table));
     }
 
     private static PlaceTable Table(short owner, short next)

@@ -23,10 +23,13 @@ internal sealed class ScriptedServerProbe : IServerProbe
 
     public void Revive(string server) => _silent.TryRemove(server, out _);
 
-    public Task<string?> ProbeAsync(StoreNode store, StoreCandidate server, CancellationToken cancellationToken) =>
-        Task.FromResult(_silent.ContainsKey(server.Server) ? "no answer" : null);
+    public Task<ServerProblem?> ProbeAsync(StoreNode store, StoreCandidate server, CancellationToken cancellationToken) =>
+        Task.FromResult(_silent.ContainsKey(server.Server) ? new ServerProblem(StoreService.Imap, "no answer") : null);
 
-    public Task<ServiceVerdict> JudgeAsync(StoreNode store, StoreCandidate server, CancellationToken cancellationToken) => Task.FromResult(
+    public Task<bool> LivesAsync(StoreNode store, StoreCandidate server, StoreService silent, CancellationToken cancellationToken) => Task.FromResult(false);
+
+    public Task<ServiceVerdict> JudgeAsync(
+        StoreNode store, StoreCandidate server, ServerProblem? problem, CancellationToken cancellationToken) => Task.FromResult(
         server.Server == Faulty ? new ServiceVerdict(new ServiceFault(StoreService.Pop3, Greets: true), "pop3 fails", true) : default);
 
     public Task<bool> AgreesAsync(StoreNode store, StoreCandidate server, ServiceFault fault, CancellationToken cancellationToken)

@@ -52,6 +52,9 @@ internal sealed class ConnectAttempts(
     /// <summary>True if the address has answered others in a queue since this attempt began. A timeout is then no sign that the address is down.</summary>
     public bool IsBusy => Endpoint is { } endpoint && health?.Queues.Of(endpoint).WasBusySince(_begun) == true;
 
+    /// <summary>True if the user's own server was found full at this service.</summary>
+    public bool IsFull => Server is not null && node.Candidates[0].For(port.Service)?.Load.IsFull == true;
+
     private EndpointHealth? Coming => HasMore ? candidates[_next].For(port.Service) : null;
 
     /// <summary>Takes a turn at the first address, or returns false if the session must wait. The caller must call <see cref="EndTurn"/>.</summary>
@@ -131,7 +134,7 @@ internal sealed class ConnectAttempts(
     {
         IsGreeted = true;
         var now = time.GetTimestamp();
-        deadline.Within(Server?.Greeted(now) ?? limits.StoreLogin, now);
+        deadline.Within(Server?.Greeted(Endpoint!, now) ?? limits.StoreLogin, now);
         if (Server is not null)
         {
             WatchServer(now);

@@ -23,8 +23,9 @@ internal sealed class ServerLogin(SessionServices services, string user, string?
     public void Suspect() => services.Routing.ServerFailed(route.Store!);
 
     /// <summary>Call this when the server has greeted. Returns <see cref="Limit"/>.</summary>
-    public TimeSpan Greeted(long now)
+    public TimeSpan Greeted(EndpointHealth endpoint, long now)
     {
+        endpoint.Load.Greeted(now);
         _greetedAt = now;
         return Limit;
     }
@@ -59,6 +60,15 @@ internal sealed class ServerLogin(SessionServices services, string user, string?
     public void Ended(ConnectAttempts attempts, Outcome<StoreWelcome> answer)
     {
         _isOver = true;
+        if (attempts.IsGreeted && !answer.IsDone && answer.Report is null or { Failure: ProxyFailure.StoreTimeout })
+        {
+            _ = ReleaseLaterAsync(attempts.Endpoint!.Load);
+        }
+        else if (attempts.IsGreeted)
+        {
+            attempts.Endpoint!.Load.Release();
+        }
+
         if (answer.IsDone)
         {
             attempts.Endpoint!.Work.Served(services.Time.GetTimestamp());
@@ -75,6 +85,13 @@ internal sealed class ServerLogin(SessionServices services, string user, string?
         Failure: ProxyFailure.StoreTimeout or ProxyFailure.StoreUnreachable or ProxyFailure.StoreProtocolError or ProxyFailure.StoreTemporaryFailure,
         UserText: null,
     };
+
+    // The server may still work on a login that the proxy has given up.
+    private async Task ReleaseLaterAsync(EndpointLoad load)
+    {
+        await PlaceUse.LeftoverAsync(services.Time);
+        load.Release();
+    }
 
     private void Failed(EndpointHealth endpoint, string reason)
     {

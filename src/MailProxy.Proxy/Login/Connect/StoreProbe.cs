@@ -23,7 +23,7 @@ internal sealed class StoreProbe(IMailTransport transport, StoreTlsIdentity tls,
         }
         catch (Exception exception) when (exception is SocketException or IOException or ConnectionAbortedException)
         {
-            problem = new(exception.Message);
+            problem = new(exception.Message, IsRefused: exception is SocketException { SocketErrorCode: SocketError.ConnectionRefused });
         }
 
         return problem;

@@ -109,8 +109,7 @@ internal static class StoreInstanceReader
             return (false, Math.Max(0, warning is null ? weights.Passing : weights.Warning), detail);
         }
 
-        var maintenance = critical.CheckId.StartsWith("_service_maintenance", StringComparison.Ordinal) || critical.CheckId == "_node_maintenance";
-        return (true, instance.Service.Weights.Passing, maintenance
+        return (true, instance.Service.Weights.Passing, IsMaintenance(critical)
             ? $"in maintenance: {PrintableText.Of(critical.Notes)}"
             : TextOf(critical));
     }
@@ -119,14 +118,21 @@ internal static class StoreInstanceReader
     private static bool Warns(HealthCheck check) =>
         check.Status == HealthStatus.Warning || (check.Output is { Length: > 0 } && CheckOutput.HasCodes(check.Output));
 
-    private static HealthCheck? CriticalOf(ServiceHealth instance) =>
-        instance.Checks.FirstOrDefault(c => c.Status is not (HealthStatus.Passing or HealthStatus.Warning) && !IsOfAgent(c));
+    private static HealthCheck? CriticalOf(ServiceHealth instance) => instance.Checks.FirstOrDefault(IsCritical);
+
+    private static bool IsCritical(HealthCheck check) => check.Status is not (HealthStatus.Passing or HealthStatus.Warning) && !IsOfAgent(check);
+
+    private static bool IsMaintenance(HealthCheck check) =>
+        check.CheckId.StartsWith("_service_maintenance", StringComparison.Ordinal) || check.CheckId == "_node_maintenance";
+
+    // Other checks of the machine, such as that of its mount, need no room in the mail server.
+    private static bool MayConnect(HealthCheck check) => check.Type == "tcp" || (check.ServiceId.Length > 0 && !IsMaintenance(check));
 
     private static CheckResults ResultsOf(ServiceHealth instance)
     {
         if (CriticalOf(instance) is { } critical)
         {
-            return new([], ConsulFaults.IsExpiredTtl(critical.Output));
+            return new([], ConsulFaults.IsExpiredTtl(critical.Output)) { MayFailByLoad = instance.Checks.Where(IsCritical).All(MayConnect) };
         }
 
         if (IsSilent(instance))

@@ -20,6 +20,8 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
     private readonly Dictionary<string, (PlaceTable Table, long Since, HashSet<string> Servers)> _settled = new(StringComparer.Ordinal);
     private Dictionary<string, KnownTable> _tables = new(StringComparer.Ordinal);
     private Dictionary<(string Store, string Server), Dictionary<string, SilenceDocument>> _silences = [];
+    private Dictionary<(string Store, string Server), Dictionary<string, LoadDocument>> _loads = [];
+    private HashSet<(string Store, string Server)> _full = [];
     private string[] _unshared = [];
     private string? _problem = NotRead;
     private bool _isFreeWithoutTable;
@@ -44,6 +46,27 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
         Volatile.Read(ref _silences).GetValueOrDefault((store, server)) ?? [];
 
     public IEnumerable<(string Store, string Server)> SilentServers => Volatile.Read(ref _silences).Keys;
+
+    /// <summary>Returns what each proxy has told about its load at a server.</summary>
+    public IReadOnlyDictionary<string, LoadDocument> LoadsOf(string store, string server) =>
+        Volatile.Read(ref _loads).GetValueOrDefault((store, server)) ?? [];
+
+    /// <summary>The servers about which some proxy asks, or about which this node has told its load.</summary>
+    public IEnumerable<(string Store, string Server)> DoubtedServers(string node) =>
+        Volatile.Read(ref _loads).Where(server => server.Value.Any(said => said.Value.Asks || said.Key == node)).Select(server => server.Key);
+
+    /// <summary>Sets <see cref="PlaceView.Full"/>.</summary>
+    public void ExcuseChecks(HashSet<(string Store, string Server)> full)
+    {
+        lock (_gate)
+        {
+            if (!_full.SetEquals(full))
+            {
+                _full = full;
+                Publish(_tables, RouteChange.Nobody);
+            }
+        }
+    }
 
     /// <summary>
     /// Returns the counters of this proxy's sessions at a server. If the server name is empty, returns the counters for users who are not tied to one server.
@@ -119,6 +142,7 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
     public void Take(IReadOnlyList<KvPair> pairs)
     {
         var silences = new Dictionary<(string Store, string Server), Dictionary<string, SilenceDocument>>();
+        var loads = new Dictionary<(string Store, string Server), Dictionary<string, LoadDocument>>();
         lock (_gate)
         {
             var unreadable = default(string);
@@ -128,6 +152,11 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
                 {
                     ref var of = ref System.Runtime.InteropServices.CollectionsMarshal.GetValueRefOrAddDefault(silences, (store, server), out _);
                     (of ??= new(StringComparer.Ordinal))[node] = SilenceOf(pair.Value);
+                }
+                else if (keys.TryReadLoad(pair.Key, out store, out server, out node))
+                {
+                    loads.TryAdd((store, server), new(StringComparer.Ordinal));
+                    loads[(store, server)][node] = LoadDocument.Read(pair.Value);
                 }
                 else if (pair.Key[keys.Places.Length..] is { Length: > 0 } id && StoreId.Problem(id) is null)
                 {
@@ -143,6 +172,7 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
             }
 
             Volatile.Write(ref _unreadable, unreadable);
+            Volatile.Write(ref _loads, loads);
             Volatile.Write(ref _silences, silences);
         }
 
@@ -168,8 +198,14 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
             _settled[store] = settled = (table, time.GetTimestamp(), new(StringComparer.Ordinal));
         }
 
-        bool IsDead(string server) => IsSilent(store, server) || (time.GetElapsedTime(settled.Since) >= LastWork
-            && table.Servers.Any(known => known is { State: ServerState.Leaving, Rest: not null } && known.Name == server));
+        var isOverdue = time.GetElapsedTime(settled.Since) >= LastWork;
+        bool IsDead(string server) => table.Servers.FirstOrDefault(known => known.Name == server) switch
+        {
+            // A session or delivery that hangs may still write. The table then stays unconfirmed, which brings the fence.
+            { IsSpared: true } => isOverdue && HasOnlyLogins(store, server),
+            { State: ServerState.Leaving, Rest: not null } when isOverdue => true,
+            _ => IsSilent(store, server),
+        };
 
         foreach (var ((of, server), uses) in _uses)
         {
@@ -200,6 +236,13 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
     public bool IsGone(string store, string server) =>
         Tables.GetValueOrDefault(store)?.Table is { } table && table.IndexOf(server) is not PlaceTable.None and var index
         && table.Servers[index].State == ServerState.Gone;
+
+    private bool HasOnlyLogins(string store, string server)
+    {
+        var listed = router.View.Services.GetValueOrDefault(store)?.Candidates.FirstOrDefault(candidate => candidate.Server == server);
+        var logins = listed?.Ports.Keys.Where(service => service != StoreService.Lmtp).Sum(service => listed.For(service)!.Load.Own.Busy);
+        return UsesOf(store, server).Total <= logins && !UncountedUsersOf(store).Any(use => use.Server == server);
+    }
 
     private string? TakeTable(string store, KvPair pair)
     {
@@ -245,6 +288,11 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
                 UsesOf(store, server).TakeOver(places, time);
             }
 
+            foreach (var server in next.Table.Servers)
+            {
+                UsesOf(store, server.Name).IsSpared = server.IsSpared;
+            }
+
             Publish(all, RouteChange.OfPlaces(store, next.Table.ChangesSince(known?.Table)));
         }
 
@@ -256,7 +304,7 @@ internal sealed class PlaceBook(ConsulKeys keys, Router router, TimeProvider tim
     private void Publish(Dictionary<string, KnownTable> all, RouteChange change)
     {
         var tables = all.ToDictionary(entry => entry.Key, entry => entry.Value.Table, StringComparer.Ordinal);
-        var places = new PlaceView(tables, _problem, UsesOf) { IsFreeWithoutTable = _isFreeWithoutTable, Unshared = _unshared };
+        var places = new PlaceView(tables, _problem, UsesOf) { IsFreeWithoutTable = _isFreeWithoutTable, Unshared = _unshared, Full = _full };
         router.Publish(view => view with { Places = places }, change);
     }
 

@@ -33,7 +33,13 @@ internal sealed class PlaceCoordinator(
     private readonly Signal _signal = new();
     private readonly ConcurrentDictionary<(string What, string Store, string Server, long Epoch), bool> _commands = new();
     private readonly Dictionary<string, Standing> _standings = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, List<StoppedTakeover>> _stopped = new(StringComparer.Ordinal);
     private volatile string? _missing;
+
+    public CheckExcuses Excuses { get; } = new(book, time);
+
+    public IEnumerable<StoppedTakeover> Stopped =>
+        _stopped.Where(store => router.View.Services.ContainsKey(store.Key)).SelectMany(store => store.Value);
 
     /// <summary>For /readyz: says why this proxy cannot keep each user on one server of a store. Null if there is no such problem.</summary>
     public string? Problem => _missing;
@@ -47,7 +53,8 @@ internal sealed class PlaceCoordinator(
             while (true)
             {
                 var pause = LookEvery;
-                foreach (var store in router.View.Services.Values.Where(store => PlaceView.IsOneServer(store) || book.Tables.ContainsKey(store.Id)))
+                Excuses.Update(router);
+                foreach (var store in router.View.Stores.Values.Where(store => PlaceView.IsOneServer(store) || book.Tables.ContainsKey(store.Id)))
                 {
                     try
                     {
@@ -94,7 +101,15 @@ internal sealed class PlaceCoordinator(
         }
 
         var scene = Look(store, known?.Table, standing) with { IsTableLost = known?.Index == 0 };
-        if (!PlaceMachine.IsDue(WithSilences(scene, store.Id, _ => true)))
+        var reported = WithSilences(scene, store.Id, _ => true);
+        if (StoppedIn(reported, store.Id).Count > 0)
+        {
+            // The reports of a minority must neither stop a takeover nor call an operator.
+            reported = WithMajority(scene, store.Id, await LiveAsync(cancellationToken));
+        }
+
+        NoteStopped(reported, store.Id);
+        if (!PlaceMachine.IsDue(reported))
         {
             standing.DueSince = null;
             return LookEvery - time.GetElapsedTime(standing.BatchSince) is var left && left > TimeSpan.Zero ? left : null;
@@ -117,13 +132,12 @@ internal sealed class PlaceCoordinator(
     private async Task<TimeSpan?> DecideAsync(StoreNode store, KnownTable? known, PlaceScene scene, CancellationToken cancellationToken)
     {
         var members = await consul.Kv.ListAsync(keys.Members, new ConsulQuery(Consistent: true), cancellationToken);
-        var live = (await consul.Kv.ListAsync(keys.Proxies, default, cancellationToken)).Value
-            .Where(pair => pair.Session is not null).Select(pair => pair.Key[keys.Proxies.Length..]).ToHashSet(StringComparer.Ordinal);
+        var live = await LiveAsync(cancellationToken);
         scene = scene with
         {
             Members = members.Value.ToDictionary(pair => pair.Key[keys.Members.Length..], pair => EpochOf(pair, store.Id), StringComparer.Ordinal),
         };
-        scene = WithSilences(scene, store.Id, reporters => 2 * reporters.Count(live.Contains) > live.Count);
+        scene = WithMajority(scene, store.Id, live);
         var missing = live.Except(scene.Members.Keys).Order(StringComparer.Ordinal).ToList();
         if (known is null && missing.Count > 0)
         {
@@ -170,6 +184,30 @@ internal sealed class PlaceCoordinator(
         return null;
     }
 
+    private async Task<HashSet<string>> LiveAsync(CancellationToken cancellationToken) =>
+        (await consul.Kv.ListAsync(keys.Proxies, default, cancellationToken)).Value
+            .Where(pair => pair.Session is not null).Select(pair => pair.Key[keys.Proxies.Length..]).ToHashSet(StringComparer.Ordinal);
+
+    private static List<StoppedTakeover> StoppedIn(PlaceScene scene, string store) => scene.Table is not { } table ? [] :
+    [
+        .. from server in TakeoverBrake.Failing(scene, table)
+           let reason = TakeoverBrake.ReasonFor(server, scene, table)
+           where reason is not null
+           select new StoppedTakeover(store, server.Name, $"fails ({scene.Silent[server.Name]}), but keeps its users: {reason}"),
+    ];
+
+    private void NoteStopped(PlaceScene scene, string store)
+    {
+        var stopped = StoppedIn(scene, store);
+        var known = _stopped.GetValueOrDefault(store, []).Select(one => one.Server);
+        foreach (var one in stopped.ExceptBy(known, one => one.Server))
+        {
+            StoreHealthLog.TakeoverStopped(logger, store, one.Server, one.Why);
+        }
+
+        _stopped[store] = stopped;
+    }
+
     private PlaceScene Look(StoreNode store, PlaceTable? table, Standing standing)
     {
         var isCalm = standing.CalmUntil is { } until && time.GetUtcNow() < until;
@@ -187,23 +225,41 @@ internal sealed class PlaceCoordinator(
 
             // Places (groups of users) move to other servers in batches. A new batch begins at most once a second, and only when all earlier moves have ended
             // (see PlaceMachine).
-            Pace = isCalm || time.GetElapsedTime(standing.BatchSince) < LookEvery ? 0 : options.PlacesPerSecond,
+            Pace = isCalm || Excuses.IsTesting(store.Id) || time.GetElapsedTime(standing.BatchSince) < LookEvery ? 0 : options.PlacesPerSecond,
             SessionsOf = book.SessionsOf(store.Id),
         };
     }
 
-    // areEnough gets the proxies that cannot log in to a server. The newest of their reports says what is wrong.
-    private PlaceScene WithSilences(PlaceScene scene, string store, Func<IEnumerable<string>, bool> areEnough)
+    private PlaceScene WithMajority(PlaceScene scene, string store, HashSet<string> live) =>
+        WithSilences(scene, store, live.Contains, least: (live.Count / 2) + 1);
+
+    // A server is silent if enough of the proxies that count cannot log in there. The newest of their reports says what is wrong.
+    private PlaceScene WithSilences(PlaceScene scene, string store, Func<string, bool> counts, int least = 1)
     {
-        var silent = (scene.Table?.Servers ?? []).Select(server => (server.Name, Silences: book.SilencesOf(store, server.Name)))
-            .Where(server => server.Silences.Count > 0 && areEnough(server.Silences.Keys))
-            .Select(server => (server.Name, Report: server.Silences.Values.OrderByDescending(silence => silence.Since).First())).ToList();
-        return scene with
+        var silent = new Dictionary<string, string>(StringComparer.Ordinal);
+        var faulty = new Dictionary<string, ServiceFault>(StringComparer.Ordinal);
+        var failures = new Dictionary<string, ServerFailure>(StringComparer.Ordinal);
+        foreach (var name in (scene.Table?.Servers ?? []).Select(server => server.Name))
         {
-            Silent = silent.ToDictionary(server => server.Name, server => server.Report.Why, StringComparer.Ordinal),
-            Faulty = silent.Where(server => server.Report.Fault is not null)
-                .ToDictionary(server => server.Name, server => server.Report.Fault!, StringComparer.Ordinal),
-        };
+            var reports = book.SilencesOf(store, name).Where(said => counts(said.Key)).Select(said => said.Value)
+                .OrderByDescending(report => report.Since).ToList();
+            if (reports.Count < least)
+            {
+                continue;
+            }
+
+            silent[name] = reports[0].Why;
+            var hasEnded = reports.TrueForAll(report => report is { IsDefinite: true, Fault: null });
+            failures[name] = new(reports[^1].Since, reports.Max(report => report.WorkedAt), hasEnded);
+
+            // One proxy that has seen the server alive is enough.
+            if (reports.Find(report => report.Fault is not null)?.Fault is { } fault)
+            {
+                faulty[name] = fault;
+            }
+        }
+
+        return scene with { Silent = silent, Faulty = faulty, Failures = failures };
     }
 
     private HashSet<(string Server, long Epoch)> Done(string what, string store) =>

@@ -36,6 +36,8 @@ internal sealed class ServerPlaces : IAsyncDisposable
         _watch = new PlaceWatch(context, _keys, _book);
     }
 
+    public IEnumerable<StoppedTakeover> Stopped => _coordinator?.Stopped ?? [];
+
     public IEnumerable<string> Problems =>
         new[] { _problem, _confirmer?.Problem, _coordinator?.Problem, _book.Problem }.OfType<string>();
 
@@ -52,10 +54,14 @@ internal sealed class ServerPlaces : IAsyncDisposable
         _file = savedRoutes.Length == 0 ? null : new PlaceFile(savedRoutes + ".places");
         _member = new PlaceMember(consul, _keys, node, time, logger);
         _confirmer = new PlaceConfirmer(_book, _member, _file, _keys, time, logger);
-        _silence = new ServerSilence(consul, _keys, _book, _context.Router, node, probe, time, logger);
-        (_book.IsSilent, _book.WasSilent) = (_silence.IsSilent, _silence.WasSilent);
         _coordinator = new PlaceCoordinator(
             consul, _keys, _book, _context.Router, _member, new FenceCommand(options, time, logger), options, time, _context.Random, logger);
+        _silence = new ServerSilence(consul, _keys, _book, _context.Router, node, probe, time, logger)
+        {
+            HasFence = options.Fence.Length > 0,
+            FoundFull = _coordinator.Excuses.NoteFull,
+        };
+        (_book.IsSilent, _book.WasSilent) = (_silence.IsSilent, _silence.WasSilent);
     }
 
     public void Start()

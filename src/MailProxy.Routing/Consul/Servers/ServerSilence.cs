@@ -10,10 +10,6 @@ namespace MailProxy.Routing.Consul.Servers;
 internal sealed class ServerSilence(
     IConsulClient consul, ConsulKeys keys, PlaceBook book, Router router, string node, IServerProbe probe, TimeProvider time, ILogger logger)
 {
-    // A server that refuses connections may just be restarting, so it is tested again after this pause. A server that did not answer at all gets no second
-    // test, because the first test has already waited long enough.
-    private static readonly TimeSpan SecondLook = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan Quick = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
 
     // The servers that are being tested. The value is true if the server does not greet this proxy.
@@ -21,6 +17,11 @@ internal sealed class ServerSilence(
 
     // The time at which each server began to answer again, after logins had failed there.
     private readonly ConcurrentDictionary<(string Store, string Server), long> _returned = new();
+
+    public bool HasFence { get; init; }
+
+    /// <summary>Gets the store and the server after each test that has found the server full.</summary>
+    public Action<string, string>? FoundFull { get; init; }
 
     /// <summary>True if this proxy cannot log in to a server.</summary>
     public bool IsSilent(string store, string server) => _looking.TryGetValue((store, server), out var isSilent) && isSilent;
@@ -41,10 +42,10 @@ internal sealed class ServerSilence(
         }
     }
 
-    /// <summary>Tests every server that some proxy has reported as unreachable. The report may come from an earlier process of this proxy.</summary>
+    /// <summary>Tests every server that some proxy has reported or asks about. The report may come from an earlier process of this proxy.</summary>
     public void FollowOthers(CancellationToken stop)
     {
-        foreach (var (store, server) in book.SilentServers)
+        foreach (var (store, server) in book.SilentServers.Concat(book.DoubtedServers(node)))
         {
             Suspect(store, server, stop);
         }
@@ -52,6 +53,8 @@ internal sealed class ServerSilence(
 
     private async Task LookAsync(string store, string server, CancellationToken stop)
     {
+        var exchange = new LoadExchange(consul, keys, book, store, server, node, time);
+        var examination = new ServerExamination(probe, exchange, HasFence, time);
         try
         {
             // An earlier process of this proxy may have left a report.
@@ -59,15 +62,17 @@ internal sealed class ServerSilence(
             var isSaidNow = false;
             while (true)
             {
-                var (report, isInDoubt) = await ExamineAsync(store, server, stop);
+                var began = time.GetTimestamp();
+                var (report, isInDoubt) = await ExamineAsync(store, server, examination, stop);
                 NoteDeath(store, server, report is { Fault: null });
-                if (report is not null && (!isSaidNow || report.Fault != said!.Fault || report.IsSecondHand != said.IsSecondHand))
+                if (report is not null && (!isSaidNow || !report.SaysTheSameAs(said!)))
                 {
                     if (!isSaidNow)
                     {
                         logger.LogWarning("Store {Store}: this node cannot log in to {Server}: {Problem}", store, server, report.Why);
                     }
 
+                    report = isSaidNow ? report with { Since = said!.Since } : report;
                     await SayAsync(store, server, report, stop);
                     (said, isSaidNow) = (report, true);
                 }
@@ -84,10 +89,15 @@ internal sealed class ServerSilence(
 
                 if (report is null && !isInDoubt)
                 {
+                    await exchange.WithdrawAsync(stop);
                     return;
                 }
 
-                await Task.Delay(LookEvery, time, stop);
+                // The test of a full server is slow by itself. A further pause would delay the news of its death.
+                if (!examination.IsFull || time.GetElapsedTime(began) < LookEvery)
+                {
+                    await Task.Delay(LookEvery, time, stop);
+                }
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -100,6 +110,7 @@ internal sealed class ServerSilence(
         }
         finally
         {
+            examination.Forget();
             _looking.TryRemove((store, server), out _);
         }
     }
@@ -115,44 +126,60 @@ internal sealed class ServerSilence(
     }
 
     // Returns what this proxy has to report about the server, if anything, and whether it must go on watching the server even without a report.
-    private async Task<(SilenceDocument? Report, bool IsInDoubt)> ExamineAsync(string store, string server, CancellationToken stop)
+    private async Task<(SilenceDocument? Report, bool IsInDoubt)> ExamineAsync(
+        string store, string server, ServerExamination examination, CancellationToken stop)
     {
         if (router.View.Stores.GetValueOrDefault(store) is not { } all || all.Candidates.FirstOrDefault(one => one.Server == server) is not { } candidate)
         {
             return (null, false);
         }
 
-        var began = time.GetTimestamp();
-        var problem = await probe.ProbeAsync(all, candidate, stop);
-        if (problem is not null && !IsSilent(store, server) && time.GetElapsedTime(began) < Quick)
+        // A server starts afresh when its users have left, and after its death. From then on the table keeps it out of use (ServerRest).
+        if (book.IsGone(store, server))
         {
-            await Task.Delay(SecondLook, time, stop);
-            problem = await probe.ProbeAsync(all, candidate, stop);
+            Excuse(candidate);
         }
 
-        // A server starts afresh after its death, and when its users have left. From then on the table keeps it out of use (ServerRest).
-        if (problem is not null || book.IsGone(store, server))
+        var wasFull = candidate.Endpoints.Where(endpoint => endpoint.Load.IsFull).ToList();
+        var (report, isInDoubt) = await examination.RoundAsync(all, candidate, stop);
+        foreach (var endpoint in candidate.Endpoints.Except(wasFull))
         {
-            foreach (var endpoint in candidate.Endpoints)
+            if (endpoint.Load.Full is { } full)
             {
-                endpoint.Work.Excuse(time.GetTimestamp());
+                StoreHealthLog.ServerFull(logger, store, server, full.Describe(endpoint));
             }
         }
 
-        if (problem is not null)
+        if (examination.IsFull)
         {
-            return (Report(problem), true);
+            FoundFull?.Invoke(store, server);
         }
 
-        var verdict = await probe.JudgeAsync(all, candidate, stop);
-        if (verdict.Fault is not null)
+        if (report is { Fault: null })
         {
-            return (Report(verdict.Why) with { Fault = verdict.Fault }, true);
+            Excuse(candidate);
+        }
+
+        if (report is not null)
+        {
+            return (report, true);
         }
 
         var heard = await HearAsync(store, server, stop);
-        return heard is not null && await probe.AgreesAsync(all, candidate, heard.Fault!, stop)
-            ? (Report(heard.Why) with { Fault = heard.Fault, IsSecondHand = true }, true) : (null, verdict.IsInDoubt || heard is not null);
+        if (heard is not null && (heard.IsDefinite || !examination.IsExcused) && await probe.AgreesAsync(all, candidate, heard.Fault!, stop))
+        {
+            return (examination.Report(candidate, heard.Why) with { Fault = heard.Fault, IsSecondHand = true }, true);
+        }
+
+        return (null, isInDoubt || heard is not null);
+    }
+
+    private void Excuse(StoreCandidate server)
+    {
+        foreach (var endpoint in server.Endpoints)
+        {
+            endpoint.Work.Excuse(time.GetTimestamp());
+        }
     }
 
     // Returns the report of a running proxy that has itself seen a service fail. Other reports do not count, or the proxies would keep each other convinced.
@@ -169,8 +196,6 @@ internal sealed class ServerSilence(
 
         return null;
     }
-
-    private SilenceDocument Report(string problem) => new(time.GetUtcNow(), PrintableText.Of(problem));
 
     private async Task SayAsync(string store, string server, SilenceDocument report, CancellationToken stop) =>
         await consul.Kv.PutAsync(keys.Silence(store, server, node), JsonSerializer.SerializeToUtf8Bytes(report, RoutingJson.Default.SilenceDocument), stop);
@@ -198,10 +223,20 @@ internal sealed class ServerSilence(
 /// <summary>The JSON value of the Consul key <c>mailproxy/places/STORE/silent/SERVER/NODE</c>, which says that a proxy cannot log in to a server.</summary>
 internal sealed record SilenceDocument(DateTimeOffset Since, string Why)
 {
-    /// <summary>The service that fails. Null if the server does not greet at all.</summary>
+    /// <summary>The service that fails. Null if the server shows no sign of life.</summary>
     public ServiceFault? Fault { get; init; }
 
     /// <summary>True if another proxy has found the fault, and this one only agrees.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsSecondHand { get; init; }
+
+    /// <summary>See <see cref="ProbeProblem.IsDefinite"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDefinite { get; init; }
+
+    /// <summary>When the server last greeted a user or stored a message for this proxy. Null if it never has.</summary>
+    public DateTimeOffset? WorkedAt { get; init; }
+
+    public bool SaysTheSameAs(SilenceDocument other) =>
+        Fault == other.Fault && IsSecondHand == other.IsSecondHand && IsDefinite == other.IsDefinite;
 }

@@ -45,6 +45,8 @@ internal sealed class SpliceJoin : ISplice
 
     public long MovedToClient => _toClient.Moved;
 
+    public bool HasStoreLeft => _end is SpliceEnd.StoreClosed or SpliceEnd.StoreReset;
+
     public int SweepIndex { get; set; }
 
     private JoinSweep Sweep => Client.Reactor.Joins;

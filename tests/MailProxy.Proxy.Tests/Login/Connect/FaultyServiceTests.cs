@@ -167,7 +167,7 @@ public sealed class FaultyServiceTests : IAsyncDisposable
 
     private ServiceRecord WorkOf(int server, StoreService service) => _store.Candidates[server].For(service)!.Work;
 
-    private async Task<ServiceFault?> JudgeAsync() => (await _rig.Node.ServerProbe.JudgeAsync(_store, _store.Candidates[0], _patience.Token)).Fault;
+    private async Task<ServiceFault?> JudgeAsync() => (await _rig.Node.ServerProbe.JudgeAsync(_store, _store.Candidates[0], null, _patience.Token)).Fault;
 
     private void OtherFails(string user) => _rig.Node.Health.NotServed(_store.Candidates[1].For(StoreService.Imap)!, user, "busy", _rig.Time.GetTimestamp());
 

@@ -1,4 +1,5 @@
 using MailProxy.Proxy.Tests.Rig;
+using MailProxy.Routing.Catalog;
 using MailProxy.Testing;
 using Xunit;
 
@@ -102,6 +103,45 @@ public sealed class OnlyServerTests
         await server.SendLineAsync("250 2.0.0 saved");
         await Eventually.TrueAsync(() => !rig.Node.UncountedUsersOf("store-1").Any());
     }
+
+    [Fact]
+    public async Task A_login_at_a_full_server_is_put_off_without_waiting_for_a_takeover()
+    {
+        await using var rig = new ProxyRig(RigTransport.Memory);
+        var (store, client) = await LogInAsync(rig);
+        ServerOf(rig).For(StoreService.Imap)!.Load.Full = new(StoreService.Imap, Greets: false, 100);
+        await (await store.AcceptOneAsync()).DisposeAsync();
+        await client.ExpectAsync("a NO [UNAVAILABLE] *");
+    }
+
+    [Fact]
+    public async Task A_session_counts_as_load_and_shows_life_only_by_an_answer_or_by_closing()
+    {
+        await using var rig = new ProxyRig(RigTransport.Memory);
+        var (store, client) = await LogInAsync(rig);
+        var server = await store.AcceptImapLoginAsync();
+        await client.ExpectAsync("a OK *");
+        var load = ServerOf(rig).For(StoreService.Imap)!.Load;
+        await Eventually.TrueAsync(() => load.Own is { Sessions: 1, Busy: 0 });
+
+        var hasAnswered = rig.Node.Health.Sessions!.WatchAnswers(ServerOf(rig));
+        await client.SendLineAsync("b NOOP");
+        await server.ExpectAsync("b NOOP");
+        Assert.False(hasAnswered());
+        Assert.Null(rig.Node.Health.Sessions.EndOne(ServerOf(rig)));
+        await server.SendLineAsync("b OK");
+        await client.ExpectAsync("b OK");
+        await Eventually.TrueAsync(hasAnswered);
+
+        var hasClosed = rig.Node.Health.Sessions.EndOne(ServerOf(rig))!;
+        await client.ExpectAsync("\\* BYE *");
+        Assert.False(hasClosed());
+        await server.DisposeAsync();
+        await Eventually.TrueAsync(hasClosed);
+        Assert.Equal(0, load.Own.Connections);
+    }
+
+    private static StoreCandidate ServerOf(ProxyRig rig) => rig.Router.Route("alice@example.org", "store-1").Store!.Candidates[0];
 
     private static async Task HangAsync(ScriptedStore store)
     {
