@@ -39,6 +39,12 @@ internal sealed class ServerCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>Registers a server again, with a critical check of its service.</summary>
+    public Task FailCheckAsync(int server) => TellCatalogAsync(
+        "register",
+        $$$"""{"Node":"mail-{{{server}}}","Address":"10.0.0.{{{server}}}","Service":{"ID":"shared","Service":"mail-store","Meta":{"imap":"143"}},"""
+        + """ "Check":{"CheckID":"greets","Name":"greets","Status":"critical","ServiceID":"shared"}}""");
+
     public Task DeregisterAsync(int server) => TellCatalogAsync("deregister", $$"""{"Node":"mail-{{server}}"}""");
 
     /// <summary>Waits for a condition for which the router raises no event.</summary>
