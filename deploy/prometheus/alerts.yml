@@ -39,12 +39,26 @@ groups:
           summary: 'Nobody has logged in for 5 minutes.'
           runbook_url: docs/runbooks.md#loginsstopped
       - alert: StoreDown
-        expr: 'max by (mailproxy_store) ((mailproxy_problems{mailproxy_problem=~"store_down|server_down"} or mailproxy_store_down) unless on (instance) mailproxy_problems{mailproxy_problem="proxy_isolated"}) > 0'
+        expr: 'max by (mailproxy_store) ((mailproxy_problems{mailproxy_problem=~"store_down|server_down"} or (mailproxy_store_down unless on (mailproxy_store) mailproxy_problems{mailproxy_problem="server_full"})) unless on (instance) mailproxy_problems{mailproxy_problem="proxy_isolated"}) > 0'
         for: 30s
         labels: { severity: critical }
         annotations:
           summary: 'Store {{ $labels.mailproxy_store }}, or one of its servers, is down or hangs.'
           runbook_url: docs/runbooks.md#storedown
+      - alert: ServerFull
+        expr: 'max by (mailproxy_store) (mailproxy_problems{mailproxy_problem="server_full"})'
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: 'A server of {{ $labels.mailproxy_store }} has reached a limit, and takes no more connections.'
+          runbook_url: docs/runbooks.md#serverfull
+      - alert: TakeoverStopped
+        expr: 'max by (mailproxy_store) (mailproxy_problems{mailproxy_problem="takeover_stopped"})'
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: 'A server of {{ $labels.mailproxy_store }} fails, and keeps its users until an operator decides.'
+          runbook_url: docs/runbooks.md#takeoverstopped
       - alert: StoreFull
         expr: 'max by (mailproxy_store) (mailproxy_problems{mailproxy_problem="store_full"})'
         for: 30s

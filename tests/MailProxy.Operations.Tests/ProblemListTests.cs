@@ -21,6 +21,7 @@ public sealed class ProblemListTests
     [InlineData("store_down:a", "store_defers_mail:b", "store_down:a store_defers_mail:b", Severity.Critical)]
     [InlineData("store_down:a store_down:b consul_down:", "", "proxy_isolated:p consul_down:", Severity.Critical)]
     [InlineData("store_down:a store_down:b", "store_down:a store_down:b", "store_down:a store_down:b", Severity.Critical)]
+    [InlineData("server_full:a", "store_down:a", "server_full:a", Severity.Critical)]
     [InlineData("proxy_isolated:p store_fails_logins:a", "", "proxy_isolated:p", Severity.Critical)]
     [InlineData("of_a_newer_version:a", "", "of_a_newer_version:a", Severity.Warning)]
     public void The_list_names_each_cause_once_and_the_worst_first(string? atP, string? atQ, string problems, Severity state)

@@ -119,6 +119,34 @@ public sealed class StoreFindingsTests
         Assert.Equal(kinds, Kinds(store, new(faults, null, null)));
     }
 
+    [Theory]
+    [InlineData(StoreService.Imap, false, "service imap-login")]
+    [InlineData(StoreService.Imap, true, "service imap,")]
+    [InlineData(StoreService.Pop3, false, "service pop3-login")]
+    [InlineData(StoreService.Lmtp, false, "service lmtp")]
+    public void A_full_service_is_not_down_and_has_its_likely_limit_named(StoreService service, bool greets, string limit)
+    {
+        var store = StoreWith([[]]);
+        var endpoint = store.Servers[0].For(service)!;
+        endpoint.Load.Full = new(service, greets, 100);
+        var faults = new Dictionary<EndpointHealth, ProbeFault> { [endpoint] = new("no greeting", default) };
+        var finding = Assert.Single(StoreFindings.Of(store, new(faults, null, null)));
+        Assert.Equal("server_full", finding.Kind);
+        Assert.Contains(limit, finding.Detail, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("port", "tcp", "", "server_full")]
+    [InlineData("login", "script", "store-1", "server_full")]
+    [InlineData("mount", "script", "", "store_down")]
+    [InlineData("_service_maintenance:store-1", "", "store-1", "store_down")]
+    public void Fullness_explains_only_checks_that_may_connect(string id, string type, string service, string kinds)
+    {
+        var store = StoreWith([new HealthCheck { CheckId = id, Type = type, ServiceId = service, Status = HealthStatus.Critical }]);
+        store.Servers[0].For(StoreService.Imap)!.Load.Full = new(StoreService.Imap, Greets: false, 100);
+        Assert.Equal(kinds, Kinds(store));
+    }
+
     private static HealthCheck Warning(string output) => new() { CheckId = "own", Status = HealthStatus.Warning, Output = output };
 
     private static string Kinds(StoreNode store, ProbeResults? probes = null) =>

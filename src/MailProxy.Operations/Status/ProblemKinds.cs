@@ -13,6 +13,14 @@ internal static class ProblemKinds
     public static ProblemKind ServerDown { get; } = OfStore(
         "server_down", Warning, "A server of {0} is down", "The other servers of {0} have more users.", "Repair or restart that server.");
 
+    public static ProblemKind ServerFull { get; } = OfStore(
+        "server_full", Critical, "A server of {0} is full", "Open sessions go on. New logins or mail at that service are put off.",
+        "Raise the limit that the server's log names, or add a server.");
+
+    public static ProblemKind TakeoverStopped { get; } = OfStore(
+        "takeover_stopped", Critical, "An operator must decide about a server of {0}", "Its users cannot log in, or their mail waits at the senders.",
+        "Repair the server. Or, if another one is up and can bear its users: mailproxy servers drain {0} SERVER");
+
     public static ProblemKind StoreOffline { get; } = OfStore(
         "store_offline", Warning, "An operator has taken {0} offline", "The users of {0} cannot log in, and their mail waits at the senders.",
         "When the work is done: mailproxy stores online {0}");

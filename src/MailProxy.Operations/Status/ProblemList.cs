@@ -25,7 +25,7 @@ internal static class ProblemList
         IReadOnlyList<NodeAnswer<NodeFindings>> answers, IReadOnlyList<JobListing> jobs, IReadOnlyDictionary<string, StoreRoom> rooms, DateTimeOffset now,
         IReadOnlyList<SetAsideFile>? setAside = null)
     {
-        var nodes = answers.Values();
+        var nodes = WithoutFalseDeaths(answers.Values());
         var seen = nodes.SelectMany(node => Isolate(node, nodes).Select(finding => (Finding: finding, Node: (string?)node.Node)))
             .Concat(OfSilence(answers).Concat(OfSenders(nodes)).Concat(OfJobs(jobs, now)).Concat(OfRooms(rooms)).Select(finding => (finding, (string?)null)))
             .Concat(OfSetAside(setAside ?? []).Select(finding => (finding, (string?)null)))
@@ -54,6 +54,14 @@ internal static class ProblemList
             kind.Severity, kind.Name, first.Subject, kind.What.Replace("{0}", first.Subject, StringComparison.Ordinal), first.Detail + some,
             kind.Who.Replace("{0}", first.Subject, StringComparison.Ordinal), findings.Min(finding => finding.Since),
             kind.Remedy.Replace("{0}", ShellWord.Of(first.Subject), StringComparison.Ordinal), seenBy);
+    }
+
+    // A proxy with few connections takes a store that the others have filled for dead.
+    private static List<NodeFindings> WithoutFalseDeaths(IReadOnlyList<NodeFindings> nodes)
+    {
+        var full = nodes.SelectMany(node => node.Findings).Where(finding => finding.Kind == ServerFull.Name).Select(finding => finding.Subject).ToHashSet();
+        bool IsTrue(Finding finding) => finding.Kind != StoreDown.Name || !full.Contains(finding.Subject);
+        return [.. nodes.Select(node => node with { Findings = [.. node.Findings.Where(IsTrue)] })];
     }
 
     // If one proxy reaches no store and another reaches some, the fault is that proxy's.

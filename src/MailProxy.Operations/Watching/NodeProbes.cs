@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MailProxy.Routing.Health;
 
 namespace MailProxy.Operations.Watching;
@@ -67,11 +68,36 @@ internal sealed class NodeProbes(WatchedNode node, CancellationToken stop)
             .ToDictionary(one => one.First.endpoint, one => FaultOf(one.Second, before.Stores.GetValueOrDefault(one.First.endpoint))!);
         _tried = all.Index().ToDictionary(
             one => one.Item.endpoint, one => one.Index < MostAddresses ? began.Ticks : _tried.GetValueOrDefault(one.Item.endpoint));
-        _last = new(faults, FaultOf(await directory, before.Directory), FaultOf(await consul, before.Consul));
+        var full = await FindFullAsync(faults);
+        _last = new(faults, FaultOf(await directory, before.Directory), FaultOf(await consul, before.Consul)) { Full = full };
         lock (_gate)
         {
             _ended = node.Time.GetTimestamp();
         }
+    }
+
+    private async Task<IReadOnlyDictionary<EndpointHealth, FullService>> FindFullAsync(Dictionary<EndpointHealth, ProbeFault> faults)
+    {
+        var test = node.Proxy.Health.Fullness;
+        var failing =
+            from store in node.Routing.Router.Stores
+            from server in store.Servers
+            from service in server.Ports.Keys
+            let endpoint = server.For(service)!
+            where endpoint.Failures > 0 || endpoint.IsDown || faults.ContainsKey(endpoint) || server.Checks.MayFailByLoad
+            where !endpoint.Load.IsFull && test.IsCrowded(server, service)
+            select (store, server, service, endpoint);
+        var found = new ConcurrentDictionary<EndpointHealth, FullService>();
+        await Task.WhenAll(failing.Take(MostAddresses).Select(one => TryAsync(async limit =>
+        {
+            if (await test.RunAsync(one.store, one.server, one.service, limit) is { } full)
+            {
+                found[one.endpoint] = full;
+            }
+
+            return null;
+        })));
+        return found;
     }
 
     // A directory may know without asking its server that a made-up name is nobody's. So the name of a real user is preferred.
@@ -106,4 +132,7 @@ internal sealed record ProbeFault(string Reason, DateTimeOffset Since);
 internal sealed record ProbeResults(IReadOnlyDictionary<EndpointHealth, ProbeFault> Stores, ProbeFault? Directory, ProbeFault? Consul)
 {
     public static ProbeResults None { get; } = new(new Dictionary<EndpointHealth, ProbeFault>(), null, null);
+
+    /// <summary>The addresses that fail because they are full.</summary>
+    public IReadOnlyDictionary<EndpointHealth, FullService> Full { get; init; } = new Dictionary<EndpointHealth, FullService>();
 }

@@ -10,6 +10,8 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
     // A move holds its user for a minute at most, unless it has a longer --timeout.
     private static readonly TimeSpan LongHold = TimeSpan.FromSeconds(75);
 
+    private static readonly string[] WithSeveralDetails = [ProxyWarns.Name, RoutingWarns.Name, ServerFull.Name, TakeoverStopped.Name];
+
     private readonly Lock _gate = new();
     private Dictionary<(string Kind, string Subject), DateTimeOffset> _since = [];
     private Dictionary<string, DateTimeOffset> _held = [];
@@ -24,7 +26,7 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
             _since = found.ToDictionary(same => same.Key, same => same.Select(one => one.Since).Append(_since.GetValueOrDefault(same.Key, now)).Min()!.Value);
             return found.ConvertAll(same => same.First() with
             {
-                Detail = PrintableText.Of(string.Join("; ", same.Select(one => one.Detail).Distinct().Take(same.Key.Kind == ProxyWarns.Name || same.Key.Kind == RoutingWarns.Name ? 3 : 1)), 600),
+                Detail = PrintableText.Of(string.Join("; ", same.Select(one => one.Detail).Distinct().Take(WithSeveralDetails.Contains(same.Key.Kind) ? 3 : 1)), 600),
                 Since = _since[same.Key],
             });
         }
@@ -38,13 +40,31 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
         // A directory may name servers that no list of stores has.
         var stores = node.Routing.Router.Stores;
         var listed = stores.Select(store => store.Id).ToHashSet();
+        var full = (
+            from store in stores
+            from server in store.Servers
+            from one in StoreFindings.FullAt(server, probed)
+            select (store.Id, IsMail: one.Full.Service == StoreService.Lmtp)).ToHashSet();
         return
         [
             .. stores.SelectMany(store => StoreFindings.Of(store, probed)),
             .. node.Proxy.Health.Down.Where(down => !listed.Contains(down.Store)).Select(down => StoreDown.At(down.Store, down.Reason, down.Since)),
-            .. node.Traffic.Stores.Select(store => Of(store.Value.Mail, StoreDefersMail, store.Key, now)),
-            .. node.Traffic.Stores.Select(store => Of(store.Value.Logins, StoreFailsLogins, store.Key, now)),
+            .. node.Traffic.Stores.Where(store => !full.Contains((store.Key, IsMail: true)))
+                .Select(store => Of(store.Value.Mail, StoreDefersMail, store.Key, now)),
+            .. node.Traffic.Stores.Where(store => !full.Contains((store.Key, IsMail: false)))
+                .Select(store => WithLikelyLimit(Of(store.Value.Logins, StoreFailsLogins, store.Key, now))),
         ];
+    }
+
+    // Only at servers with places do the proxies watch whether failing logins recover as sessions end.
+    private Finding? WithLikelyLimit(Finding? failing)
+    {
+        if (failing is null || node.Routing.Router.Stores.FirstOrDefault(store => store.Id == failing.Subject) is not { Health.HasPlaces: false } store)
+        {
+            return failing;
+        }
+
+        return node.Proxy.Health.Fullness.Guess(store) is { } limit ? failing with { Detail = $"{failing.Detail}. It may be full: {limit}" } : failing;
     }
 
     private IEnumerable<Finding?> OfServices(ProbeResults probed, DateTimeOffset now)
@@ -67,6 +87,11 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
         if (node.Routing is not RoutingService consul)
         {
             yield break;
+        }
+
+        foreach (var stopped in consul.StoppedTakeovers)
+        {
+            yield return TakeoverStopped.At(stopped.Store, $"{stopped.Server} {stopped.Why}");
         }
 
         yield return consul.LostSince is { } since ? RoutesLost.At("", "'mailproxy routes lost' lists them", since) : null;

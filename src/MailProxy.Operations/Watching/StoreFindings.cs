@@ -1,4 +1,5 @@
 using MailProxy.Operations.Status;
+using MailProxy.Routing.Health;
 using static MailProxy.Operations.Status.ProblemKinds;
 
 namespace MailProxy.Operations.Watching;
@@ -14,10 +15,12 @@ internal static class StoreFindings
         }
 
         var servers = store.Servers;
+        var full = servers.SelectMany(server => FullAt(server, probes)).Select(one => ServerFull.At(store.Id, one.Full.Describe(one.Endpoint))).ToList();
         var down = servers
+            .Where(server => !(server.Checks.MayFailByLoad && FullAt(server, probes).Any()))
             .Select(server => server.IsOut ? StoreDown.At(store.Id, Explain(server)) : FaultOf(server, NodeProbes.MainServiceOf(server), StoreDown))
             .OfType<Finding>().ToList();
-        if (down.Count == servers.Count || store.State == StoreState.Offline)
+        if (down.Count == servers.Count || (store.State == StoreState.Offline && full.Count == 0))
         {
             return [down.MaxBy(finding => finding.Since) ?? StoreDown.At(store.Id, store.StateDetail)];
         }
@@ -29,10 +32,10 @@ internal static class StoreFindings
             where faults.Count > 0
             select faults.Count == servers.Count ? faults[0] : faults[0] with { Kind = ServerDown.Name };
         var warnings = servers.Where(server => !server.IsOut).SelectMany(WarningsOf);
-        return [.. down.Select(finding => finding with { Kind = ServerDown.Name }), .. partly, .. warnings];
+        return [.. full, .. down.Select(finding => finding with { Kind = ServerDown.Name }), .. partly, .. warnings];
 
         Finding? FaultOf(StoreCandidate server, StoreService service, ProblemKind kind) =>
-            server.For(service) is { } endpoint
+            server.For(service) is { } endpoint && FullAt(server, probes).All(one => one.Endpoint != endpoint)
             && (endpoint is { IsDown: true, DownSince: { } since } ? new(endpoint.Reason, since) : probes.Stores.GetValueOrDefault(endpoint)) is { } fault
                 ? kind.At(store.Id, $"{service.ToString().ToLowerInvariant()} at {endpoint}: {fault.Reason}", fault.Since) : null;
 
@@ -42,6 +45,13 @@ internal static class StoreFindings
             .. server.For(NodeProbes.MainServiceOf(server))?.CertificateEnd is { } end ? [StoreCertificate.At(store.Id, $"that of {server.Address} {end}")] : Array.Empty<Finding>(),
         ];
     }
+
+    public static IEnumerable<(EndpointHealth Endpoint, FullService Full)> FullAt(StoreCandidate server, ProbeResults probes) =>
+        from service in server.Ports.Keys
+        let endpoint = server.For(service)!
+        let full = endpoint.Load.Full ?? probes.Full.GetValueOrDefault(endpoint)
+        where full is not null
+        select (endpoint, full);
 
     private static string Explain(StoreCandidate server) =>
         server.Checks.HasStoppedReporting ? "it no longer reports to Consul, so it has died or hangs" : $"Consul says: {server.Detail}";

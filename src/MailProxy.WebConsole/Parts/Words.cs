@@ -60,8 +60,8 @@ internal static class Words
         bool Has(ProblemKind kind) => status.Problems.Any(problem => problem.Kind == kind.Name && problem.Subject == store.Id);
         return store.Operator == StoreState.Offline ? "offline"
             : Has(ProblemKinds.StoreDown) || store.Health == StoreState.Offline ? "down"
-            : Has(ProblemKinds.StoreFull) ? "full"
-            : Has(ProblemKinds.StoreDefersMail) || Has(ProblemKinds.StoreFailsLogins) ? "failing"
+            : Has(ProblemKinds.StoreFull) || Has(ProblemKinds.ServerFull) ? "full"
+            : Has(ProblemKinds.StoreDefersMail) || Has(ProblemKinds.StoreFailsLogins) || Has(ProblemKinds.TakeoverStopped) ? "failing"
             : store.Operator == StoreState.Draining ? "draining"
             : ProblemKinds.ByName.Values.Any(kind => kind.IsOfStore && Has(kind)) ? "needs care" : "online";
     }
