@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        script: [mistakes, mistakes --real, move-chaos, dovecot-chaos, server-chaos, pair-chaos, store-damage, store-kills, quiet-peers, night]
+        script: [mistakes, mistakes --real, move-chaos, dovecot-chaos, server-chaos, full-servers, pair-chaos, store-damage, store-kills, quiet-peers, night]
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/prepare

@@ -1,0 +1,28 @@
+using System.Diagnostics;
+using MailProxy.EndToEnd.Tests.Moves;
+using MailProxy.EndToEnd.Tests.Rig;
+using MailProxy.EndToEnd.Tests.Shipped;
+using MailProxy.Routing.Tests.Contract;
+using MailProxy.Testing;
+using Xunit;
+
+namespace MailProxy.EndToEnd.Tests.Servers;
+
+/// <summary>The short form of <c>tests/full-servers</c>.</summary>
+[Collection(nameof(MoveChaosCollection))]
+[Trait(Tier.Name, Tier.Servers)]
+public sealed class FullServersTests
+{
+    [Fact]
+    public async Task Full_dovecots_keep_their_users_and_a_killed_one_is_taken_over()
+    {
+        ForeignProgram.Require("dovecot", "python3", "openssl", "unshare", "ip");
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
+        Assert.SkipWhen(ConsulProcess.Binary is null, "needs a real Consul: set CONSUL_BINARY, or put consul into PATH");
+        var start = new ProcessStartInfo(ShippedFile.Path("tests", "full-servers"), ["--small", "--program", .. MailProxyProcess.Command]);
+        start.Environment["CONSUL_BINARY"] = ConsulProcess.Binary;
+
+        await using var script = new WatchedProcess(start);
+        Assert.True(await script.ExitAsync(TimeSpan.FromMinutes(4)) == 0, script.Output);
+    }
+}
