@@ -11,6 +11,11 @@ public readonly struct Turn
 
     internal long Second { get; }
 
+    internal bool IsLoadLight { get; init; }
+
+    /// <summary>Null if the request did not have to wait.</summary>
+    internal TurnWaiter? Waiter { get; init; }
+
     /// <param name="isAnswered">True if the server did its usual work for the request.</param>
     public void End(bool isAnswered) => _queue?.End(this, isAnswered);
 }

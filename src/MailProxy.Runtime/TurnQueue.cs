@@ -1,36 +1,35 @@
 namespace MailProxy.Runtime;
 
 /// <summary>
-/// Limits the requests that are under way at one server. The others wait in the order of their arrival. While some wait, the limit grows with each answer that
-/// is nearly as quick as the quickest of the last minutes. It shrinks with each slower one. So the queue forms here, and not at the server. Thread-safe.
+/// Limits the requests that are under way at one server, so that the queue forms here, and not at the server.
+/// <see cref="TurnLimit"/> decides how many they are, and <see cref="FairLine"/> who is next. Thread-safe.
 /// </summary>
 /// <param name="least">The limit at the start, and its lowest value.</param>
 /// <param name="mostWaiting">Further requests get no turn.</param>
 public sealed class TurnQueue(int least, int mostWaiting, TimeProvider time)
 {
-    private const int Most = 1_000;
-
-    // Answers then take at most one and a half times the slack longer than the quickest. That is well below the 1.5 s in which a server must answer a probe.
-    private const double Step = 0.5;
-    private const double SlackSeconds = 0.5;
-
     // A request counts for two to three seconds. Otherwise a few users with locked mailboxes would keep everybody else out.
     private const int CountedSeconds = 3;
 
-    // Longer than a storm, so that its slow answers do not become the measure.
+    // The limit begins anew after this time, unless requests wait.
     private const int MemorySeconds = 300;
 
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _gate = new();
-    private readonly LinkedList<Waiter> _waiting = [];
+    private readonly FairLine _waiting = new(mostWaiting);
     private readonly int[] _begunIn = new int[CountedSeconds];
     private readonly long _frequency = time.TimestampFrequency;
-    private double _limit = least;
+    private readonly TurnLimit _limit = new(least);
+
+    // Turns beyond the limit, for those who would otherwise wait because one user or address holds many.
+    private readonly int _spare = least / 4;
     private long _second;
     private int _underWay;
-    private long _quickest = long.MaxValue;
-    private long _quickestBefore = long.MaxValue;
+
+    // Unlike _underWay, this includes the requests that no longer count.
+    private int _unfinished;
+    private long _lastAnswer = long.MinValue;
     private long _crowdedAnswer = long.MinValue;
     private ITimer? _timer;
 
@@ -46,31 +45,35 @@ public sealed class TurnQueue(int least, int mostWaiting, TimeProvider time)
         lock (_gate)
         {
             Advance(now);
-            var isFree = _waiting.Count == 0 && _underWay < (int)_limit;
+            var isFree = _waiting.Count == 0 && _underWay < _limit.Value;
             turn = isFree ? Take(now) : default;
             return isFree;
         }
     }
 
+    /// <summary>Waits for a request that has neither a user nor a client.</summary>
+    public Task<Turn?> WaitAsync(TimeSpan patience, Func<bool> isNeedless, CancellationToken cancellationToken) =>
+        WaitAsync(default, patience, isNeedless, cancellationToken);
+
     /// <summary>Returns a turn, or null if the queue is full, the patience is over, or the turn has become needless.</summary>
     /// <param name="isNeedless">Is called from any thread, four times a second and when the turn comes. It must not block.</param>
-    public Task<Turn?> WaitAsync(TimeSpan patience, Func<bool> isNeedless, CancellationToken cancellationToken)
+    public Task<Turn?> WaitAsync(Asker asker, TimeSpan patience, Func<bool> isNeedless, CancellationToken cancellationToken)
     {
         var now = time.GetTimestamp();
-        var place = new LinkedListNode<Waiter>(new(now + (long)(patience.TotalSeconds * _frequency), isNeedless));
+        TurnWaiter? waiter;
         lock (_gate)
         {
-            if (_waiting.Count >= mostWaiting)
+            waiter = _waiting.Add(asker, now + (long)(patience.TotalSeconds * _frequency), isNeedless);
+            if (waiter is null)
             {
                 return Task.FromResult<Turn?>(null);
             }
 
-            _waiting.AddLast(place);
             _timer ??= time.CreateTimer(static self => ((TurnQueue)self!).Look(), this, LookEvery, LookEvery);
             Admit(now);
         }
 
-        return cancellationToken.CanBeCanceled ? WaitAsync(place, cancellationToken) : place.Value.Result.Task;
+        return cancellationToken.CanBeCanceled ? WaitAsync(waiter, cancellationToken) : waiter.Result.Task;
     }
 
     internal void End(Turn turn, bool isAnswered)
@@ -85,31 +88,53 @@ public sealed class TurnQueue(int least, int mostWaiting, TimeProvider time)
                 _underWay--;
             }
 
-            _quickest = isAnswered ? Math.Min(_quickest, now - turn.Began) : _quickest;
-            if (_waiting.Count > 0)
+            _unfinished--;
+            if (turn.Waiter is { } waiter)
             {
-                var isSlow = now - turn.Began - Math.Min(_quickest, _quickestBefore) > SlackSeconds * _frequency;
-                _limit = Math.Clamp(_limit + (isSlow ? -Step : isAnswered ? Step : 0), least, Math.Max(least, Most));
-                Volatile.Write(ref _crowdedAnswer, isAnswered ? now : _crowdedAnswer);
-                Admit(now);
+                _waiting.Release(waiter);
             }
+
+            var seconds = (now - turn.Began) / (double)_frequency;
+            if (isAnswered)
+            {
+                _lastAnswer = now;
+                _limit.Learn(seconds, turn.IsLoadLight);
+            }
+
+            if (_waiting.Count == 0)
+            {
+                return;
+            }
+
+            if (isAnswered)
+            {
+                _limit.Adjust(seconds);
+                Volatile.Write(ref _crowdedAnswer, now);
+            }
+            else if (_lastAnswer <= turn.Began)
+            {
+                // Beside answers, a slow failure says nothing: servers delay wrong passwords, and wait for locked mailboxes.
+                _limit.Missed(seconds);
+            }
+
+            Admit(now);
         }
     }
 
-    private async Task<Turn?> WaitAsync(LinkedListNode<Waiter> place, CancellationToken cancellationToken)
+    private async Task<Turn?> WaitAsync(TurnWaiter waiter, CancellationToken cancellationToken)
     {
-        await using var registration = cancellationToken.Register(() => Cancel(place, cancellationToken));
-        return await place.Value.Result.Task;
+        await using var registration = cancellationToken.Register(() => Cancel(waiter, cancellationToken));
+        return await waiter.Result.Task;
     }
 
-    private void Cancel(LinkedListNode<Waiter> place, CancellationToken cancellationToken)
+    private void Cancel(TurnWaiter waiter, CancellationToken cancellationToken)
     {
         lock (_gate)
         {
-            if (place.List is not null)
+            if (waiter.IsWaiting)
             {
-                _waiting.Remove(place);
-                place.Value.Result.SetCanceled(cancellationToken);
+                _waiting.Remove(waiter);
+                waiter.Result.SetCanceled(cancellationToken);
             }
         }
     }
@@ -119,15 +144,9 @@ public sealed class TurnQueue(int least, int mostWaiting, TimeProvider time)
         var now = time.GetTimestamp();
         lock (_gate)
         {
-            for (var place = _waiting.First; place is not null;)
+            foreach (var waiter in _waiting.All.Where(one => now >= one.Until || one.IsNeedless()).ToList())
             {
-                var (one, waiter) = (place, place.Value);
-                place = place.Next;
-                if (now >= waiter.Until || waiter.IsNeedless())
-                {
-                    _waiting.Remove(one);
-                    waiter.Result.SetResult(null);
-                }
+                Dismiss(waiter);
             }
 
             Admit(now);
@@ -143,18 +162,38 @@ public sealed class TurnQueue(int least, int mostWaiting, TimeProvider time)
     private void Admit(long now)
     {
         Advance(now);
-        while (_waiting.First?.Value is { } first && _underWay < (int)_limit)
+        while (_underWay < _limit.Value + _spare && _waiting.Peek(out var mostHeld) is { } next)
         {
-            _waiting.RemoveFirst();
-            first.Result.SetResult(first.IsNeedless() ? null : Take(now));
+            var isCrowdedOut = mostHeld - next.Held >= 2 * _spare;
+            if (_underWay >= _limit.Value && !isCrowdedOut)
+            {
+                return;
+            }
+
+            if (next.IsNeedless())
+            {
+                Dismiss(next);
+            }
+            else
+            {
+                _waiting.Serve(next);
+                next.Result.SetResult(Take(now) with { Waiter = next });
+            }
         }
+    }
+
+    private void Dismiss(TurnWaiter waiter)
+    {
+        _waiting.Remove(waiter);
+        waiter.Result.SetResult(null);
     }
 
     private Turn Take(long now)
     {
         _begunIn[_second % CountedSeconds]++;
         _underWay++;
-        return new(this, now, _second);
+        _unfinished++;
+        return new(this, now, _second) { IsLoadLight = _unfinished <= least };
     }
 
     private void Advance(long now)
@@ -165,20 +204,15 @@ public sealed class TurnQueue(int least, int mostWaiting, TimeProvider time)
             return;
         }
 
-        if (second / MemorySeconds != _second / MemorySeconds)
+        if (second / MemorySeconds != _second / MemorySeconds && _timer is null)
         {
             // What an earlier storm has shown may not hold for the next.
-            (_quickestBefore, _quickest, _limit) = (_quickest, long.MaxValue, _timer is null ? least : _limit);
+            _limit.Reset();
         }
 
         for (_second = Math.Max(_second, second - CountedSeconds); _second < second;)
         {
             _underWay -= Interlocked.Exchange(ref _begunIn[++_second % CountedSeconds], 0);
         }
-    }
-
-    private sealed record Waiter(long Until, Func<bool> IsNeedless)
-    {
-        public TaskCompletionSource<Turn?> Result { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

@@ -32,7 +32,7 @@ internal sealed class QueuedDirectory(IDirectoryProvider provider, TimeProvider 
         if (!_turns.TryTake(time.GetTimestamp(), out var turn))
         {
             // A provider that is down fails by its own rules, and the cache then has the last good answer.
-            var given = await _turns.WaitAsync(Patience, IsDown, cancellationToken);
+            var given = await _turns.WaitAsync(AskerOf(request), Patience, IsDown, cancellationToken);
             if (given is null && !IsDown())
             {
                 return busy();
@@ -53,6 +53,15 @@ internal sealed class QueuedDirectory(IDirectoryProvider provider, TimeProvider 
             turn.End(isAnswered);
         }
     }
+
+    private static Asker AskerOf(object? request) => request switch
+    {
+        // A token may come without a name.
+        AuthenticationRequest { AuthenticationId: "" } login => new(null, login.Client?.Address),
+        AuthenticationRequest login => new(login.AuthenticationId, login.Client?.Address),
+        ChallengeRequest challenge => new(challenge.UserName, challenge.Client?.Address),
+        _ => new(null, LookupOrigin.Client),
+    };
 
     private bool IsDown() => Inner.Unreadiness is not null;
 }

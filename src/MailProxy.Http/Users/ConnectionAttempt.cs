@@ -6,7 +6,8 @@ namespace MailProxy.Http.Users;
 /// <summary>
 /// Lets a request that needs a new connection wait for its turn at the store's address. The turn ends with the handshake, because a request may last for hours.
 /// </summary>
-internal sealed class ConnectionAttempt(StoreNode store, EndpointHealth endpoint, StoreQueues? queues, TimeSpan patience, TimeProvider time) : IDisposable
+internal sealed class ConnectionAttempt(
+    StoreNode store, EndpointHealth endpoint, Asker asker, StoreQueues? queues, TimeSpan patience, TimeProvider time) : IDisposable
 {
     public static readonly HttpRequestOptionsKey<ConnectionAttempt> Key = new(nameof(ConnectionAttempt));
 
@@ -52,7 +53,7 @@ internal sealed class ConnectionAttempt(StoreNode store, EndpointHealth endpoint
             return free;
         }
 
-        var turn = await queues.WaitAsync(store, endpoint, patience, () => _isNeedless, stop);
+        var turn = await queues.WaitAsync(store, endpoint, asker, patience, () => _isNeedless, stop);
         WasCrowdedOut = turn is null;
         return turn ?? throw new IOException(endpoint.IsDown ? endpoint.Reason : "it is busy with other connections, and no turn came");
     }

@@ -25,7 +25,7 @@ internal sealed class StoreForwarding(
             var endpoint = candidates[i].For(StoreService.Http)!;
             var server = transformer.Server = ServerOf(candidates[i]);
             var client = server.ClosesConnections ? connections.Once(store) : connections.For(store, home);
-            using var attempt = transformer.Attempt = new(store, endpoint, health?.Queues, patience(), time);
+            using var attempt = transformer.Attempt = new(store, endpoint, new(user, context.Connection.RemoteIpAddress), health?.Queues, patience(), time);
             var error = await forwarder.SendAsync(context, server.Prefix, client, _request, transformer, CancellationToken.None);
             if (error == ForwarderError.None)
             {

@@ -4,8 +4,10 @@ namespace MailProxy.Proxy.Relay;
 internal static class RecipientLookup
 {
     /// <summary>Looks up all recipients at the same time, and sets <see cref="Recipient.Found"/>. Recipients that are already refused are skipped.</summary>
-    public static async ValueTask LookUpAsync(IReadOnlyList<Recipient> recipients, RelayServices services, CancellationToken cancellationToken)
+    public static async ValueTask LookUpAsync(
+        IReadOnlyList<Recipient> recipients, IPEndPoint? client, RelayServices services, CancellationToken cancellationToken)
     {
+        LookupOrigin.Client = client?.Address;
         if (recipients is [var only])
         {
             only.Found = only.State == RecipientState.Undecided ? await LookUpAsync(only.Address, services, cancellationToken) : null;

@@ -52,7 +52,7 @@ internal sealed class RelayTransaction(
             }
         }
 
-        await RecipientLookup.LookUpAsync(recipients, services, deadline.Token);
+        await RecipientLookup.LookUpAsync(recipients, session.Client, services, deadline.Token);
         await session.Connection.ReturnHomeAsync();
 
         // 2. Find each user's store. Each mailbox gets one Delivery.

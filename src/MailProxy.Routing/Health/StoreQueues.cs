@@ -12,12 +12,13 @@ public sealed class StoreQueues
     public TurnQueue Of(EndpointHealth endpoint) => endpoint.Turns(_options, _time);
 
     /// <summary>Returns null if no turn came, or if the address went down.</summary>
-    public async Task<Turn?> WaitAsync(StoreNode store, EndpointHealth endpoint, TimeSpan patience, Func<bool> isNeedless, CancellationToken cancellationToken)
+    public async Task<Turn?> WaitAsync(
+        StoreNode store, EndpointHealth endpoint, Asker asker, TimeSpan patience, Func<bool> isNeedless, CancellationToken cancellationToken)
     {
         _metrics.Waiting(store, 1);
         try
         {
-            return await Of(endpoint).WaitAsync(patience, () => endpoint.IsDown || isNeedless(), cancellationToken);
+            return await Of(endpoint).WaitAsync(asker, patience, () => endpoint.IsDown || isNeedless(), cancellationToken);
         }
         finally
         {

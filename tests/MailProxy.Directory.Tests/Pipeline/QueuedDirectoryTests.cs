@@ -1,3 +1,4 @@
+using System.Net;
 using MailProxy.Directory.Pipeline;
 using MailProxy.Directory.Tests.Pipeline.Cache;
 using Microsoft.Extensions.Time.Testing;
@@ -28,5 +29,27 @@ public sealed class QueuedDirectoryTests
 
         provider.LetGo();
         Assert.All(await Task.WhenAll(asking), result => Assert.Equal(AuthenticationOutcome.Authenticated, result.Outcome));
+    }
+
+    [Fact]
+    public async Task A_recipient_does_not_wait_behind_the_requests_of_another_client()
+    {
+        var (provider, time) = (new ScriptedProvider(), new FakeTimeProvider());
+        await using var directory = new QueuedDirectory(provider, time);
+        provider.Hold();
+        using var secret = new Secret([1]);
+        var script = IPEndPoint.Parse("192.0.2.1:1");
+        var logins = Enumerable.Range(0, 300)
+            .Select(number => directory.AuthenticateAsync(new($"user{number}", "", secret, "PLAIN", "imap", script, true), default).AsTask()).ToList();
+        time.Advance(TimeSpan.FromSeconds(3));
+
+        LookupOrigin.Client = script.Address;
+        var own = directory.LookUpAsync("alice@example.org", default).AsTask();
+        LookupOrigin.Client = IPAddress.Parse("192.0.2.2");
+        var other = directory.LookUpAsync("bob@example.org", default).AsTask();
+
+        Assert.Equal((false, true), (own.IsCompleted, other.IsCompleted));
+        provider.LetGo();
+        await Task.WhenAll([.. logins, own]);
     }
 }

@@ -64,10 +64,11 @@ internal sealed class ConnectAttempts(
     /// <param name="isNeedless">Is called from other threads during the wait.</param>
     public async Task<FailureReport?> WaitForTurnAsync(ConnectionContext client, Func<bool> isNeedless)
     {
+        var asker = new Asker(key, (deadline.Session?.Client ?? client.RemoteEndPoint as IPEndPoint)?.Address);
         for (var began = _begun; Coming is { } endpoint; _next++)
         {
             var turn = await health!.Queues.WaitAsync(
-                node, endpoint, limits.StoreLogin - time.GetElapsedTime(began), () => deadline.IsHalfClosed || isNeedless(), deadline.Token);
+                node, endpoint, asker, limits.StoreLogin - time.GetElapsedTime(began), () => deadline.IsHalfClosed || isNeedless(), deadline.Token);
             await client.ReturnHomeAsync();
             (_turn, _begun) = (turn ?? default, time.GetTimestamp());
             if (turn is not null)
