@@ -7,23 +7,26 @@ namespace MailProxy.Directory.Redis;
 /// <param name="limits">The limits, in the order in which <see cref="RedisThrottleScripts"/> lists them.</param>
 /// <param name="clock">The clock for tests, or null for the clock of the Redis server.</param>
 /// <param name="weight">How much a wrong password adds to the failure count for this user at this IP address.</param>
-internal sealed class RedisAttempt(RedisLink link, RedisKey[] keys, RedisValue[] limits, TimeProvider? clock, int guess, bool hasAddress, double weight) :
-    ISharedAttempt
+/// <param name="userGuess">Like <paramref name="guess"/>, but the same at all addresses of the user.</param>
+internal sealed class RedisAttempt(
+    RedisLink link, RedisKey[] keys, RedisValue[] limits, TimeProvider? clock, int guess, int userGuess, bool hasAddress, double weight) : ISharedAttempt
 {
     private bool _isKnown;
     private bool _isCounted;
+    private bool _hasJoined;
 
     public async ValueTask<SharedTurn> TakeTurnAsync(bool isKnown, double chance)
     {
         _isKnown = isKnown;
         if (await link.AskAsync(RedisThrottleScripts.Turn, keys, Values(chance)) is not { } answer
-            || (long[]?)answer is not [var refusal, var wait, var isToAskAgain, var isCounted])
+            || (long[]?)answer is not [var refusal, var wait, var hasJoined, var isCounted])
         {
             return default;
         }
 
         _isCounted = isCounted == 1;
-        return new SharedTurn(true, (ThrottleRefusal)refusal, TimeSpan.FromMilliseconds(wait), isToAskAgain == 1);
+        _hasJoined = hasJoined == 1;
+        return new SharedTurn(true, (ThrottleRefusal)refusal, TimeSpan.FromMilliseconds(wait));
     }
 
     public void Failed() => link.Tell(RedisThrottleScripts.Failed, keys, Values(0));
@@ -33,5 +36,8 @@ internal sealed class RedisAttempt(RedisLink link, RedisKey[] keys, RedisValue[]
     public void Ended() => link.Tell(RedisThrottleScripts.Ended, keys, Values(0));
 
     private RedisValue[] Values(double chance) =>
-        [guess, hasAddress, _isKnown, chance, _isCounted, .. limits, clock?.GetUtcNow().ToUnixTimeMilliseconds() ?? RedisValue.EmptyString, weight];
+    [
+        guess, hasAddress, _isKnown, chance, _isCounted, .. limits, clock?.GetUtcNow().ToUnixTimeMilliseconds() ?? RedisValue.EmptyString, weight,
+        userGuess, _hasJoined,
+    ];
 }

@@ -27,12 +27,13 @@ internal sealed class RedisThrottle : ISharedThrottle
         // User names are case-insensitive, as in the node's own counts without Redis.
         var (user, address) = (key.User.ToLowerInvariant(), hasAddress ? NameOf(key.Address) : "");
         var visitor = _names.Of("visitor", user, address);
+        var guessed = _names.Of("guessed", user);
         RedisKey[] keys =
         [
-            visitor, _names.Of("trying", user, address), _names.Of("from", address), _names.Of("guessed", user), _names.Of("pardon", "user", user),
-            _names.Of("pardon", "address", address),
+            visitor, _names.Of("trying", user, address), _names.Of("from", address), guessed, _names.Of("pardon", "user", user),
+            _names.Of("pardon", "address", address), guessed + ":trying",
         ];
-        return new RedisAttempt(_link, keys, _limits, _clock, _names.Guess(visitor, guess.Span), hasAddress, weight);
+        return new RedisAttempt(_link, keys, _limits, _clock, _names.Guess(visitor, guess.Span), _names.Guess(guessed, guess.Span), hasAddress, weight);
     }
 
     public Task PardonAsync(string user) => PardonAsync("user", "guessed", user.ToLowerInvariant());

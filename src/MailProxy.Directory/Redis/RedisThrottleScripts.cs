@@ -11,10 +11,11 @@ namespace MailProxy.Directory.Redis;
 //                       t = the number of running attempts, tt = the time when the last one began
 // mailproxy:guessed:H   a hash for a user at all addresses: n, at, turn, t and tt as above,
 //                       new = the earliest time of the next attempt from a new address
+// mailproxy:guessed:H:trying   like "trying", with the passwords that are counted in the user's t
 // mailproxy:pardon:H    the time when an operator unblocked a user or an address
 
 // The parameters of Turn, Failed, CameIn and Ended:
-// KEYS      visitor, trying, from, guessed, pardon (for the user), pardon (for the address)
+// KEYS      visitor, trying, from, guessed, pardon (for the user), pardon (for the address), the user's trying
 // ARGV 1    the bits of the password's hash
 //      2    1 if the client has an address
 //      3    1 if this node knows that the user has logged in from this address
@@ -23,6 +24,8 @@ namespace MailProxy.Directory.Redis;
 //      6-17 the limits, in the order in which RedisThrottle's constructor lists them
 //      18   the current time, or an empty text to use the Redis server's clock
 //      19   how much a wrong password adds to the count n in the key "visitor"
+//      20   bits of the password's hash that are the same at all addresses
+//      21   1 if the attempt is not counted in the user's t, because another one with its password was
 
 /// <summary>
 /// Lua scripts for Redis 5 and later. The scripts limit wrong passwords by the same rules as <see cref="MailProxy.Directory.Pipeline.Throttle.LoginThrottle"/>.
@@ -38,6 +41,7 @@ internal static class RedisThrottleScripts
         local byVisitor, byUser, byShare = tonumber(ARGV[10]), tonumber(ARGV[11]), tonumber(ARGV[12])
         local patience, first, longest, memory, known = tonumber(ARGV[13]), tonumber(ARGV[14]), tonumber(ARGV[15]), tonumber(ARGV[16]), tonumber(ARGV[17])
         local weight = tonumber(ARGV[19])
+        local userGuess, hasJoined = ARGV[20], ARGV[21] == '1'
         local function number(text) return tonumber(text or '0') end
         local function count(n, at, rate) return math.max(0, number(n) - (now - number(at)) * rate) end
         local function keep(key, span) if redis.call('PTTL', key) < span then redis.call('PEXPIRE', key, span) end end
@@ -60,7 +64,10 @@ internal static class RedisThrottleScripts
           redis.call('ZREM', KEYS[2], guess, 'w' .. guess)
           if isCounted then
             if hasAddress and redis.call('HINCRBY', KEYS[3], 't', -1) < 0 then redis.call('HSET', KEYS[3], 't', 0) end
-            if redis.call('HINCRBY', KEYS[4], 't', -1) < 0 then redis.call('HSET', KEYS[4], 't', 0) end
+            if not hasJoined then
+              redis.call('ZREM', KEYS[7], userGuess)
+              if redis.call('HINCRBY', KEYS[4], 't', -1) < 0 then redis.call('HSET', KEYS[4], 't', 0) end
+            end
             if hasAddress then keep(KEYS[3], memory) end
             keep(KEYS[4], memory)
           end
@@ -70,7 +77,7 @@ internal static class RedisThrottleScripts
 
     /// <summary>
     /// Begins an attempt. Returns four numbers. The first is the reason for a refusal, or 0 if the attempt is allowed. The second is the time to wait, in
-    /// milliseconds. The third is 1 if the caller must ask again after the wait. The fourth is 1 if the attempt is counted as running.
+    /// milliseconds. The third is the later ARGV 21. The fourth is 1 if the attempt is counted as running.
     /// </summary>
     public const string Turn = Common + """
         local chance = tonumber(ARGV[4])
@@ -88,10 +95,14 @@ internal static class RedisThrottleScripts
           redis.call('ZADD', KEYS[2], now + 60000, wait > 0 and 'w' .. guess or guess)
           redis.call('PEXPIRE', KEYS[2], 60000)
         end
+        local isProof, isBusy = weight < 1, false
         local function visit(free)
           local wait = 0
           if not isWrong and not isTried then
-            local beyond = count(v[1], v[2], byVisitor) + (redis.call('ZCARD', KEYS[2]) + 1) * weight - free
+            local running = redis.call('ZCARD', KEYS[2])
+            local beyond = count(v[1], v[2], byVisitor) + (running + 1) * weight - free
+            isBusy = isProof and beyond > 0 and beyond <= running * weight
+            if isBusy then return nil end
             if beyond > 0 then
               local apart = 1 / byVisitor
               if beyond <= free then apart = math.min(longest, first * 2 ^ math.min(20, math.ceil(beyond) - 1)) * (0.5 + chance / 2) end
@@ -103,7 +114,7 @@ internal static class RedisThrottleScripts
         if isKnown then
           local wait = visit(freeKnown)
           if wait then begin(wait) end
-          return wait and {0, math.floor(wait + 0.5), 0, 0} or {1, 0, 0, 0}
+          return wait and {0, math.floor(wait + 0.5), 0, 0} or {isBusy and 5 or 1, 0, 0, 0}
         end
         local isGuessing = hasAddress and aCount + 1 > aFree
         if isTried or isWrong and not isGuessing then
@@ -116,7 +127,7 @@ internal static class RedisThrottleScripts
           if isGuessing then
             wait = take(KEYS[3], 'turn', a[3], 1 / aRate)
             if not wait then return {2, 0, 0, 0} end
-          elseif aCount + trying + 1 > aFree then return {0, 50, 1, 0}
+          elseif aCount + trying + 1 > aFree then return {5, 0, 0, 0}
           elseif aCount > aFree / 2 then wait = math.min(1000, first) * (0.25 + chance / 4) end
           redis.call('HSET', KEYS[3], 't', trying + 1, 'tt', now)
           keep(KEYS[3], memory)
@@ -126,12 +137,17 @@ internal static class RedisThrottleScripts
         local u = redis.call('HMGET', KEYS[4], 'n', 'at', 'turn', 'new', 't', 'tt')
         if number(u[2]) <= pardon then u[1] = false end
         local trying = now - number(u[6]) < 60000 and number(u[5]) or 0
-        redis.call('HSET', KEYS[4], 't', trying + 1, 'tt', now)
+        redis.call('ZREMRANGEBYSCORE', KEYS[7], '-inf', now)
+        hasJoined = redis.call('ZADD', KEYS[7], 'NX', now + 60000, userGuess) == 0
+        redis.call('PEXPIRE', KEYS[7], 60000)
+        if hasJoined then trying = math.max(0, trying - 1) else redis.call('HSET', KEYS[4], 't', trying + 1, 'tt', now) end
         keep(KEYS[4], memory)
         local own = visit(free)
-        if not own then leave() return {1, 0, 0, 0} end
+        if not own then leave() return {isBusy and 5 or 1, 0, 0, 0} end
         local turn = 0
-        if count(u[1], u[2], byUser) + trying + 1 > userFree then
+        local room = userFree - (count(u[1], u[2], byUser) + 1)
+        if trying > room then
+          if isProof and room >= 0 then leave() return {5, 0, 0, 0} end
           if isNew then turn = take(KEYS[4], 'new', u[4], longest * (0.5 + chance / 2)) else turn = take(KEYS[4], 'turn', u[3], 1 / byUser) end
           if not turn then
             leave()
@@ -143,7 +159,7 @@ internal static class RedisThrottleScripts
         turn = math.max(turn, own)
         if turn > 0 then leave() end
         begin(turn)
-        return {0, math.floor(math.max(wait, turn) + 0.5), 0, turn > 0 and 0 or 1}
+        return {0, math.floor(math.max(wait, turn) + 0.5), hasJoined and 1 or 0, turn > 0 and 0 or 1}
         """;
 
     public const string Failed = Common + """

@@ -5,10 +5,6 @@ namespace MailProxy.Directory.Pipeline.Throttle;
 /// </summary>
 internal sealed class AddressRecord
 {
-    // If too many login attempts from one IP address are running, a further attempt waits this many seconds and then tries again. Most directories answer
-    // within this time.
-    private const double AskAgain = 0.05;
-
     private readonly Lock _gate = new();
     private Tally _wrong;
     private Turns _turns;
@@ -38,16 +34,12 @@ internal sealed class AddressRecord
     }
 
     /// <summary>
-    /// Begins an attempt for a user who has never logged in from this address. If the result is true, the caller must call <see cref="Leave"/> when the attempt
+    /// Begins an attempt for a user who has never logged in from this address. Unless it is refused, the caller must call <see cref="Leave"/> when the attempt
     /// ends.
     /// </summary>
     /// <param name="now">The current time in seconds.</param>
-    /// <param name="wait">The seconds to wait before the attempt, or before another call of this method.</param>
-    /// <returns>
-    /// True if the attempt can begin after the wait. False with a <paramref name="wait"/> of 0 means that the attempt is refused. False with a longer wait
-    /// means that too many attempts are running: call this method again after the wait.
-    /// </returns>
-    public bool TryEnter(double now, ThrottleLimits limits, Chance chance, out double wait)
+    /// <param name="wait">The seconds to wait before the attempt.</param>
+    public ThrottleRefusal Enter(double now, ThrottleLimits limits, Chance chance, out double wait)
     {
         lock (_gate)
         {
@@ -57,15 +49,14 @@ internal sealed class AddressRecord
             {
                 if (_turns.Take(now, 1 / ForgottenBy(limits), limits.Patience) is not { } turn)
                 {
-                    return false;
+                    return ThrottleRefusal.Address;
                 }
 
                 wait = turn;
             }
             else if (wrong + _trying + 1 > free)
             {
-                wait = AskAgain;
-                return false;
+                return ThrottleRefusal.Busy;
             }
             else if (wrong > free / 2)
             {
@@ -73,7 +64,7 @@ internal sealed class AddressRecord
             }
 
             _trying++;
-            return true;
+            return ThrottleRefusal.None;
         }
     }
 

@@ -20,5 +20,4 @@ internal interface ISharedAttempt
 /// <summary>Whether a login attempt may proceed, according to the shared counters in Redis.</summary>
 /// <param name="IsKnown">False if Redis cannot be reached. The node then decides by its own counts.</param>
 /// <param name="Refusal">The reason for a refusal, or None if the attempt is allowed after the wait.</param>
-/// <param name="IsToAskAgain">True if too many attempts are running. The caller must then ask again after the wait.</param>
-internal readonly record struct SharedTurn(bool IsKnown, ThrottleRefusal Refusal = ThrottleRefusal.None, TimeSpan Wait = default, bool IsToAskAgain = false);
+internal readonly record struct SharedTurn(bool IsKnown, ThrottleRefusal Refusal = ThrottleRefusal.None, TimeSpan Wait = default);

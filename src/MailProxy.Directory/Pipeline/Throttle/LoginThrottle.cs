@@ -11,6 +11,10 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
     // A wrong token is counted under a made-up name that begins with this character. No real user's name can contain the character.
     private const char TokenMark = '\u0001';
 
+    // The shortest and the longest pause, in seconds, of an attempt that waits for running ones. Most directories answer within the shortest.
+    private const double ShortestPause = 0.05;
+    private const double LongestPause = 1;
+
     private readonly ThrottleLimits _limits = new(options);
     private readonly Chance _chance = new(random);
     private readonly ConcurrentLru<VisitorKey, Visitor> _known = new(Environment.ProcessorCount, options.Entries, VisitorKey.Comparer);
@@ -40,19 +44,21 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
     /// <summary>Waits until the attempt may be made. The caller must call <see cref="Leave"/> when the attempt ends.</summary>
     public ValueTask<ThrottleEntry> EnterAsync(ThrottledAttempt attempt, CancellationToken cancellationToken)
     {
-        if (attempt.Shared is not null)
+        var entering = TryEnterAsync(attempt, cancellationToken);
+        if (!entering.IsCompletedSuccessfully)
         {
-            return EnterAmongAllAsync(attempt, cancellationToken);
+            return EnterPatientlyAsync(attempt, entering, cancellationToken);
         }
 
-        return Known(attempt, Now) is { } known ? EnterKnownAsync(attempt, known, cancellationToken) : EnterNewAsync(attempt, cancellationToken);
+        var entry = entering.Result;
+        return entry.Refusal == ThrottleRefusal.Busy ? EnterPatientlyAsync(attempt, new(entry), cancellationToken) : new(entry);
     }
 
     public static void Leave(ThrottledAttempt attempt, ThrottleEntry entry)
     {
         entry.Visitor?.Leave(attempt.Mark, entry.IsQueued);
         entry.Address?.Leave();
-        entry.User?.Leave();
+        entry.User?.Leave(attempt.Mark);
     }
 
     public void Failed(ThrottledAttempt attempt)
@@ -160,38 +166,42 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
 
     private double Now => time.GetTimestamp() / (double)time.TimestampFrequency;
 
+    private async ValueTask<ThrottleEntry> EnterPatientlyAsync(ThrottledAttempt attempt, ValueTask<ThrottleEntry> first, CancellationToken cancellationToken)
+    {
+        var begun = Now;
+        var entry = await first;
+        while (entry.Refusal == ThrottleRefusal.Busy && Now - begun <= _limits.Patience)
+        {
+            // The pauses grow, so that thousands of waiting attempts cost little.
+            var pause = Math.Clamp((Now - begun) * _chance.Next() / 2, ShortestPause, LongestPause);
+            await Task.Delay(TimeSpan.FromSeconds(pause), time, cancellationToken);
+            entry = await TryEnterAsync(attempt, cancellationToken);
+        }
+
+        return entry;
+    }
+
+    private ValueTask<ThrottleEntry> TryEnterAsync(ThrottledAttempt attempt, CancellationToken cancellationToken) =>
+        attempt.Shared is null ? EnterHereAsync(attempt, cancellationToken) : EnterAmongAllAsync(attempt, cancellationToken);
+
+    private ValueTask<ThrottleEntry> EnterHereAsync(ThrottledAttempt attempt, CancellationToken cancellationToken) =>
+        Known(attempt, Now) is { } known ? EnterKnownAsync(attempt, known, cancellationToken) : EnterNewAsync(attempt, cancellationToken);
+
     private async ValueTask<ThrottleEntry> EnterAmongAllAsync(ThrottledAttempt attempt, CancellationToken cancellationToken)
     {
         // This node tells Redis whether the user has logged in from this address before, because Redis may have lost its data in a restart.
-        for (var begun = Now; ;)
+        var turn = await attempt.Shared!.TakeTurnAsync(Known(attempt, Now) is not null, _chance.Next());
+        if (!turn.IsKnown)
         {
-            var turn = await attempt.Shared!.TakeTurnAsync(Known(attempt, begun) is not null, _chance.Next());
-            if (!turn.IsKnown)
-            {
-                return Known(attempt, Now) is { } known
-                    ? await EnterKnownAsync(attempt, known, cancellationToken) : await EnterNewAsync(attempt, cancellationToken);
-            }
-
-            if (turn.Refusal != ThrottleRefusal.None)
-            {
-                return new ThrottleEntry(turn.Refusal);
-            }
-
-            if (turn.Wait > TimeSpan.Zero && !await SitOutAsync(attempt, turn.Wait.TotalSeconds, cancellationToken))
-            {
-                return new ThrottleEntry(ThrottleRefusal.Crowded);
-            }
-
-            if (!turn.IsToAskAgain)
-            {
-                return default;
-            }
-
-            if (Now - begun > _limits.Patience)
-            {
-                return new ThrottleEntry(ThrottleRefusal.Address);
-            }
+            return await EnterHereAsync(attempt, cancellationToken);
         }
+
+        if (turn.Wait > TimeSpan.Zero && !await SitOutAsync(attempt, turn.Wait.TotalSeconds, cancellationToken))
+        {
+            return new ThrottleEntry(ThrottleRefusal.Crowded);
+        }
+
+        return new ThrottleEntry(turn.Refusal);
     }
 
     private ValueTask<ThrottleEntry> EnterKnownAsync(ThrottledAttempt attempt, Visitor known, CancellationToken cancellationToken)
@@ -202,8 +212,8 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
         }
 
         var hash = known.IsSuspect ? HashOf(attempt.Guess) : 0;
-        return known.Enter(Now, hash, attempt.Mark, attempt.Weight, isKnown: true, _limits, _chance) is not { } wait
-            ? ValueTask.FromResult(new ThrottleEntry(ThrottleRefusal.Visitor))
+        return known.Enter(Now, hash, attempt, isKnown: true, _limits, _chance, out var isBusy) is not { } wait
+            ? ValueTask.FromResult(new ThrottleEntry(isBusy ? ThrottleRefusal.Busy : ThrottleRefusal.Visitor))
             : SettleAsync(attempt, new ThrottleEntry(ThrottleRefusal.None, known, IsQueued: wait > 0), wait, cancellationToken);
     }
 
@@ -223,17 +233,9 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
         }
 
         var wait = 0.0;
-        for (var begun = now; address?.TryEnter(now, _limits, _chance, out wait) == false; now = Now)
+        if (address?.Enter(now, _limits, _chance, out wait) is { } refusal and not ThrottleRefusal.None)
         {
-            if (wait == 0 || now - begun > _limits.Patience)
-            {
-                return new ThrottleEntry(ThrottleRefusal.Address);
-            }
-
-            if (!await SitOutAsync(attempt, wait, cancellationToken))
-            {
-                return new ThrottleEntry(ThrottleRefusal.Crowded);
-            }
+            return new ThrottleEntry(refusal);
         }
 
         var entry = new ThrottleEntry(ThrottleRefusal.None, null, address);
@@ -243,17 +245,22 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
         }
 
         visitor ??= StrangerAt(attempt.Key);
-        if (visitor.Enter(now, hash, attempt.Mark, attempt.Weight, isKnown: false, _limits, _chance) is not { } turn)
+        if (visitor.Enter(now, hash, attempt, isKnown: false, _limits, _chance, out var isBusy) is not { } turn)
         {
             Leave(attempt, entry);
-            return new ThrottleEntry(ThrottleRefusal.Visitor);
+            return new ThrottleEntry(isBusy ? ThrottleRefusal.Busy : ThrottleRefusal.Visitor);
         }
 
         entry = entry with { Visitor = visitor, IsQueued = turn > 0 };
         var user = UserOf(attempt);
-        if (user.Enter(now, visitor.IsNew(hash) && address?.IsBad(now, _limits) != true, _limits, _chance) is not { } later)
+        if (user.Enter(now, attempt, visitor.IsNew(hash) && address?.IsBad(now, _limits) != true, _limits, _chance, out isBusy) is not { } later)
         {
             Leave(attempt, entry);
+            if (isBusy)
+            {
+                return new ThrottleEntry(ThrottleRefusal.Busy);
+            }
+
             visitor.TurnedAway(HashOf(attempt.Guess));
             return new ThrottleEntry(ThrottleRefusal.User);
         }
@@ -264,7 +271,7 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
         }
 
         // An attempt that waits does not count as running, because it must not block the attempts of others.
-        user.Leave();
+        user.Leave(attempt.Mark);
         address?.Leave();
         if (turn == 0)
         {

@@ -23,4 +23,7 @@ internal enum ThrottleRefusal
     User = 3,
 
     Crowded = 4,
+
+    /// <summary>The attempt depends on the results of running ones. They may all be right, so this is no sign of guessing.</summary>
+    Busy = 5,
 }

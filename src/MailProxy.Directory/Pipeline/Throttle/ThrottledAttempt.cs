@@ -12,6 +12,9 @@ internal readonly record struct ThrottledAttempt(
     /// <summary>A hash of the password, used to detect concurrent attempts with the same password. The hash is valid only in this process.</summary>
     public int Mark { get; } = MarkOf(Guess.Span);
 
+    /// <summary>True for SCRAM, CRAM-MD5 and APOP, where logins with the same password all look different.</summary>
+    public bool IsProof => Weight < 1;
+
     private static int MarkOf(ReadOnlySpan<byte> guess)
     {
         var hash = default(HashCode);

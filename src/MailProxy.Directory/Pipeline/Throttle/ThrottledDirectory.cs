@@ -24,6 +24,12 @@ internal sealed class ThrottledDirectory(
 
     private AuthenticationResult Refuse(ThrottledAttempt attempt, ThrottleRefusal refusal)
     {
+        if (refusal == ThrottleRefusal.Busy)
+        {
+            return new AuthenticationResult(
+                AuthenticationOutcome.TemporarilyUnavailable, Detail: "many earlier logins of this user or address still wait for their answer");
+        }
+
         if (refusal == ThrottleRefusal.Address && _guard.IsToBeTold(attempt))
         {
             ThrottleLog.Guessing(logger, attempt.Key.Address.ToString());

@@ -4,10 +4,10 @@ namespace MailProxy.Directory.Pipeline.Throttle;
 internal sealed class UserRecord
 {
     private readonly Lock _gate = new();
+    private readonly RunningAttempts _trying = new();
     private Tally _wrong;
     private Turns _newcomers;
     private Turns _others;
-    private int _trying;
 
     /// <summary>
     /// Begins an attempt. Returns the seconds to wait before the attempt, or null if the attempt is refused. If the attempt is allowed, the caller must call
@@ -18,12 +18,22 @@ internal sealed class UserRecord
     /// True if nobody has tried to log in as this user from the client's address before. Such first attempts have their own queue. So the real user can log in
     /// from a new address even while attackers keep guessing from many other addresses.
     /// </param>
-    public double? Enter(double now, bool isNew, ThrottleLimits limits, Chance chance)
+    /// <param name="isBusy">True if the attempt is refused only until running ones have ended.</param>
+    public double? Enter(double now, ThrottledAttempt attempt, bool isNew, ThrottleLimits limits, Chance chance, out bool isBusy)
     {
         lock (_gate)
         {
+            // One password is one guess, from however many addresses it comes.
+            var others = _trying.Different - (_trying.Contains(attempt.Mark) ? 1 : 0);
+            var room = limits.UserFree - (_wrong.At(now, limits.ForgottenByUser) + 1);
+            isBusy = attempt.IsProof && room >= 0 && others > room;
+            if (isBusy)
+            {
+                return null;
+            }
+
             var wait = 0.0;
-            if (_wrong.At(now, limits.ForgottenByUser) + _trying + 1 > limits.UserFree)
+            if (others > room)
             {
                 var turn = isNew
                     ? _newcomers.Take(now, limits.NewcomerTurn(chance.Next()), limits.Patience)
@@ -36,16 +46,16 @@ internal sealed class UserRecord
                 wait = turn.Value;
             }
 
-            _trying++;
+            _trying.Add(attempt.Mark);
             return wait;
         }
     }
 
-    public void Leave()
+    public void Leave(int mark)
     {
         lock (_gate)
         {
-            _trying--;
+            _trying.Remove(mark);
         }
     }
 

@@ -72,9 +72,11 @@ internal sealed class Visitor
     /// </summary>
     /// <param name="now">The current time in seconds.</param>
     /// <param name="hash">The hash of the password, or 0 if it was not computed.</param>
-    /// <param name="mark">A cheap hash of the password, used to detect concurrent attempts with the same password.</param>
-    public double? Enter(double now, ulong hash, int mark, double weight, bool isKnown, ThrottleLimits limits, Chance chance)
+    /// <param name="isBusy">True if the attempt is refused only until running ones have ended.</param>
+    public double? Enter(double now, ulong hash, ThrottledAttempt attempt, bool isKnown, ThrottleLimits limits, Chance chance, out bool isBusy)
     {
+        var (mark, weight) = (attempt.Mark, attempt.Weight);
+        isBusy = false;
         lock (_gate)
         {
             double? wait = 0;
@@ -82,6 +84,12 @@ internal sealed class Visitor
             {
                 var free = isKnown ? limits.FreeWhereKnown : limits.Free;
                 var beyond = _wrong.At(now, limits.ForgottenByVisitor) + ((_trying.Different + _queued + 1) * weight) - free;
+                isBusy = attempt.IsProof && beyond > 0 && beyond <= (_trying.Different + _queued) * weight;
+                if (isBusy)
+                {
+                    return null;
+                }
+
                 wait = beyond > 0 ? _turns.Take(now, limits.VisitorTurn(beyond, free, chance.Next()), limits.Patience) : 0;
             }
 
