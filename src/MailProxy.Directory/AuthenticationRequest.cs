@@ -33,6 +33,9 @@ public sealed record AuthenticationRequest(
     /// </summary>
     public bool IsInspection { get; init; }
 
+    /// <summary>True if the caller goes on to the user's store, and ends <see cref="AuthenticationResult.Pending"/>.</summary>
+    public bool ReportsStoreVerdict { get; init; }
+
     public CredentialKinds Kind => Mechanism is "OAUTHBEARER" or "XOAUTH2" or "BEARER" ? CredentialKinds.Tokens : CredentialKinds.Passwords;
 
     /// <summary>

@@ -34,6 +34,12 @@ public sealed record AuthenticationResult(AuthenticationOutcome Outcome, Directo
     /// </summary>
     public bool IsUntold { get; init; }
 
+    /// <summary>True if the directory may have accepted the login without looking at the password, which it leaves to the store.</summary>
+    public bool IsUnchecked { get; init; }
+
+    /// <summary>Takes the store's verdict on an unchecked password. Null if wrong passwords are not counted for this login.</summary>
+    public IPendingVerdict? Pending { get; init; }
+
     /// <summary>
     /// The text that replaces the user name in the log line about a refused login. If null, the log shows the name that the client sent
     /// (<see cref="TypedName"/>).

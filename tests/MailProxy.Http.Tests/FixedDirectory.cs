@@ -10,6 +10,9 @@ internal sealed class FixedDirectory : IUserDirectory
 
     public AuthenticationRequest? Last { get; private set; }
 
+    /// <summary>If set, the directory leaves the last word on passwords to the store.</summary>
+    public IPendingVerdict? Pending { get; set; }
+
     public string? Forgotten { get; private set; }
 
     public string? Unreadiness => null;
@@ -25,6 +28,10 @@ internal sealed class FixedDirectory : IUserDirectory
 
         return ValueTask.FromResult(isRight
             ? new AuthenticationResult(Right, new DirectoryUser(request.AuthenticationId.ToLowerInvariant(), null, new Dictionary<string, string>()))
+            {
+                IsUnchecked = Pending is not null,
+                Pending = request.ReportsStoreVerdict ? Pending : null,
+            }
             : new AuthenticationResult(AuthenticationOutcome.WrongPassword));
     }
 

@@ -29,9 +29,14 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
         }
 
         using var secret = request.Secret;
-        var result = await AskAsync(request, context.RequestAborted);
+        var result = await AskAsync(request with { ReportsStoreVerdict = true }, context.RequestAborted);
         if (result.Outcome == AuthenticationOutcome.Authenticated && result.User is { } user)
         {
+            if (result.IsUnchecked)
+            {
+                AwaitStoreVerdict(context, request, result.Pending);
+            }
+
             return user;
         }
 
@@ -128,6 +133,9 @@ internal sealed class UserAuthentication(IUserDirectory directory, string realm,
 
     private static bool IsLoopback(IPAddress? address) =>
         address is not null && IPAddress.IsLoopback(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
+
+    private void AwaitStoreVerdict(HttpContext context, AuthenticationRequest request, IPendingVerdict? pending) => StoreVerdict.Await(
+        context, pending, time, () => LogFailure(request, new(AuthenticationOutcome.WrongPassword, Detail: "the store answered 401")));
 
     private void LogFailure(AuthenticationRequest request, AuthenticationResult result)
     {

@@ -22,5 +22,11 @@ public sealed class LockingDirectory(IDirectoryProvider inner, IRouter router) :
     private AuthenticationResult Judge(AuthenticationResult result) =>
         router.Locks is { Count: > 0 } locks && result is { Outcome: AuthenticationOutcome.Authenticated, User: { } user }
         && (locks.GetValueOrDefault(user.Name.ToLowerInvariant()) ?? locks.GetValueOrDefault(result.Actor?.Name.ToLowerInvariant() ?? "")) is { } note
-            ? new(AuthenticationOutcome.Disabled, user, $"locked: {note}") : result;
+            ? Refuse(result, $"locked: {note}") : result;
+
+    private static AuthenticationResult Refuse(AuthenticationResult result, string detail)
+    {
+        result.Pending?.Dispose();
+        return new(AuthenticationOutcome.Disabled, result.User, detail);
+    }
 }

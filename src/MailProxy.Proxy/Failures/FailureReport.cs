@@ -19,5 +19,11 @@ internal sealed record FailureReport(ProxyFailure Failure, string Reason, string
 
     public bool IsLogged { get; init; }
 
+    /// <summary>True if a store has got a name and a secret, and has refused them with no other reason.</summary>
+    public bool IsAboutCredentials { get; init; }
+
     public string Detail => Store is null ? Reason : Address is null ? $"{Store}: {Reason}" : $"{Store} ({Address}): {Reason}";
+
+    public static FailureReport OfRefusedLogin(string reason, bool isAboutCredentials) =>
+        new(ProxyFailure.StoreRefusedLogin, reason, null) { IsAboutCredentials = isAboutCredentials };
 }

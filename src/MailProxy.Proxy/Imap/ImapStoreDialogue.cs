@@ -267,6 +267,9 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
 
         var code = verdict.Code?.Split(' ')[0].ToUpperInvariant() ?? "";
         var detail = $"login: {verdict.Status} [{verdict.Code}] {verdict.Text}{saslError}";
+
+        // RFC 3501 6.2.3: NO means "user name or password rejected". Older servers add no code.
+        var isAboutCredentials = verdict.Status is "NO" && code is "" or "AUTHENTICATIONFAILED";
         return code switch
         {
             "REFERRAL" => Outcome<StoreWelcome>.Failed(new FailureReport(ProxyFailure.StoreReferred, detail, null, null, UserReferral.OfImap(verdict.Code))),
@@ -277,8 +280,11 @@ internal sealed class ImapStoreDialogue(bool tellClientAddress) : IStoreDialogue
 
             // Some stores send an alert before they refuse a login, and the alert explains why.
             _ when alerts is [var alert, ..] =>
-                Outcome<StoreWelcome>.Failed(ProxyFailure.StoreTemporaryFailure, $"{detail} (ALERT: {alert})", $"[ALERT] {alert}"),
-            _ => Outcome<StoreWelcome>.Failed(ProxyFailure.StoreRefusedLogin, detail),
+                Outcome<StoreWelcome>.Failed(new FailureReport(ProxyFailure.StoreTemporaryFailure, $"{detail} (ALERT: {alert})", $"[ALERT] {alert}")
+                {
+                    IsAboutCredentials = code is "AUTHENTICATIONFAILED",
+                }),
+            _ => Outcome<StoreWelcome>.Failed(FailureReport.OfRefusedLogin(detail, isAboutCredentials)),
         };
     }
 }

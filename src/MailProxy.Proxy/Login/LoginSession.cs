@@ -33,6 +33,7 @@ internal sealed class LoginSession(
             var step = await login.AuthenticateAsync();
             if (relay is not null && step.Result == LoginResult.Authenticated && login.IsForRelay())
             {
+                login.Unchecked?.Accepted();
                 attempt.Dispose();
                 session.Enter(SessionPhase.Answering);
                 services.RefusedLogins.Settle(session, attempt.AuthenticationId, client);
@@ -60,7 +61,11 @@ internal sealed class LoginSession(
                 if (step.Result == LoginResult.Connected)
                 {
                     session.Enter(SessionPhase.StoreLogin);
+
+                    // Stores delay their refusals. A guesser who leaves when no quick answer comes must be counted too.
+                    deadline.OutlastsClient = login.Unchecked is not null;
                     step = await login.LogInAtStoreAsync();
+                    deadline.OutlastsClient = false;
                 }
             }
 
@@ -68,6 +73,7 @@ internal sealed class LoginSession(
             attempt.Dispose();
             if (step.Result == LoginResult.LoggedIn)
             {
+                login.Unchecked?.Accepted();
                 session.Enter(SessionPhase.Answering);
                 services.RefusedLogins.Settle(session, attempt.AuthenticationId, client);
                 await AcceptAsync(login);

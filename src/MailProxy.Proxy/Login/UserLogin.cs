@@ -38,6 +38,8 @@ internal sealed class UserLogin(
 
     public LiveSession Live => _live!;
 
+    public UncheckedPassword? Unchecked { get; private set; }
+
     private MailProtocol Protocol => session.Listener.Protocol!.Value;
 
     // The directory can specify a different user name for the login at the store.
@@ -56,8 +58,9 @@ internal sealed class UserLogin(
             new AuthenticationRequest(
                 attempt.AuthenticationId, attempt.AuthorizationId, attempt.Secret, attempt.Mechanism, ProtocolNames.Of(Protocol), session.Client,
                 session.IsPrivate, session)
-            { Proof = attempt.Proof },
+            { Proof = attempt.Proof, ReportsStoreVerdict = true },
             deadline.Token);
+        Unchecked = UncheckedPassword.Of(result, attempt);
         await session.Connection.ReturnHomeAsync();
 
         // Some mechanisms end with a message from the server. SCRAM ends with the server's signature, and OAUTHBEARER with the error for a refused token.
@@ -250,7 +253,11 @@ internal sealed class UserLogin(
     }
 
     /// <summary>Closes what an interrupted login has left open. After a successful login, the connection to the store stays open.</summary>
-    public void Dispose() => EndStoreLogin();
+    public void Dispose()
+    {
+        EndStoreLogin();
+        Unchecked?.Dispose();
+    }
 
     // The proxy counts the session before it connects to the store, so that a session that exceeds the limit never reaches the store.
     private async ValueTask<LoginStep> CountSessionAsync()
@@ -347,6 +354,7 @@ internal sealed class UserLogin(
             return RouteAgain();
         }
 
+        report = Unchecked?.Judge(report, _credential) ?? report;
         EndStoreLogin();
         return report;
     }

@@ -94,7 +94,7 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
                 // An OK is invalid if the store sends it before it has received the SASL response.
                 var isSaid = isOneLine || turn > 0;
                 exchange.Forget();
-                return Verdict(isSaid || reply is { Kind: Pop3ReplyKind.Err } ? reply : null, exchange.Error);
+                return Verdict(isSaid || reply is { Kind: Pop3ReplyKind.Err } ? reply : null, hasSecret: isSaid, exchange.Error);
             }
 
             await exchange.Answer(store, reply.Text).SendAsync("\r\n", cancellationToken);
@@ -107,23 +107,25 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
         var named = (await ReadAsync(store, cancellationToken)).Value;
         if (named is not { Kind: Pop3ReplyKind.Ok })
         {
-            return Verdict(named);
+            return Verdict(named, hasSecret: false);
         }
 
         await store.Write("PASS ").Write(leg.Secret.Octets.Span).SendAsync("\r\n", cancellationToken);
-        return Verdict((await ReadAsync(store, cancellationToken)).Value);
+        return Verdict((await ReadAsync(store, cancellationToken)).Value, hasSecret: true);
     }
 
     private static async ValueTask<Outcome<StoreWelcome>> LogInPipelinedAsync(
         ProtocolConnection store, StoreLeg leg, Pop3Pipelining pipelining, CancellationToken cancellationToken)
     {
         Pop3Reply? reply = null;
+        var isNamed = false;
         try
         {
             await store.Write($"USER {leg.User}\r\nPASS ").Write(leg.Secret.Octets.Span).SendAsync("\r\n", cancellationToken);
             reply = (await ReadAsync(store, cancellationToken)).Value;
             if (reply is { Kind: Pop3ReplyKind.Ok })
             {
+                isNamed = true;
                 reply = (await ReadAsync(store, cancellationToken)).Value;
             }
         }
@@ -135,7 +137,7 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
             }
         }
 
-        return Verdict(reply);
+        return Verdict(reply, hasSecret: isNamed);
     }
 
     private static async ValueTask<FailureReport?> StartTlsAsync(ProtocolConnection store, TlsClientSettings settings, CancellationToken cancellationToken)
@@ -209,7 +211,7 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
     private static Outcome<StoreWelcome> Fault(Pop3Reply? reply, string stage) =>
         Outcome<StoreWelcome>.Failed(ProxyFailure.StoreProtocolError, $"{stage}: {reply?.Text ?? "no valid answer"}");
 
-    private static Outcome<StoreWelcome> Verdict(Pop3Reply? reply, string saslError = "")
+    private static Outcome<StoreWelcome> Verdict(Pop3Reply? reply, bool hasSecret, string saslError = "")
     {
         switch (reply)
         {
@@ -231,6 +233,7 @@ internal sealed class Pop3StoreDialogue(bool tellClientAddress) : IStoreDialogue
         {
             "IN-USE" or "LOGIN-DELAY" => Outcome<StoreWelcome>.Failed(ProxyFailure.TooManySessions, detail, $"[{reply.Code}] {reply.Text}"),
             "SYS/TEMP" => Outcome<StoreWelcome>.Failed(ProxyFailure.StoreTemporaryFailure, detail),
+            null or "" or "AUTH" => Outcome<StoreWelcome>.Failed(FailureReport.OfRefusedLogin(detail, isAboutCredentials: hasSecret)),
             _ => Outcome<StoreWelcome>.Failed(ProxyFailure.StoreRefusedLogin, detail),
         };
     }

@@ -51,6 +51,9 @@ internal sealed class SessionDeadline : IDisposable
     /// <summary>True if the client has closed its sending side. Most such clients have gone.</summary>
     public bool IsHalfClosed => Volatile.Read(ref _isHalfClosed);
 
+    /// <summary>While this is true, a client whose connection breaks counts as half closed, so the current step can finish.</summary>
+    public bool OutlastsClient { get; set; }
+
     public bool IsInHandshake => Volatile.Read(ref _usualHandshakeEnd) != Never;
 
     public DeadlineCause Cause { get; private set; }
@@ -146,7 +149,7 @@ internal sealed class SessionDeadline : IDisposable
     // The session therefore gets a shorter timeout (Limits:HalfClose), and is not cancelled at once.
     private void ClientEnds()
     {
-        if (Session!.Connection is not IHalfCloseFeature { MayListen: true })
+        if (!OutlastsClient && Session!.Connection is not IHalfCloseFeature { MayListen: true })
         {
             Cancel(DeadlineCause.ClientGone);
             return;

@@ -167,8 +167,9 @@ internal sealed class SieveStoreDialogue(bool tellClientAddress, LearntSieveExte
                     ProxyFailure.StoreReferred, $"login: {response.Kind} (REFERRAL {response.CodeText}) {response.Text}", null, null,
                     UserReferral.OfSieve(response.CodeText)));
             case { Kind: SieveResponseKind.No, Code: not "TRYLATER" }:
-                return Outcome<StoreWelcome>.Failed(
-                    ProxyFailure.StoreRefusedLogin, $"login: NO {(response.Code.Length > 0 ? $"({response.Code}) " : "")}{response.Text}{saslError}");
+                return Outcome<StoreWelcome>.Failed(FailureReport.OfRefusedLogin(
+                    $"login: NO {(response.Code.Length > 0 ? $"({response.Code}) " : "")}{response.Text}{saslError}",
+                    isAboutCredentials: response.Code.Length == 0));
             default:
                 return Fault(response, "login");
         }

@@ -55,7 +55,7 @@ internal sealed class ThrottledDirectory(
             return Refuse(attempt, entry.Refusal);
         }
 
-        var (hasVerdict, isRefused) = (false, false);
+        var (hasVerdict, isRefused, isPending) = (false, false, false);
         var began = time.GetTimestamp();
         AuthenticationResult result;
         try
@@ -63,6 +63,10 @@ internal sealed class ThrottledDirectory(
             result = await Inner.AuthenticateAsync(request, cancellationToken);
             switch (result.Outcome)
             {
+                case AuthenticationOutcome.Authenticated when result is { IsUnchecked: true, User: { } user } && request.ReportsStoreVerdict:
+                    result = result with { Pending = new PendingVerdict(_guard, attempt, entry, user.Name) };
+                    isPending = true;
+                    break;
                 case AuthenticationOutcome.Authenticated:
                     _guard.CameIn(attempt, result.User?.Name ?? request.AuthenticationId);
                     hasVerdict = true;
@@ -76,8 +80,12 @@ internal sealed class ThrottledDirectory(
         }
         finally
         {
-            LoginThrottle.Leave(attempt, entry);
-            if (!hasVerdict)
+            if (!isPending)
+            {
+                LoginThrottle.Leave(attempt, entry);
+            }
+
+            if (!isPending && !hasVerdict)
             {
                 attempt.Shared?.Ended();
             }

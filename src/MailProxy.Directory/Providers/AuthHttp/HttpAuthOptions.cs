@@ -64,6 +64,13 @@ public sealed class HttpAuthOptions
     public bool PassClientCertificate { get; set; }
 
     /// <summary>
+    /// The service checks each password itself, so a store's refusal is a fault of the store. If off, a client's password that the store refuses is a wrong
+    /// password.
+    /// </summary>
+    /// <remarks>Many services only name the server, and their answer does not show that.</remarks>
+    public bool ChecksPasswords { get; set; }
+
+    /// <summary>
     /// Facts about the connection that can change the service's answer: clientAddress, listener, serverName, attempt, tls, or none. A cached answer is used
     /// again only if these facts are the same. The user name, the password, the protocol and the use of TLS must always be the same too. Empty: all facts that
     /// the proxy sends to the service. The answer must not depend on Client-Port or Session-Id, which the cache ignores.

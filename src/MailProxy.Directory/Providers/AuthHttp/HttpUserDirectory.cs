@@ -163,7 +163,10 @@ public sealed class HttpUserDirectory : IDirectoryProvider
             ? null
             : new StoreCredentials(accepted.User, password is null ? null : SealedSecret.Seal(password.Octets.Span, request.Secret));
         return new AuthenticationResult(
-            AuthenticationOutcome.Authenticated, UserOf(UserBehind(accepted.User, request.AuthenticationId), accepted.Home, accepted.Address, login), url);
+            AuthenticationOutcome.Authenticated, UserOf(UserBehind(accepted.User, request.AuthenticationId), accepted.Home, accepted.Address, login), url)
+        {
+            IsUnchecked = !_options.ChecksPasswords && request.Proof is null,
+        };
     }
 
     // A service may return a Dovecot master login, such as alice@example.org*proxy. The user is then the part before the separator.

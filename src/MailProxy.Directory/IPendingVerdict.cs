@@ -1,0 +1,12 @@
+namespace MailProxy.Directory;
+
+/// <summary>
+/// A login whose password the store has yet to judge. It counts as a running attempt until one of the methods is
+/// called, or until it is disposed, which counts nothing. Only the first verdict counts. Thread-safe.
+/// </summary>
+public interface IPendingVerdict : IDisposable
+{
+    void Accepted();
+
+    void Refused();
+}

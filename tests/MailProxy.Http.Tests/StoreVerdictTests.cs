@@ -1,0 +1,35 @@
+using MailProxy.Directory;
+using MailProxy.Routing.Catalog;
+using Xunit;
+
+namespace MailProxy.Http.Tests;
+
+/// <summary>The directory checks no passwords. Alice's store gets her own, and Bob's the proxy's credentials.</summary>
+public sealed class StoreVerdictTests : HttpTierFixture
+{
+    protected override StoreTokenAnswer TokenFor(StoreNode store, string user) =>
+        store.Id == "store-1" ? StoreTokenAnswer.ClientsOwn : StoreTokenAnswer.NotNeeded;
+
+    [Theory]
+    [InlineData("alice", "/v1/me", 200, true)]
+    [InlineData("alice", "/v1/refused", 401, false)]
+    [InlineData("bob", "/v1/refused", 503, null)]
+    public async Task Only_a_refusal_of_the_clients_own_password_is_counted(string user, string path, int status, bool? isRight)
+    {
+        using var verdict = new FirstVerdict();
+        Directory.Pending = verdict;
+        using var response = await SendAsync(Request(new Uri(User, path), $"{user}@example.org"));
+        Assert.Equal((status, isRight), ((int)response.StatusCode, await verdict.IsRight.Task.WaitAsync(Patience)));
+    }
+
+    private sealed class FirstVerdict : IPendingVerdict
+    {
+        public TaskCompletionSource<bool?> IsRight { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public void Accepted() => IsRight.TrySetResult(true);
+
+        public void Refused() => IsRight.TrySetResult(false);
+
+        public void Dispose() => IsRight.TrySetResult(null);
+    }
+}

@@ -1,0 +1,153 @@
+using System.Text;
+using MailProxy.Directory;
+using MailProxy.Proxy.Login.StoreLogin;
+using MailProxy.Proxy.Tests.Rig;
+using MailProxy.Testing;
+using Microsoft.Extensions.Logging.Abstractions;
+using Xunit;
+
+namespace MailProxy.Proxy.Tests.Login;
+
+/// <summary>An auth_http service that only names the server.</summary>
+public sealed class UncheckedPasswordTests : IAsyncDisposable
+{
+    private const string Wrong = "L NO [AUTHENTICATIONFAILED] no";
+
+    private readonly ProxyRig _rig = new(RigTransport.Linux);
+    private readonly List<string> _headers = ["Auth-Status: OK", "Auth-Server: store-1"];
+    private readonly DirectoryOptions _options = new() { Provider = "http" };
+    private readonly AuthHttpService _service;
+    private IDirectoryProvider? _directory;
+
+    public UncheckedPasswordTests()
+    {
+        _service = new(_ => AuthHttpService.Answer([.. _headers]));
+        _rig.Stores.Login = StoreLoginMethod.Password;
+        _options.HttpAuth.Urls = [_service.Url];
+
+        // Two wrong passwords are checked, and the third is refused without a wait.
+        (_options.Guard.Free, _options.Guard.LongestWait) = (1, TimeSpan.FromMilliseconds(1));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _rig.DisposeAsync();
+        await _directory!.DisposeAsync();
+        await _service.DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData(MailProtocol.Imap, Wrong, "a NO [AUTHENTICATIONFAILED] *", true)]
+    [InlineData(MailProtocol.Imap, "L NO Login failed.", "a NO [AUTHENTICATIONFAILED] *", true)]
+    [InlineData(MailProtocol.Imap, "* OK [ALERT] news\r\n" + Wrong, "a NO [AUTHENTICATIONFAILED] *", true)]
+    [InlineData(MailProtocol.Imap, "L NO [UNAVAILABLE] later", "a NO [UNAVAILABLE] *", false)]
+    [InlineData(MailProtocol.Imap, "L NO [PRIVACYREQUIRED] no", "a NO [UNAVAILABLE] *", false)]
+    [InlineData(MailProtocol.Imap, "L BAD what", "a NO [UNAVAILABLE] *", false)]
+    [InlineData(MailProtocol.Imap, "L OK [CAPABILITY IMAP4rev1] in", "a OK *", false)]
+    [InlineData(MailProtocol.Pop3, "-ERR [AUTH] no", "-ERR [AUTH] *", true)]
+    [InlineData(MailProtocol.Pop3, "-ERR no", "-ERR [AUTH] *", true)]
+    [InlineData(MailProtocol.Pop3, "-ERR [SYS/PERM] no", "-ERR [SYS/TEMP] *", false)]
+    [InlineData(MailProtocol.Sieve, "NO \"no\"", "NO \"Authentication failed.\"", true)]
+    [InlineData(MailProtocol.Sieve, "NO (ENCRYPT-NEEDED) \"no\"", "NO (TRYLATER) *", false)]
+    [InlineData(MailProtocol.Submission, "535 5.7.8 no", "535 *", true)]
+    [InlineData(MailProtocol.Submission, "538 5.7.11 no", "454 *", false)]
+    public async Task The_code_of_the_stores_answer_tells_a_wrong_password(MailProtocol protocol, string answer, string heard, bool isCounted)
+    {
+        var store = await StartAsync(protocol);
+        foreach (var password in new[] { "one", "two" })
+        {
+            var client = await LogInAsync(protocol, password);
+            await (await AwaitPasswordAsync(store, protocol)).SendLineAsync(answer);
+            await client.ExpectAsync(heard);
+        }
+
+        Assert.Equal(isCounted, await IsThrottledAsync());
+        Assert.Equal(isCounted, _rig.Log.Entries.Any(entry => entry.Text.Contains("bad_credentials", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(StoreLoginMethod.Master, "", false, "UNAVAILABLE")]
+    [InlineData(StoreLoginMethod.Password, "master", false, "UNAVAILABLE")]
+    [InlineData(StoreLoginMethod.Password, "", true, "UNAVAILABLE")]
+    [InlineData(StoreLoginMethod.Password, "mine", false, "AUTHENTICATIONFAILED")]
+    public async Task Only_the_clients_own_unchecked_password_can_be_wrong(StoreLoginMethod method, string forStore, bool isChecked, string code)
+    {
+        (_rig.Stores.Login, _options.HttpAuth.ChecksPasswords) = (method, isChecked);
+        _headers.Add($"Auth-Pass: {forStore}");
+        var store = await StartAsync(MailProtocol.Imap);
+        var client = await LogInAsync(MailProtocol.Imap, "mine");
+        await (await AwaitPasswordAsync(store, MailProtocol.Imap)).SendLineAsync(Wrong);
+        await client.ExpectAsync($"a NO [{code}] *");
+    }
+
+    [Fact]
+    public async Task Guesses_count_while_the_store_thinks_and_after_the_guesser_has_left()
+    {
+        var store = await StartAsync(MailProtocol.Imap);
+        var atStore = new List<DialogueClient>();
+        foreach (var password in new[] { "one", "two" })
+        {
+            var client = await LogInAsync(MailProtocol.Imap, password);
+            atStore.Add(await AwaitPasswordAsync(store, MailProtocol.Imap));
+            client.Connection.Abort();
+        }
+
+        await Eventually.TrueAsync(() => _rig.Node.Deadlines.Snapshot().Count(deadline => deadline.IsHalfClosed) == 2);
+        Assert.True(await IsThrottledAsync());
+        await Task.WhenAll(atStore.Select(proxy => proxy.SendLineAsync(Wrong)));
+        await Eventually.TrueAsync(() => _rig.Node.Deadlines.Snapshot().Length == 0);
+        Assert.True(await IsThrottledAsync());
+    }
+
+    private static async Task<DialogueClient> AwaitPasswordAsync(ScriptedStore store, MailProtocol protocol)
+    {
+        var proxy = await store.AcceptOneAsync();
+        await proxy.SendLineAsync(protocol switch
+        {
+            MailProtocol.Imap => "* OK [CAPABILITY IMAP4rev1 SASL-IR AUTH=PLAIN] store",
+            MailProtocol.Pop3 => "+OK store",
+            MailProtocol.Sieve => "\"IMPLEMENTATION\" \"store\"\r\n\"SASL\" \"PLAIN\"\r\nOK",
+            _ => "220 store",
+        });
+        while ((await proxy.ReadLineAsync())!.Split(' ')[0] is ("EHLO" or "CAPA" or "USER") and var verb)
+        {
+            await proxy.SendLineAsync(verb switch { "EHLO" => "250-store\r\n250 AUTH PLAIN", "CAPA" => "-ERR", _ => "+OK" });
+        }
+
+        return proxy;
+    }
+
+    private async Task<ScriptedStore> StartAsync(MailProtocol protocol)
+    {
+        _rig.Users = _directory = UserDirectoryFactory.Create(_options, NullLoggerFactory.Instance, _rig.Time);
+        await _directory.StartAsync(CancellationToken.None);
+        return await _rig.StoreAsync("store-1", protocol switch { MailProtocol.Imap => 143, MailProtocol.Pop3 => 110, MailProtocol.Sieve => 4190, _ => 587 });
+    }
+
+    private async Task<DialogueClient> LogInAsync(MailProtocol protocol, string password)
+    {
+        var plain = Convert.ToBase64String(Encoding.UTF8.GetBytes($"\0alice@example.org\0{password}"));
+        var client = await _rig.ConnectAsync(protocol);
+        await client.ExpectUntilAsync(protocol == MailProtocol.Sieve ? "OK*" : "*");
+        if (protocol == MailProtocol.Submission)
+        {
+            await client.SendLineAsync("EHLO client.example.net");
+            await client.ExpectUntilAsync("250 *");
+        }
+
+        await client.SendLineAsync(protocol switch
+        {
+            MailProtocol.Imap => $"a AUTHENTICATE PLAIN {plain}",
+            MailProtocol.Sieve => $"AUTHENTICATE \"PLAIN\" \"{plain}\"",
+            _ => $"AUTH PLAIN {plain}",
+        });
+        return client;
+    }
+
+    private async Task<bool> IsThrottledAsync()
+    {
+        using var secret = new Secret("three"u8.ToArray());
+        var request = new AuthenticationRequest("alice@example.org", "", secret, "PLAIN", "imap", new(System.Net.IPAddress.Loopback, 1), true);
+        return (await _directory!.AuthenticateAsync(request, CancellationToken.None)).Outcome == AuthenticationOutcome.Throttled;
+    }
+}
