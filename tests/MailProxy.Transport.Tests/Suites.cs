@@ -40,3 +40,5 @@ public sealed class PortableTlsReasonTests() : TlsReasonSuite(time => new Portab
 public sealed class MemoryTlsReasonTests() : TlsReasonSuite(time => new MemoryTransport(time));
 
 public sealed class PortableFamilyTests() : FamilySuite(time => new PortableTransport(time));
+
+public sealed class PortableRecordFloodTests() : RecordFloodSuite(time => new PortableTransport(time));

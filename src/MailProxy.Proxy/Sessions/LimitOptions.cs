@@ -7,7 +7,7 @@ public sealed class LimitOptions
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan PreLogin { get; set; } = TimeSpan.FromMinutes(3);
 
-    /// <summary>Timeout of the TLS handshake with a client. It grows by 20 ms for each other handshake under way, up to PreLogin.</summary>
+    /// <summary>Timeout of the TLS handshake with a client. It grows by 20 ms for each other handshake whose ClientHello has come, up to PreLogin.</summary>
     [Range(typeof(TimeSpan), "00:00:00", "1.00:00:00", MinimumIsExclusive = true)]
     public TimeSpan Handshake { get; set; } = TimeSpan.FromSeconds(15);
 

@@ -18,6 +18,7 @@ internal sealed class SessionDeadline : IDisposable
     private long _slowAt = Never;
     private long _usualHandshakeEnd = Never;
     private long _latestHandshakeEnd;
+    private ITlsFeature? _tls;
     private ISlowPhaseWatcher? _watcher;
     private readonly TimeSpan _halfClose;
     private bool _isHalfClosed;
@@ -56,6 +57,9 @@ internal sealed class SessionDeadline : IDisposable
 
     public bool IsInHandshake => Volatile.Read(ref _usualHandshakeEnd) != Never;
 
+    /// <summary>True if the handshake causes work, for which others may have to wait.</summary>
+    public bool IsBusyWithHandshake => IsInHandshake && _tls!.HasHello;
+
     public DeadlineCause Cause { get; private set; }
 
     /// <summary>
@@ -74,8 +78,9 @@ internal sealed class SessionDeadline : IDisposable
     }
 
     /// <summary>Like <see cref="Within"/>, for the TLS handshake with the client. Its limit grows in a storm.</summary>
-    public PhaseLimit WithinHandshake(LimitOptions limits)
+    public PhaseLimit WithinHandshake(LimitOptions limits, ITlsFeature tls)
     {
+        _tls = tls;
         var limit = Within(limits.Handshake);
         _latestHandshakeEnd = _sweep.After(limits.PreLogin - limits.Handshake, _phaseEnd);
         Volatile.Write(ref _usualHandshakeEnd, _phaseEnd);

@@ -54,8 +54,9 @@ internal sealed class SessionDeadlines(TimeProvider time) : IDisposable
     private void Pass()
     {
         var now = time.GetTimestamp();
-        var extra = ForEachOtherHandshake * Math.Max(Handshakes - 1, 0);
-        foreach (var deadline in Snapshot())
+        var all = Snapshot();
+        var extra = ForEachOtherHandshake * Math.Max(all.Count(deadline => deadline.IsBusyWithHandshake) - 1, 0);
+        foreach (var deadline in all)
         {
             deadline.ExtendHandshake(extra);
             deadline.Check(now);

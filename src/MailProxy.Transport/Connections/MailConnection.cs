@@ -60,10 +60,10 @@ internal sealed class MailConnection : ConnectionContext, IPrefaceFeature, IOrde
 
     ValueTask<int> IPrefaceFeature.ReceiveAsync(Memory<byte> target, CancellationToken cancellationToken) => Channel.ReadAsync(target, cancellationToken);
 
-    public async ValueTask UpgradeAsync(SslStream ssl)
+    public async ValueTask UpgradeAsync(SslStream ssl, BudgetedChannel records)
     {
         var clear = _pipes;
-        _tls = new TlsStream(ssl);
+        _tls = new TlsStream(ssl, records);
         _transport = _pipes = new ConnectionPipes(this, _tls);
         await clear.RetireAsync();
     }

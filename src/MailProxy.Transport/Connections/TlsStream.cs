@@ -4,7 +4,7 @@ namespace MailProxy.Transport.Connections;
 /// Wraps an SslStream so that close_notify is never sent during a read. Two threads must not use a TLS object at the same time. When a client and a store are
 /// joined (a splice), one direction may end while the other waits for data. A plain SslStream would then send close_notify during a read.
 /// </summary>
-internal sealed class TlsStream(SslStream ssl) : AsyncStream
+internal sealed class TlsStream(SslStream ssl, BudgetedChannel records) : AsyncStream
 {
     private readonly SemaphoreSlim _turn = new(1);
     private readonly CancellationTokenSource _yield = new();
@@ -19,13 +19,13 @@ internal sealed class TlsStream(SslStream ssl) : AsyncStream
             if (_yield.IsCancellationRequested)
             {
                 await _hasShutDown.Task.WaitAsync(cancellationToken);
-                return await ssl.ReadAsync(buffer, cancellationToken);
+                return Counted(await ssl.ReadAsync(buffer, cancellationToken));
             }
 
             await _turn.WaitAsync(cancellationToken);
             try
             {
-                return await ssl.ReadAsync(buffer, YieldingToken(cancellationToken));
+                return Counted(await ssl.ReadAsync(buffer, YieldingToken(cancellationToken)));
             }
             catch (OperationCanceledException) when (_yield.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
             {
@@ -68,6 +68,12 @@ internal sealed class TlsStream(SslStream ssl) : AsyncStream
         }
 
         base.Dispose(disposing);
+    }
+
+    private int Counted(int read)
+    {
+        records.Delivered(read);
+        return read;
     }
 
     // Reads with the same token share one linked token source. This saves creating a source for each read.

@@ -4,10 +4,13 @@ namespace MailProxy.Transport.Tls;
 internal sealed class ConnectionTls(MailConnection connection, TimeProvider time) : ITlsFeature
 {
     private SslStream? _ssl;
+    private BudgetedChannel? _records;
     private bool _wasRejected;
     private bool _hasBegun;
 
     public bool IsEncrypted => _ssl is not null;
+
+    public bool HasHello => _hasBegun;
 
     public SslProtocols Protocol { get; private set; }
 
@@ -19,7 +22,11 @@ internal sealed class ConnectionTls(MailConnection connection, TimeProvider time
 
     public bool? IsResumed => null;
 
-    public string Problem { get; private set; } = "";
+    public string Problem
+    {
+        get => _records is { IsExceeded: true } ? RecordBudget.Exceeded : field;
+        private set;
+    } = "";
 
     public X509Certificate2? VerifiedPeerCertificate { get; private set; }
 
@@ -89,7 +96,8 @@ internal sealed class ConnectionTls(MailConnection connection, TimeProvider time
                 return TlsOutcome.BytesBehindUpgrade;
             }
 
-            ssl = new SslStream(channel, leaveInnerStreamOpen: true);
+            _records = new BudgetedChannel(channel, time);
+            ssl = new SslStream(_records, leaveInnerStreamOpen: true);
             await handshake(ssl, cancellationToken);
         }
         catch (Exception exception) when (exception is AuthenticationException or IOException or OperationCanceledException or ObjectDisposedException)
@@ -118,7 +126,8 @@ internal sealed class ConnectionTls(MailConnection connection, TimeProvider time
         // These values are stored, because the session's log line needs them when the stream no longer exists.
         Protocol = ssl.SslProtocol;
         CipherSuite = ssl.NegotiatedCipherSuite.ToString();
-        await connection.UpgradeAsync(ssl);
+        _records!.EndHandshake();
+        await connection.UpgradeAsync(ssl, _records);
         _ssl = ssl;
         TlsMetrics.Done(this, ssl.IsServer);
     }

@@ -8,6 +8,9 @@ public interface ITlsFeature
 {
     bool IsEncrypted { get; }
 
+    /// <summary>During a server's handshake: true if the ClientHello was answered, or waits for that. Any thread may ask.</summary>
+    bool HasHello => false;
+
     /// <summary>The TLS version, or None if the connection does not use TLS.</summary>
     SslProtocols Protocol { get; }
 

@@ -27,3 +27,5 @@ public sealed class EpollResetTests() : ResetSuite(LinuxTransports.CreateEpoll);
 public sealed class EpollFamilyTests() : FamilySuite(LinuxTransports.CreateEpoll);
 
 public sealed class EpollHandshakeQueueTests() : HandshakeQueueSuite(mayRing: false);
+
+public sealed class EpollRecordFloodTests() : RecordFloodSuite(LinuxTransports.CreateEpoll);

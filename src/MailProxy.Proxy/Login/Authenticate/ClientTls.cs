@@ -9,7 +9,7 @@ internal static class ClientTls
     public static async ValueTask<ProxyFailure?> BecomeServerAsync(
         SessionContext session, TlsServerSettings settings, LimitOptions limits, SessionDeadline deadline)
     {
-        using var handshake = deadline.WithinHandshake(limits);
+        using var handshake = deadline.WithinHandshake(limits, session.Tls!);
         var outcome = await session.Tls!.BecomeServerAsync(settings, deadline.Token);
         if (outcome == TlsOutcome.Done)
         {

@@ -11,6 +11,8 @@ internal sealed class LinuxTls(LinuxConnection connection, TimeProvider time) : 
 
     public bool IsEncrypted { get; private set; }
 
+    public bool HasHello { get; set; }
+
     public SslProtocols Protocol { get; private set; }
 
     public string CipherSuite => OpenSslSessionInfo.NameOfCipher(_cipher);
@@ -23,7 +25,12 @@ internal sealed class LinuxTls(LinuxConnection connection, TimeProvider time) : 
 
     public string Problem
     {
-        get => field.Length == 0 && connection.Socket.Tls is { LateReason: > 0 and var reason } ? TlsReasons.Of(reason, "") : field;
+        get => connection.Socket.Tls switch
+        {
+            { IsFlooded: true } => RecordBudget.Exceeded,
+            { LateReason: > 0 and var reason } when field.Length == 0 => TlsReasons.Of(reason, ""),
+            _ => field,
+        };
         private set;
     } = "";
 

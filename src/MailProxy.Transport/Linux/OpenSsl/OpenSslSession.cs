@@ -19,6 +19,7 @@ internal sealed unsafe class OpenSslSession : IDisposable
 
     // Encrypted octets that were received, but for which the reader had no room.
     private PooledOctets _kept;
+    private RecordBudget _budget;
     private bool _hasDecrypted;
     private bool _isShutDown;
 
@@ -58,6 +59,11 @@ internal sealed unsafe class OpenSslSession : IDisposable
     /// <summary>True if the last write must wait for the peer. OpenSSL writes nothing while it has only a part of a message, such as a ticket.</summary>
     public bool WriteNeedsInput { get; private set; }
 
+    /// <summary>True if this side has sent a part of its handshake.</summary>
+    public bool HasSpoken { get; private set; }
+
+    public bool IsFlooded => _budget.IsExceeded;
+
     public bool IsServer => SSL_is_server(_session) != 0;
 
     /// <summary>Continues the handshake. Returns null if the handshake must wait for the peer's data.</summary>
@@ -78,6 +84,11 @@ internal sealed unsafe class OpenSslSession : IDisposable
         var hasFailed = error is not (SSL_ERROR_NONE or SSL_ERROR_WANT_READ) || _failure != 0;
         fault = hasFailed ? new OpenSslFault(TakeReason(out var words), words, SSL_get_state(_session) != 0, VerifyCallback.Take()) : null;
         _failure = hasFailed ? -Errno.ConnectionReset : 0;
+        HasSpoken |= buffers.Outgoing.WrittenCount > 0;
+        if (error == SSL_ERROR_NONE)
+        {
+            _budget.EndHandshake();
+        }
 
         // If sending fails, the next read tells why: the peer may have left an alert.
         _ = End(buffers);
@@ -91,7 +102,7 @@ internal sealed unsafe class OpenSslSession : IDisposable
     public int Read(Span<byte> target)
     {
         var buffers = Begin();
-        var total = 0;
+        var (total, records) = (0, 0);
 
         // OpenSSL may hold a part of a record. With room left for that, a large target takes all that is received, and nothing must be kept.
         var most = Math.Clamp(target.Length - RecordOctets, RecordOctets, Reactor.SharedSize);
@@ -111,10 +122,12 @@ internal sealed unsafe class OpenSslSession : IDisposable
                 }
 
                 total += Math.Max(read, 0);
+                records += read > 0 ? 1 : 0;
                 _hasDecrypted = total == target.Length;
             }
         }
 
+        _budget.Delivered(total, records);
         _ = End(buffers);
         return total > 0 || HasReadEnd ? total : _failure != 0 ? _failure : LinuxSocket.WouldBlock;
     }
@@ -183,6 +196,11 @@ internal sealed unsafe class OpenSslSession : IDisposable
     private bool Receive(RecordBuffers buffers, int most)
     {
         _kept.Clear(_socket.Reactor.Buffers);
+        if (!_budget.MayReceive(_socket.Reactor.Time))
+        {
+            _failure = -Errno.ConnectionReset;
+            return false;
+        }
 
         // A peer can make OpenSSL answer, with alerts that refuse a renegotiation. That must not fill the memory.
         var received = buffers.Outgoing.WrittenCount + _socket.UnsentOctets > 4 * Reactor.SharedSize
@@ -191,6 +209,7 @@ internal sealed unsafe class OpenSslSession : IDisposable
         if (received > 0)
         {
             buffers.Incoming = buffers.Room.AsMemory(0, received);
+            _budget.Received(buffers.Incoming.Span);
         }
         else if (received != LinuxSocket.WouldBlock)
         {

@@ -48,6 +48,7 @@ internal sealed class TlsHandshake(
             _needsTurn = false;
             if (!connection.Reactor.Handshakes.Admit(this))
             {
+                connection.Tls.HasHello = true;
                 socket.WatchPeer();
                 return;
             }
@@ -60,6 +61,7 @@ internal sealed class TlsHandshake(
             return;
         }
 
+        connection.Tls.HasHello = _session.HasSpoken;
         socket.WaitToRead(this, RingBuffers.Size);
     }
 

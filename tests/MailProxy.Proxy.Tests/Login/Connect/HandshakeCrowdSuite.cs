@@ -1,3 +1,5 @@
+using System.Net.Security;
+using System.Text;
 using MailProxy.Proxy.Accept;
 using MailProxy.Proxy.Tests.Rig;
 using MailProxy.Testing;
@@ -23,6 +25,7 @@ public abstract class HandshakeCrowdSuite(RigTransport on)
         await using var rig = new ProxyRig(on);
         var last = await BeginAsync(rig, protocol, start);
         var others = await CrowdAsync(rig);
+        await SayHelloAsync(rig, others);
         rig.Time.Advance(TimeSpan.FromSeconds(1));
         others.ForEach(other => other.Connection.Abort());
         await UnderWayAsync(rig, 1);
@@ -34,19 +37,31 @@ public abstract class HandshakeCrowdSuite(RigTransport on)
     }
 
     [Theory]
-    [InlineData(MailProtocol.Imap, null, 180, 19)]
-    [InlineData(MailProtocol.Imap, null, 16, 16)]
-    [InlineData(MailProtocol.Mx, "STARTTLS", 16, 16)]
-    public async Task Silent_clients_delay_nobody_and_are_still_closed(MailProtocol protocol, string? start, int preLogin, int closedAfter)
+    [InlineData(MailProtocol.Imap, null, "nothing", 180, 15)]
+    [InlineData(MailProtocol.Imap, null, "an octet", 180, 15)]
+    [InlineData(MailProtocol.Imap, null, "hello", 180, 19)]
+    [InlineData(MailProtocol.Imap, null, "hello", 16, 16)]
+    [InlineData(MailProtocol.Mx, "STARTTLS", "hello", 16, 16)]
+    public async Task Silent_clients_delay_nobody_and_are_still_closed(MailProtocol protocol, string? start, string othersSend, int preLogin, int closedAfter)
     {
         await using var rig = new ProxyRig(on);
         rig.Limits.PreLogin = TimeSpan.FromSeconds(preLogin);
         var silent = await BeginAsync(rig, protocol, start);
-        await CrowdAsync(rig);
+        var others = await CrowdAsync(rig);
+        if (othersSend == "hello")
+        {
+            await SayHelloAsync(rig, others);
+        }
+        else if (othersSend == "an octet")
+        {
+            await Task.WhenAll(others.Select(other => other.SendAsync("\u0016")));
+        }
+
         var honest = await rig.ConnectAgainAsync();
         await honest.BecomeEncryptedAsync(rig.ClientTls);
         await honest.ExpectAsync("\\* OK *");
 
+        await BusyAsync(rig, othersSend == "hello" ? Others : 0);
         rig.Time.Advance(TimeSpan.FromSeconds(closedAfter));
         await silent.ExpectGoneAsync();
         await UnderWayAsync(rig, 0);
@@ -77,6 +92,18 @@ public abstract class HandshakeCrowdSuite(RigTransport on)
         await UnderWayAsync(rig, Others + 1);
         return clients;
     }
+
+    private static async Task SayHelloAsync(ProxyRig rig, List<DialogueClient> clients)
+    {
+        using var wire = new MemoryStream();
+        await using var tls = new SslStream(wire);
+        await Assert.ThrowsAsync<IOException>(() => tls.AuthenticateAsClientAsync("localhost"));
+        await Task.WhenAll(clients.Select(client => client.SendAsync(Encoding.Latin1.GetString(wire.ToArray()))));
+        await BusyAsync(rig, clients.Count);
+    }
+
+    private static Task BusyAsync(ProxyRig rig, int count) =>
+        Eventually.TrueAsync(() => rig.Node.Deadlines.Snapshot().Count(deadline => deadline.IsBusyWithHandshake) == count);
 
     private static Task UnderWayAsync(ProxyRig rig, int count) => Eventually.TrueAsync(() => rig.Node.Deadlines.Handshakes == count);
 }
