@@ -1,5 +1,8 @@
 using System.Net.Security;
 using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using MailProxy.Testing;
 using MailProxy.Transport.Tls;
 using Xunit;
 
@@ -52,6 +55,31 @@ public sealed class LinuxStoreTicketTests() : TransportSuite(LinuxTransports.Cre
         Time.Advance(TimeSpan.FromMinutes(1));
         Assert.False(await IsResumedAsync(client, server));
         Assert.True(await IsResumedAsync(client, server));
+    }
+
+    [Theory]
+    [InlineData("store", TlsOutcome.CertificateRejected)]
+    [InlineData("authority", TlsOutcome.CertificateRejected)]
+    [InlineData("proxy", TlsOutcome.Done)]
+    public async Task A_ticket_ends_with_the_first_certificate_that_expires(string expiring, TlsOutcome expected)
+    {
+        DateTimeOffset EndOf(string whose) => whose == expiring ? Time.GetUtcNow().AddMinutes(10) : TestAuthority.NotAfter;
+        var (issuer, start) = (Authority.Issuer, TestAuthority.NotBefore);
+
+        // The CA is issued again with its key, because it signs nothing that outlives it.
+        using var key = issuer.Root.GetECDsaPrivateKey()!;
+        var root = new CertificateRequest(issuer.Root.SubjectName, key, HashAlgorithmName.SHA256);
+        issuer.Root.Extensions.ToList().ForEach(root.CertificateExtensions.Add);
+        var client = new TlsClientSettings("localhost", [root.CreateSelfSigned(start, EndOf("authority"))], issuer.IssueClient("proxy", start, EndOf("proxy")));
+        var server = new TlsServerSettings([issuer.IssueServer("store", ["localhost"], [], start, EndOf("store"))], []);
+        Assert.False(await IsResumedAsync(client, server));
+        Time.Advance(TimeSpan.FromMinutes(9));
+        Assert.True(await IsResumedAsync(client, server));
+
+        Time.Advance(TimeSpan.FromMinutes(2));
+        var (dialled, accepted) = await PairAsync();
+        Assert.Equal(expected, (await HandshakeAsync(dialled, client, accepted, server)).Client);
+        Assert.NotEqual(true, TlsOf(dialled).IsResumed);
     }
 
     [Fact]

@@ -19,7 +19,7 @@ internal static unsafe class ClientCallbacks
 
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int OnCertificate(nint verification, nint target) =>
-        CallbackTargets<OpenSslClientContext>.Find(target)?.Server.Verify(verification) == true ? 1 : 0;
+        CallbackTargets<OpenSslClientContext>.Find(target)?.Verify(verification) == true ? 1 : 0;
 
     // TLS 1.3 servers send tickets after the handshake, so OpenSSL usually calls this during the first read. Returning 1 keeps the reference to the ticket, and
     // returning 0 releases it.

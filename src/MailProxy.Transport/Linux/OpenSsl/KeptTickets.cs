@@ -68,10 +68,10 @@ internal sealed class KeptTickets
     }
 }
 
-/// <param name="VerifiedAt">The time at which the server's certificate was verified, in seconds since 1970. A resumed session keeps the time of its first
-/// handshake.</param>
+/// <param name="TrustedUntil">The time at which the certificates must be verified again, in seconds since 1970. A resumed session keeps the time of its
+/// first handshake.</param>
 /// <param name="GoodUntil">The time at which the ticket expires, in seconds since 1970.</param>
 /// <param name="IsForOneUse">
 /// True in TLS 1.3. If a ticket were used twice, an observer could tell that both connections have the same client (RFC 8446 C.4).
 /// </param>
-internal sealed record KeptTicket(SafeSslTicket Ticket, long VerifiedAt, long GoodUntil, bool IsForOneUse);
+internal sealed record KeptTicket(SafeSslTicket Ticket, long TrustedUntil, long GoodUntil, bool IsForOneUse);

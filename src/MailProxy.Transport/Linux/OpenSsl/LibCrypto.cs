@@ -50,6 +50,11 @@ internal static unsafe partial class LibCrypto
     [LibraryImport(Name)] public static partial int X509_STORE_CTX_get_error(nint verification);
     [LibraryImport(Name)] public static partial nint X509_STORE_CTX_get0_param(nint verification);
     [LibraryImport(Name)] public static partial nint X509_STORE_CTX_get0_untrusted(nint verification);
+    [LibraryImport(Name)] public static partial nint X509_STORE_CTX_get0_chain(nint verification);
+    [LibraryImport(Name)] public static partial nint X509_STORE_CTX_get_ex_data(nint verification, int index);
+    [LibraryImport(Name)] public static partial nint X509_get0_notAfter(nint certificate);
+    [LibraryImport(Name)] public static partial nint ASN1_TIME_set(nint target, long unixSeconds);
+    [LibraryImport(Name)] public static partial int ASN1_TIME_diff(int* days, int* seconds, nint from, nint to);
     [LibraryImport(Name)] public static partial int X509_verify_cert(nint verification);
     [LibraryImport(Name)] public static partial long X509_VERIFY_PARAM_get_time(nint parameters);
 

@@ -133,6 +133,7 @@ internal static unsafe partial class LibSsl
     [LibraryImport(Name)] public static partial int SSL_client_hello_get0_ext(nint session, uint type, byte** value, nuint* length);
     [LibraryImport(Name)] public static partial int SSL_set_ex_data(nint session, int index, nint data);
     [LibraryImport(Name)] public static partial nint SSL_get_ex_data(nint session, int index);
+    [LibraryImport(Name)] public static partial int SSL_get_ex_data_X509_STORE_CTX_idx();
     [LibraryImport(Name)] public static partial int SSL_session_reused(nint session);
     [LibraryImport(Name)] public static partial int SSL_set_session(nint session, SafeSslTicket ticket);
     [LibraryImport(Name)] public static partial void SSL_SESSION_free(nint ticket);

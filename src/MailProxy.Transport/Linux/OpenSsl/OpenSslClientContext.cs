@@ -9,7 +9,7 @@ namespace MailProxy.Transport.Linux.OpenSsl;
 /// </summary>
 internal sealed unsafe class OpenSslClientContext
 {
-    // The time after which a server's certificate is verified again, because it may have expired. A resumed handshake does not check the certificate, and yet
+    // The time after which a server's certificate is verified again, unless it expires earlier. A resumed handshake does not check the certificate, and yet
     // provides a new ticket for the next handshake. Without a time limit the certificate would never be checked again (RFC 8446 4.6.1). Two hours is also the
     // usual lifetime of servers' tickets.
     private static readonly TimeSpan VerifyAgainAfter = TimeSpan.FromHours(2);
@@ -18,6 +18,8 @@ internal sealed unsafe class OpenSslClientContext
 
     private readonly SafeSslContext _context = SafeSslContext.Create(TLS_client_method(), ClientLibrary.Handle);
     private readonly KeptTickets _tickets = new();
+    private readonly VerifiedCertificate _server = new();
+    private readonly long _ownExpiresAt = long.MaxValue;
     private readonly TimeProvider _time;
     private readonly string _targetHost;
     private readonly bool _isAddress;
@@ -41,6 +43,7 @@ internal sealed unsafe class OpenSslClientContext
         if (settings.ClientCertificate is not null)
         {
             _context.Use(settings.ClientCertificate, ChainedCertificate.IntermediatesOf(settings.ClientCertificate));
+            _ownExpiresAt = new DateTimeOffset(settings.ClientCertificate.NotAfter.ToUniversalTime()).ToUnixTimeSeconds();
         }
 
         SSL_CTX_set_verify(_context, SSL_VERIFY_PEER, VerifyCallback.Pointer);
@@ -50,8 +53,6 @@ internal sealed unsafe class OpenSslClientContext
     }
 
     ~OpenSslClientContext() => CallbackTargets<OpenSslClientContext>.Remove(_number);
-
-    public VerifiedCertificate Server { get; } = new();
 
     /// <summary>
     /// Returns the context for these settings. Throws <see cref="System.Security.Cryptography.CryptographicException"/> if OpenSSL refuses a certificate or
@@ -92,20 +93,35 @@ internal sealed unsafe class OpenSslClientContext
         return new OpenSslSession(session, socket);
     }
 
+    /// <summary>Verifies the server's certificate, and notes in the session how long its tickets may stand for that.</summary>
+    /// <param name="verification">OpenSSL's X509_STORE_CTX.</param>
+    public bool Verify(nint verification)
+    {
+        if (_server.Verify(verification) is not { } expiresAt)
+        {
+            return false;
+        }
+
+        var latest = (_time.GetUtcNow() + VerifyAgainAfter).ToUnixTimeSeconds();
+        var session = X509_STORE_CTX_get_ex_data(verification, SSL_get_ex_data_X509_STORE_CTX_idx());
+        _ = SSL_set_ex_data(session, ApplicationData, (nint)Math.Min(latest, Math.Min(expiresAt, _ownExpiresAt)));
+        return true;
+    }
+
     /// <summary>Stores a ticket that a session has received. Takes ownership of the reference to the ticket.</summary>
     public void Keep(nint session, nint ticket)
     {
         var now = _time.GetUtcNow().ToUnixTimeSeconds();
         // A resumed handshake did not verify the certificate, so the time of the first handshake is kept.
-        var verifiedAt = SSL_session_reused(session) == 1 ? SSL_get_ex_data(session, ApplicationData) : now;
-        var goodUntil = verifiedAt + (long)VerifyAgainAfter.TotalSeconds;
+        long trustedUntil = SSL_get_ex_data(session, ApplicationData);
+        var goodUntil = trustedUntil;
         // The server may name a shorter lifetime. The lifetime is 0 if the server names none (RFC 5077 3.3), or if a TLS 1.2 session has no ticket.
         if (SSL_SESSION_get_ticket_lifetime_hint(ticket) is > 0 and var lifetime)
         {
             goodUntil = Math.Min(goodUntil, now + (long)lifetime);
         }
 
-        _tickets.Add(new KeptTicket(new SafeSslTicket(ticket), verifiedAt, goodUntil, SSL_SESSION_get_protocol_version(ticket) == TLS1_3_VERSION));
+        _tickets.Add(new KeptTicket(new SafeSslTicket(ticket), trustedUntil, goodUntil, SSL_SESSION_get_protocol_version(ticket) == TLS1_3_VERSION));
     }
 
     /// <summary>
@@ -124,7 +140,7 @@ internal sealed unsafe class OpenSslClientContext
         {
             // OpenSSL takes its own reference to the ticket.
             _ = SSL_set_session(session, kept.Ticket);
-            _ = SSL_set_ex_data(session, ApplicationData, (nint)kept.VerifiedAt);
+            _ = SSL_set_ex_data(session, ApplicationData, (nint)kept.TrustedUntil);
         }
         catch (ObjectDisposedException)
         {
