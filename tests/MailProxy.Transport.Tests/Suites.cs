@@ -42,3 +42,5 @@ public sealed class MemoryTlsReasonTests() : TlsReasonSuite(time => new MemoryTr
 public sealed class PortableFamilyTests() : FamilySuite(time => new PortableTransport(time));
 
 public sealed class PortableRecordFloodTests() : RecordFloodSuite(time => new PortableTransport(time));
+
+public sealed class PortableLastOctetsTests() : LastOctetsSuite(time => new PortableTransport(time));

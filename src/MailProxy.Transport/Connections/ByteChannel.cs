@@ -14,6 +14,9 @@ internal abstract class ByteChannel : AsyncStream
 
     public abstract EndPoint? RemoteEndPoint { get; }
 
+    /// <summary>True if written octets are known to wait on this side, where <see cref="Abort"/> would destroy them.</summary>
+    public virtual bool HasUnsent() => false;
+
     /// <summary>
     /// Shuts down sending, but not receiving. The peer reads an end of file, and can still send data. This method may be called more than once, even after the
     /// connection has ended.

@@ -2,6 +2,10 @@ namespace MailProxy.Transport.Portable;
 
 internal sealed class SocketChannel : ByteChannel
 {
+    // Linux's option TCP_INFO, and the place of tcpi_notsent_bytes in its value (linux/tcp.h).
+    private const int TcpInfo = 11;
+    private const int UnsentAt = 144;
+
     // With a linger time of zero, close() sends a reset (RST) and drops unsent data.
     private static readonly LingerOption ResetOnClose = new(enable: true, seconds: 0);
 
@@ -60,6 +64,22 @@ internal sealed class SocketChannel : ByteChannel
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
             throw ChannelErrors.Of(exception);
+        }
+    }
+
+    public override bool HasUnsent()
+    {
+        Span<byte> info = stackalloc byte[UnsentAt + sizeof(uint)];
+        try
+        {
+            return OperatingSystem.IsLinux()
+                && _socket.GetRawSocketOption((int)ProtocolType.Tcp, TcpInfo, info) == info.Length
+                && BitConverter.ToUInt32(info[UnsentAt..]) > 0;
+        }
+        catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
+        {
+            // The connection is gone already.
+            return false;
         }
     }
 

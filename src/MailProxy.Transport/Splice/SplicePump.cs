@@ -12,11 +12,15 @@ internal sealed class SplicePump(
 
     // True while the pump writes. If the pump fails, this field tells which connection broke: `to` if the pump was writing, `from` if it was reading.
     private bool _isWriting;
+    private volatile bool _hasReadAll;
 
     public long Moved { get; private set; }
 
     /// <summary>True if the sender has ended its data cleanly, and the pump has passed the end on to the receiver.</summary>
     public bool HasEnded { get; private set; }
+
+    /// <summary>True if all that the sender has sent has left this machine.</summary>
+    public bool HasDelivered => _hasReadAll && !to.Channel.HasUnsent();
 
     public async Task RunAsync()
     {
@@ -27,9 +31,13 @@ internal sealed class SplicePump(
             {
             }
 
-            session.HalfClosed(closed);
-            await to.ShutdownSendAsync();
-            HasEnded = true;
+            // The system reports an error only once. After a write has got it, the end looks like an orderly one.
+            if (!session.IsBroken)
+            {
+                session.HalfClosed(closed);
+                await to.ShutdownSendAsync();
+                HasEnded = true;
+            }
         }
         catch (OperationCanceledException)
         {
@@ -39,6 +47,27 @@ internal sealed class SplicePump(
         catch (Exception)
         {
             session.Broken(_isWriting ? toReset : fromReset);
+            if (_isWriting)
+            {
+                await DiscardAsync();
+            }
+        }
+
+        _hasReadAll = true;
+        session.StopIfDelivered();
+    }
+
+    // The receiver is gone. The sender might stop reading if it could not write.
+    private async Task DiscardAsync()
+    {
+        try
+        {
+            await from.Stream.CopyToAsync(Stream.Null, PieceSize, session.Stopping);
+        }
+        catch (Exception)
+        {
+            // The splice has stopped, or both connections are gone.
+            session.Stop(fromReset);
         }
     }
 

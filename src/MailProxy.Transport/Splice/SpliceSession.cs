@@ -21,6 +21,7 @@ internal sealed class SpliceSession(MailConnection client, MailConnection store,
     private long _halfClosedAt;
     private long _endingAt;
     private int _end = NoEnd;
+    private int _break = NoEnd;
     private bool _isEnding;
 
     // True while there may be octets from the store that have not been sent to the client yet. The flag is true at first, because the client's connection can
@@ -33,6 +34,8 @@ internal sealed class SpliceSession(MailConnection client, MailConnection store,
     public long MovedToClient => _toClient?.Moved ?? 0;
 
     public bool HasStoreLeft => (SpliceEnd)Volatile.Read(ref _end) is SpliceEnd.StoreClosed or SpliceEnd.StoreReset;
+
+    public bool IsBroken => Volatile.Read(ref _break) != NoEnd;
 
     /// <summary>A token that is cancelled when both pumps must stop immediately.</summary>
     public CancellationToken Stopping => _stop.Token;
@@ -48,6 +51,10 @@ internal sealed class SpliceSession(MailConnection client, MailConnection store,
         try
         {
             await Task.WhenAll(_toStore.RunAsync(), _toClient.RunAsync());
+            if (IsBroken)
+            {
+                await PassBreakOnAsync();
+            }
         }
         finally
         {
@@ -80,7 +87,7 @@ internal sealed class SpliceSession(MailConnection client, MailConnection store,
 
         Volatile.Write(ref _endingAt, Math.Max(1, sweep.Time.GetTimestamp()));
         // Do not wait for a boundary if no ISpliceFollower can find one, or if the store has already stopped sending.
-        if (follower is null || IsOpaque() || Volatile.Read(ref _end) == (int)SpliceEnd.StoreClosed)
+        if (follower is null || IsOpaque() || Volatile.Read(ref _end) is (int)SpliceEnd.StoreClosed or (int)SpliceEnd.StoreReset)
         {
             Stop();
         }
@@ -137,19 +144,32 @@ internal sealed class SpliceSession(MailConnection client, MailConnection store,
         Interlocked.CompareExchange(ref _halfClosedAt, Math.Max(1, sweep.Time.GetTimestamp()), 0);
     }
 
-    /// <summary>Called when a connection broke. Breaks the other connection as well, because a truncated message could otherwise look complete.</summary>
+    /// <summary>Called when a connection broke. What its peer has sent is still passed on, within <see cref="SpliceSettings.HalfCloseLimit"/>.</summary>
     public void Broken(SpliceEnd end)
     {
-        Stop(end);
-        client.Abort();
-        if (!settings.KeepsStore || end != SpliceEnd.ClientReset)
+        HalfClosed(end);
+        var first = Interlocked.CompareExchange(ref _break, (int)end, NoEnd);
+        if (first != NoEnd && first != (int)end)
         {
-            store.Abort();
+            // Nobody is left to take anything.
+            Stop(end);
+        }
+
+        StopIfDelivered();
+    }
+
+    public void StopIfDelivered()
+    {
+        if (IsBroken && (_break == (int)SpliceEnd.ClientReset ? _toStore : _toClient)!.HasDelivered)
+        {
+            Stop((SpliceEnd)_break);
         }
     }
 
     public void CheckLimits(long now)
     {
+        // No event tells that the system has sent everything.
+        StopIfDelivered();
         var endingAt = Volatile.Read(ref _endingAt);
         var halfClosedAt = Volatile.Read(ref _halfClosedAt);
         if (halfClosedAt != 0 && sweep.Time.GetElapsedTime(halfClosedAt, now) >= settings.HalfCloseLimit)
@@ -174,6 +194,17 @@ internal sealed class SpliceSession(MailConnection client, MailConnection store,
         _stop.Cancel();
     }
 
+    // Breaks the other connection as well, because a truncated message could otherwise look complete.
+    private async Task PassBreakOnAsync()
+    {
+        await Task.Delay(Timeout.InfiniteTimeSpan, sweep.Time, Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        client.Abort();
+        if (!settings.KeepsStore || _break != (int)SpliceEnd.ClientReset)
+        {
+            store.Abort();
+        }
+    }
+
     private bool IsOpaque()
     {
         lock (_following)
@@ -186,7 +217,7 @@ internal sealed class SpliceSession(MailConnection client, MailConnection store,
     {
         lock (_following)
         {
-            if (!_isEnding || _isAtBoundary || _isClientOwed || follower is not { Stand: SpliceStand.Boundary })
+            if (!_isEnding || IsBroken || _isAtBoundary || _isClientOwed || follower is not { Stand: SpliceStand.Boundary })
             {
                 return;
             }

@@ -29,3 +29,5 @@ public sealed class EpollFamilyTests() : FamilySuite(LinuxTransports.CreateEpoll
 public sealed class EpollHandshakeQueueTests() : HandshakeQueueSuite(mayRing: false);
 
 public sealed class EpollRecordFloodTests() : RecordFloodSuite(LinuxTransports.CreateEpoll);
+
+public sealed class EpollLastOctetsTests() : LastOctetsSuite(LinuxTransports.CreateEpoll);

@@ -129,8 +129,10 @@ public abstract class TlsRecordSuite(Func<TimeProvider, LinuxTransport> create) 
         await store.SendAsync(answer);
         await SocketOf(store).Reactor.RunAsync(SocketOf(store).ShutdownSend);
 
-        Assert.Equal(SpliceEnd.StoreReset, (await splice.WaitAsync(Patience)).End);
+        await Eventually.TrueAsync(() => SocketOf(outside).Tls!.LateReason != 0);
         Assert.True(answer == await client.ReadAsync(answer.Length));
+        Time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(SpliceEnd.StoreReset, (await splice.WaitAsync(Patience)).End);
         await client.ExpectGoneAsync();
     }
 

@@ -56,6 +56,9 @@ internal static unsafe partial class Libc
     /// <summary>FIONREAD.</summary>
     public const nuint UnreadOctets = 0x541B;
 
+    /// <summary>SIOCOUTQNSD.</summary>
+    public const nuint UnsentOctets = 0x894B;
+
     public const int ReadAndWrite = 3;
 
     public const int MapSharedPopulated = 0x8001;

@@ -62,7 +62,7 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
         }
     }
 
-    public override int SpliceTo(int pipe, int limit) => Error != 0 ? -Error : base.SpliceTo(pipe, limit);
+    public override int SpliceTo(int pipe, int limit) => DataOrError(base.SpliceTo(pipe, limit));
 
     public override int SpliceFrom(int pipe, int limit, bool hasMore) => HasSentAll() ? base.SpliceFrom(pipe, limit, hasMore) : WouldBlock;
 
@@ -180,7 +180,24 @@ internal sealed unsafe class RingSocket(Reactor reactor, int descriptor, LinuxCo
             return Taken(length, isAll: early.IsEmpty);
         }
 
-        return Error != 0 ? -Error : HasReadFin ? 0 : !MayReceiveNow ? WouldBlock : base.ReceiveClear(target);
+        if (HasReadFin)
+        {
+            return -Error;
+        }
+
+        return MayReceiveNow ? DataOrError(base.ReceiveClear(target)) : WouldBlock;
+    }
+
+    // A send may have found the error while the kernel still has what the peer sent before it.
+    private int DataOrError(int received)
+    {
+        if (Error == 0)
+        {
+            return received;
+        }
+
+        (HasArrivals, HasReadFin) = (true, false);
+        return received > 0 ? received : -Error;
     }
 
     private static RingWait Next(RingWait wait) => (RingWait)((int)wait << 1);

@@ -34,6 +34,13 @@ internal static unsafe class SocketOptions
         return Libc.DeviceControl(descriptor, Libc.UnreadOctets, &octets) == 0 ? octets : 0;
     }
 
+    /// <summary>Returns true if octets wait in the kernel because the peer has no room for them. A reset would destroy them.</summary>
+    public static bool HasUnsent(int descriptor)
+    {
+        var octets = 0;
+        return Libc.DeviceControl(descriptor, Libc.UnsentOctets, &octets) == 0 && octets > 0;
+    }
+
     public static void KeepAlive(int descriptor)
     {
         _ = Libc.TrySetOption(descriptor, Libc.SolSocket, Libc.KeepAlive, 1);

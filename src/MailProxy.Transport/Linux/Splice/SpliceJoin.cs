@@ -23,6 +23,7 @@ internal sealed class SpliceJoin : ISplice
     private bool _isStarted;
     private bool _isKeptAlive;
     private bool _isEnding;
+    private bool _isCut;
 
     /// <summary>Prepares a splice. No octets are moved before <see cref="Start"/>.</summary>
     public SpliceJoin(LinuxConnection client, LinuxConnection store, SpliceSettings settings, ISpliceOwner owner, ISpliceFollower? follower)
@@ -40,6 +41,9 @@ internal sealed class SpliceJoin : ISplice
     public ISpliceFollower? Follower { get; }
 
     public bool HasStopped { get; private set; }
+
+    /// <summary>Tells which connection has broken, or is null.</summary>
+    public SpliceEnd? Break { get; private set; }
 
     public long MovedToStore => _toStore.Moved;
 
@@ -88,7 +92,7 @@ internal sealed class SpliceJoin : ISplice
         Follower?.End();
         LimitBy(_settings.BoundaryLimit);
         // Waiting for a boundary is useless in two cases: the commands are not being tracked, or the store has already stopped sending.
-        if (Follower is null or { Stand: SpliceStand.Opaque } || _end == SpliceEnd.StoreClosed)
+        if (Follower is null or { Stand: SpliceStand.Opaque } || _end is SpliceEnd.StoreClosed or SpliceEnd.StoreReset)
         {
             Stop(SpliceEnd.Cancelled);
         }
@@ -104,7 +108,7 @@ internal sealed class SpliceJoin : ISplice
     /// </summary>
     public bool StopIfAtBoundary()
     {
-        if (_isEnding && !HasStopped && Follower is { Stand: SpliceStand.Boundary } && _toClient.HasSentAll)
+        if (_isEnding && !HasStopped && Break is null && Follower is { Stand: SpliceStand.Boundary } && _toClient.HasSentAll)
         {
             Stop(SpliceEnd.AtBoundary);
         }
@@ -131,7 +135,11 @@ internal sealed class SpliceJoin : ISplice
 
     public void LegEnded()
     {
-        if (_toStore.HasEnded && _toClient.HasEnded && !HasStopped)
+        if (Break is not null)
+        {
+            StopIfDelivered();
+        }
+        else if (_toStore.HasEnded && _toClient.HasEnded && !HasStopped)
         {
             HasStopped = true;
             Client.CloseNow();
@@ -140,34 +148,36 @@ internal sealed class SpliceJoin : ISplice
         }
     }
 
-    /// <summary>Called when a connection broke. Breaks the other connection as well, because a truncated message could otherwise look complete.</summary>
-    public void Broken(SpliceEnd end, bool resetsClient = true)
+    /// <summary>
+    /// Called when a connection broke. What its peer has sent is still passed on, within <see cref="SpliceSettings.HalfCloseLimit"/>. Then the other
+    /// connection is broken as well, because a truncated message could otherwise look complete.
+    /// </summary>
+    /// <param name="isCut">True if the peer has only left out close_notify, as many programs do. The other peer then gets the same end.</param>
+    public void Broken(SpliceEnd end, bool isCut = false)
     {
         _end ??= end;
-        var mine = !HasStopped;
-        HasStopped = true;
-        if (resetsClient)
+        if (Break is null)
         {
-            Client.Abort();
+            (Break, _isCut) = (end, isCut);
+            LimitBy(_settings.HalfCloseLimit);
         }
-        else
+        else if (Break != end)
         {
-            Client.CloseNow();
-        }
-
-        if (!_settings.KeepsStore || end != SpliceEnd.ClientReset)
-        {
-            Store.Abort();
+            // Nobody is left to take anything.
+            Stop(end);
         }
 
-        if (mine)
+        StopIfDelivered();
+        if (!HasStopped)
         {
-            Finish();
+            (end == SpliceEnd.ClientReset ? _toClient : _toStore).ContinueSoon();
         }
     }
 
     public void CheckLimits(long now)
     {
+        // No event tells that the kernel has sent everything.
+        StopIfDelivered();
         var quiet = Sweep.Time.GetElapsedTime(_lastActivity, now);
         if (_endAt != 0 && now >= _endAt)
         {
@@ -192,10 +202,42 @@ internal sealed class SpliceJoin : ISplice
         {
             HasStopped = true;
             _end ??= end;
+            if (Break is not null)
+            {
+                PassBreakOn();
+            }
+
             if (_isStarted)
             {
                 Finish();
             }
+        }
+    }
+
+    private void StopIfDelivered()
+    {
+        if (Break is { } end && (end == SpliceEnd.ClientReset ? _toStore : _toClient).HasDelivered)
+        {
+            Stop(end);
+        }
+    }
+
+    private void PassBreakOn()
+    {
+        var (broken, other) = Break == SpliceEnd.ClientReset ? (Client, Store) : (Store, Client);
+        broken.Abort();
+        if (other == Store && _settings.KeepsStore)
+        {
+            return;
+        }
+
+        if (_isCut)
+        {
+            other.CloseNow();
+        }
+        else
+        {
+            other.Abort();
         }
     }
 

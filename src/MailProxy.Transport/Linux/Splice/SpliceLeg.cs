@@ -41,11 +41,14 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
     /// <summary>The number of octets that were sent or are waiting to be sent.</summary>
     public long Moved { get; private set; }
 
-    /// <summary>True if the sender has finished sending, and the receiver was told so.</summary>
+    /// <summary>True if the sender has finished sending, and the receiver was told so, or if nothing more can be read from a broken sender.</summary>
     public bool HasEnded { get; private set; }
 
     /// <summary>True if everything that was read has been sent on.</summary>
     public bool HasSentAll => _unsent.IsEmpty && _pipe is null or { Filled: 0 };
+
+    /// <summary>True if all that the sender has sent has left this machine.</summary>
+    public bool HasDelivered => HasEnded && (To.Socket.IsClosed || (To.Socket.HasSentAll() && !SocketOptions.HasUnsent(To.Socket.Descriptor)));
 
     /// <summary>
     /// Takes over the data that the session left behind: output that it did not flush, and input that it did not consume. This data will be sent first.
@@ -78,6 +81,16 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
                 return;
             }
 
+            if (join.Break == ToReset)
+            {
+                if (!Discard())
+                {
+                    return;
+                }
+
+                continue;
+            }
+
             if (!TrySendRest())
             {
                 return;
@@ -104,8 +117,10 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
             Move();
         }
 
-        From.Reactor.Post(static self => ((SpliceLeg)self!).OnReady(), this);
+        ContinueSoon();
     }
+
+    public void ContinueSoon() => From.Reactor.Post(static self => ((SpliceLeg)self!).OnReady(), this);
 
     public void Release()
     {
@@ -117,6 +132,29 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
             _pipe = null;
             From.Reactor.Pipes.Return(pipe);
         }
+    }
+
+    // The receiver is gone. The sender might stop reading if it could not write. Returns false if the leg must wait.
+    private bool Discard()
+    {
+        if (_isEnding)
+        {
+            End();
+            return false;
+        }
+
+        if (!From.Socket.IsReadable)
+        {
+            From.Socket.WaitToRead(this, SmallPiece);
+            return false;
+        }
+
+        if (From.Socket.Receive(From.Reactor.Shared) is <= 0 and var result)
+        {
+            Count(result);
+        }
+
+        return true;
     }
 
     private void Move()
@@ -198,16 +236,9 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
             case LinuxSocket.WouldBlock:
                 From.Socket.Drained();
                 return false;
-            case < 0 when !isToStore && From.Socket.Tls is { LateReason: LibSsl.SSL_R_UNEXPECTED_EOF_WHILE_READING }:
-                // Some stores close without close_notify. The client gets the same end, because a reset would destroy the answers that are still on their way.
-                if (To.Socket.HasSentAll())
-                {
-                    join.Broken(FromReset, resetsClient: false);
-                }
-
-                return false;
             default:
-                join.Broken(FromReset);
+                HasEnded = true;
+                join.Broken(FromReset, isCut: From.Socket.Tls is { LateReason: LibSsl.SSL_R_UNEXPECTED_EOF_WHILE_READING });
                 return false;
         }
     }
@@ -272,6 +303,13 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
 
     private void PassEndOn()
     {
+        if (join.Break is not null)
+        {
+            // The kernel reports an error only once. After a write has got it, the end looks like an orderly one.
+            End();
+            return;
+        }
+
         // HalfClosed starts the time limit for the other direction, so it is called before the receiver can see the end.
         join.HalfClosed(Closed);
         var result = To.Socket.FinishSending(this);
@@ -292,6 +330,11 @@ internal sealed class SpliceLeg(SpliceJoin join, bool isToStore) : IReadinessWai
             To.OnSendEnded();
         }
 
+        End();
+    }
+
+    private void End()
+    {
         HasEnded = true;
         join.LegEnded();
     }
