@@ -23,6 +23,7 @@ public sealed class UncheckedPasswordTests : IAsyncDisposable
     {
         _service = new(_ => AuthHttpService.Answer([.. _headers]));
         _rig.Stores.Login = StoreLoginMethod.Password;
+        _rig.Router.AddStore("store-1", login: null, submission: true);
         _options.HttpAuth.Urls = [_service.Url];
 
         // Two wrong passwords are checked, and the third is refused without a wait.
