@@ -116,7 +116,8 @@ internal sealed class FairLine(int mostWaiting)
     private bool HasRoomFor(UserShare user, AddressShare address)
     {
         var kept = mostWaiting / 10;
-        var isModest = user.Waiters.Count == 0 && address.Waiting < kept;
+        var isAddressUnknown = address.Network.Equals(IPAddress.None);
+        var isModest = user.Waiters.Count == 0 && (isAddressUnknown || address.Waiting < kept);
         return Count < (isModest ? mostWaiting : mostWaiting - kept);
     }
 
