@@ -22,6 +22,10 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
     private static readonly TimeSpan UsualOpening = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan ShortageLasts = TimeSpan.FromSeconds(10);
 
+    // So many connections of slow senders stay idle even while new ones wait. Otherwise a store that is merely busy would have
+    // to open a connection for each sender.
+    private const int Reserve = 16;
+
     // The maximum number of idle connections to one store on one thread. Further connections are closed after their transaction.
     private const int MaxIdle = 32;
 
@@ -124,6 +128,11 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
     {
         lock (_gate)
         {
+            if (_idle.Where(kept => kept.Key.Store == node.Key).Sum(static kept => kept.Value.Count) < Reserve)
+            {
+                return false;
+            }
+
             var first = _waiting.Find(opening => opening.Store == node.Key);
             return first is not null && time.GetElapsedTime(first.Began) > UsualOpening && _waiting.Remove(first);
         }
