@@ -33,6 +33,9 @@ public sealed class EndpointLoad
     /// <summary>When the server last proved to be alive by closing a session. Used only by <see cref="LifeSigns"/>.</summary>
     internal long? ClosedOnRequestAt { get; set; }
 
+    /// <summary>Since when mail has queued for this port without an answer. Used only by <see cref="ServerJudge"/>.</summary>
+    internal long? PressedSince { get; set; }
+
     /// <summary>Counts a login or a connection for mail from its greeting on, until <see cref="Release"/>.</summary>
     public void Greeted(long now)
     {

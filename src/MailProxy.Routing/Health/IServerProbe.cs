@@ -20,4 +20,8 @@ public interface IServerProbe
 /// <summary>Why a server's main service has not greeted.</summary>
 /// <param name="IsDefinite">See <see cref="ProbeProblem.IsDefinite"/>.</param>
 /// <param name="IsAlive">True if the server has answered something else meanwhile. Not tested if the problem is definite.</param>
-public sealed record ServerProblem(StoreService Service, string Text, bool IsDefinite = false, bool IsAlive = false);
+public sealed record ServerProblem(StoreService Service, string Text, bool IsDefinite = false, bool IsAlive = false)
+{
+    /// <summary>True if this proxy is sending the server more than it can take at once, which explains some seconds of silence.</summary>
+    public bool IsPressed { get; init; }
+}

@@ -19,6 +19,9 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
     private static readonly TimeSpan Late = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan LifeLimit = TimeSpan.FromSeconds(1);
 
+    // A machine that starts dozens of processes at once may answer nothing for this long.
+    private static readonly TimeSpan Stall = TimeSpan.FromSeconds(10);
+
     // When the storage comes back, the servers do not recover at the same moment. So a server must still fail this long after another one has worked.
     private static readonly TimeSpan Lag = TimeSpan.FromSeconds(2);
 
@@ -34,12 +37,13 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
     {
         var began = time.GetTimestamp();
         var main = ServicesOf(server).FirstOrDefault();
+        var isPressed = ServicesOf(server).Any(service => IsPressed(service, server.For(service)!, began));
         using var patience = new CancellationTokenSource(Limit, time);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
         var looking = LookAsync(store, server, main, cancellationToken);
         await ((Task)looking).WaitAsync(Late, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var isClear = looking.IsCompleted && await looking is null or { IsDefinite: true };
-        var living = isClear ? Task.FromResult(false) : _life.FindAsync(store, server, main, mayEndSession: true, limit.Token);
+        var living = isClear ? Task.FromResult(false) : _life.FindAsync(store, server, main, mayEndSession: !isPressed, limit.Token);
         var problem = await looking;
         if (problem is null or { IsDefinite: true })
         {
@@ -55,7 +59,7 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
             return null;
         }
 
-        return new(main, problem.Text, problem.IsDefinite, isAlive);
+        return new(main, problem.Text, problem.IsDefinite, isAlive || isPressed) { IsPressed = isPressed };
     }
 
     public async Task<bool> LivesAsync(StoreNode store, StoreCandidate server, StoreService silent, CancellationToken cancellationToken)
@@ -91,6 +95,30 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
         Order.Contains(fault.Service) && server.For(fault.Service) is { Load.IsFull: false } endpoint && (fault.Greets
             ? !endpoint.Work.HasServedWithin(options.SilentAfter > Lasting ? options.SilentAfter : Lasting, time)
             : await LookAsync(store, server, fault.Service, cancellationToken) is not null);
+
+    private bool IsPressed(StoreService service, EndpointHealth endpoint, long now)
+    {
+        var queue = health.Queues.Of(endpoint);
+        var wasBusy = queue.WasBusySince(now - (long)(Stall.TotalSeconds * time.TimestampFrequency));
+        if (service != StoreService.Lmtp)
+        {
+            // Logins queue at a frozen server too, so only a queue that was there before the silence counts.
+            return wasBusy && queue.Waiting > 0;
+        }
+
+        if (queue.Waiting == 0)
+        {
+            return wasBusy;
+        }
+
+        // Any stranger can send a burst of mail, so that counts even before its first answer.
+        if (endpoint.Load.PressedSince is not { } since || endpoint.WorkedAt > since)
+        {
+            endpoint.Load.PressedSince = since = now;
+        }
+
+        return time.GetElapsedTime(since, now) < Stall;
+    }
 
     private async Task<ServiceVerdict> JudgeServiceAsync(
         StoreNode store, StoreCandidate server, StoreService service, ServerProblem? main, CancellationToken cancellationToken)

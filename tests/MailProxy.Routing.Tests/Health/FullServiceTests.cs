@@ -21,7 +21,7 @@ public sealed class FullServiceTests : IDisposable
 
     public FullServiceTests()
     {
-        _monitor = new(new() { Failures = 1, SilentUsers = 2 }, new RecordingLogger(), _time, new Random(1)) { Sessions = _server };
+        _monitor = new(new() { Failures = 1, SilentUsers = 2, LoginsAtOnce = 1 }, new RecordingLogger(), _time, new Random(1)) { Sessions = _server };
         _monitor.ProbeWith(_server);
         var ports = Services.ToFrozenDictionary(service => service, service => 100 + (int)service);
         var health = new StoreHealth();
@@ -126,6 +126,23 @@ public sealed class FullServiceTests : IDisposable
         var probing = _monitor.Servers.ProbeAsync(_store, First, CancellationToken.None);
         await Eventually.TrueAsync(() => probing.IsCompleted, between: () => _time.Advance(TimeSpan.FromMilliseconds(50)));
         Assert.Equal((isAlive, ended), ((await probing)!.IsAlive, _server.EndedSessions));
+    }
+
+    [Theory]
+    [InlineData(StoreService.Lmtp, true)]
+    [InlineData(StoreService.Imap, false)]
+    public async Task A_burst_of_mail_explains_ten_seconds_of_silence(StoreService queued, bool isExplained)
+    {
+        Array.ForEach(Services, service => _server.Ports[service] = Port.Drops);
+        var queue = _monitor.Queues.Of(First.For(queued)!);
+        for (var waiter = 0; waiter < 100; waiter++)
+        {
+            _ = queue.WaitAsync(TimeSpan.FromMinutes(1), () => false, CancellationToken.None);
+        }
+
+        Assert.Equal(isExplained, (await _monitor.Servers.ProbeAsync(_store, First, CancellationToken.None))!.IsAlive);
+        _time.Advance(TimeSpan.FromSeconds(10));
+        Assert.False((await _monitor.Servers.ProbeAsync(_store, First, CancellationToken.None))!.IsAlive);
     }
 
     [Fact]

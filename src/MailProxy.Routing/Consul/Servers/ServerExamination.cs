@@ -32,6 +32,12 @@ internal sealed class ServerExamination(IServerProbe probe, LoadExchange exchang
     {
         (_server, IsFull, IsExcused) = (server, false, false);
         var problem = await ProbeAsync(store, server, stop);
+        if (_wasDead && problem is { IsPressed: true })
+        {
+            // Mail that queues for a dead server does not revive it.
+            problem = problem with { IsAlive = false, IsPressed = false };
+        }
+
         var (report, isInDoubt) = problem is { IsDefinite: true }
             ? (await ReportDefiniteAsync(store, server, problem, stop), true)
             : await WeighAsync(store, server, problem, stop);
@@ -93,7 +99,8 @@ internal sealed class ServerExamination(IServerProbe probe, LoadExchange exchang
         StoreNode store, StoreCandidate server, ServerProblem? problem, CancellationToken stop)
     {
         _hasOutlivedPort = false;
-        var seen = new LoadDocument { Asks = true, Greets = problem is null, IsAlive = problem is null || problem.IsAlive };
+        var isPressed = problem?.IsPressed == true;
+        var seen = new LoadDocument { Asks = true, Greets = problem is null, IsAlive = problem is null || problem.IsAlive, ExplainsAll = isPressed };
         if (problem is not null && (!_wasLate || !problem.IsAlive))
         {
             // Before the wait for the others, who wait for this answer too.
@@ -109,6 +116,7 @@ internal sealed class ServerExamination(IServerProbe probe, LoadExchange exchang
 
         var hasHeardAll = exchange.HasAsked;
         var verdict = await probe.JudgeAsync(store, server, problem, stop);
+        verdict = verdict with { ExplainsAll = verdict.ExplainsAll || isPressed };
         IsFull = verdict.IsFull || exchange.Heard.Any(said => said.IsFull);
         IsExcused = verdict.ExplainsAll || exchange.Heard.Any(said => said.ExplainsAll);
         if (!verdict.IsInDoubt && !exchange.Heard.Any(said => said.Asks))
