@@ -45,7 +45,8 @@ internal static class UserTrafficHost
 
                 if (options.Tls)
                 {
-                    listen.UseHttps(HandshakeWith(parts.TlsFor ?? throw new InvalidOperationException("HTTPS is configured without a certificate.")));
+                    var handshake = HandshakeWith(parts.TlsFor ?? throw new InvalidOperationException("HTTPS is configured without a certificate."));
+                    Transport.Tls.RecordLimit.Around(listen, time, () => listen.UseHttps(handshake));
                 }
             },
             services => services.AddSingleton<ILoggerFactory>(new LoggersForRequests(loggers)).AddHttpForwarder(),
