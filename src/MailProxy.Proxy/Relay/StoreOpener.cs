@@ -116,8 +116,10 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
             {
                 if (!opened.IsDone && opened.Failure is not (ProxyFailure.StoreLacksUtf8 or ProxyFailure.StoreLacksBinary))
                 {
+                    var isCrowdedOut = opened.Failure == ProxyFailure.StoreTimeout && attempts.IsBusy;
+
                     // No recipient was named yet, so each session counts as another user.
-                    (attempts.IsGreeted ? DeliveryWatch.Of(connection, services) : null)?.Failed(session.Id, opened.Reason);
+                    (attempts.IsGreeted && !isCrowdedOut ? DeliveryWatch.Of(connection, services) : null)?.Failed(session.Id, opened.Reason);
                     services.Routing.ServerFailed(node);
                 }
 

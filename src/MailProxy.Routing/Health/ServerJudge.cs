@@ -155,6 +155,12 @@ internal sealed class ServerJudge(StoreHealthMonitor health, StoreHealthOptions 
         }
 
         endpoint.Load.Full = null;
+        if (problem is { IsDefinite: false })
+        {
+            // The short limit is for frozen servers. This one is alive, and may only be slow.
+            problem = await health.LookAsync(store, service, endpoint, options.ProbeTimeout, cancellationToken);
+        }
+
         if (problem is null)
         {
             return new(null, "", isInDoubt);

@@ -48,6 +48,13 @@ public sealed class FullServiceTests : IDisposable
     }
 
     [Fact]
+    public async Task A_living_server_that_greets_when_it_gets_more_time_is_not_faulty()
+    {
+        var late = new ServerProblem(StoreService.Imap, "no greeting within 1.5 s", IsAlive: true);
+        Assert.Null((await _monitor.Servers.JudgeAsync(_store, First, late, CancellationToken.None)).Fault);
+    }
+
+    [Fact]
     public async Task A_closed_port_is_a_fault_under_any_load()
     {
         Open(Fail(StoreService.Imap, Port.Drops), 100);
