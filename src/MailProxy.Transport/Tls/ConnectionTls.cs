@@ -1,6 +1,7 @@
 namespace MailProxy.Transport.Tls;
 
 /// <summary>Runs TLS with SslStream, on any channel.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The budgeted channel only counts. The connection owns the stream below it.")]
 internal sealed class ConnectionTls(MailConnection connection, TimeProvider time) : ITlsFeature
 {
     private SslStream? _ssl;
