@@ -26,12 +26,24 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
     // to open a connection for each sender.
     private const int Reserve = 16;
 
+    // A handshake and a new process cost many times as much as a transaction. In a burst, more of them at once only slow down
+    // the connections that are open already.
+    private const int EnoughOpenings = 2;
+    private static readonly TimeSpan Lately = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WaitInBurst = TimeSpan.FromSeconds(2);
+
+    // A full store greets a new connection only when another has ended. Taking that one over is cheaper for both sides.
+    private static readonly TimeSpan WaitInShortage = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(50);
+
     // The maximum number of idle connections to one store on one thread. Further connections are closed after their transaction.
     private const int MaxIdle = 32;
 
     private readonly Dictionary<(object? Home, string Store), Stack<LmtpConnection>> _idle = [];
+    private readonly Dictionary<string, long> _keptAt = [];
+    private readonly List<Taker> _takers = [];
     private readonly List<Opening> _starving = [];
-    private readonly List<Opening> _waiting = [];
+    private readonly List<Opening> _openings = [];
     private readonly Lock _gate = new();
     private ITimer? _timer;
     private bool _isDisposed;
@@ -66,14 +78,41 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
                 }
             }
 
-            if (IsCurrent(idle, node) && IsTrusted(idle, tls) && !idle.Connection.Connection.ConnectionClosed.IsCancellationRequested)
+            if (CutUnlessUsable(idle, node, tls) is { } usable)
             {
-                return idle;
+                return usable;
             }
-
-            // The store has closed the connection, its registration has changed, or the trust has ended.
-            _ = idle.CutAsync().AsTask();
         }
+    }
+
+    /// <summary>Like <see cref="TryTake"/>, but waits in line while that is better than a new connection.</summary>
+    public async ValueTask<LmtpConnection?> TakeSoonAsync(
+        StoreNode node, ConnectionContext client, StoreTlsIdentity tls, CancellationToken stop)
+    {
+        if (TryTake(node, client, tls) is { } idle)
+        {
+            return idle;
+        }
+
+        var taker = new Taker((client.Home(), node.Key), new(TaskCreationOptions.RunContinuationsAsynchronously));
+        lock (_gate)
+        {
+            _takers.Add(taker);
+        }
+
+        var (given, began) = (taker.Given.Task, time.GetTimestamp());
+        while (!given.IsCompleted && !stop.IsCancellationRequested && time.GetElapsedTime(began) < PatienceAt(node))
+        {
+            await ((Task)given).WaitAsync(LookEvery, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await client.ReturnHomeAsync();
+        }
+
+        lock (_gate)
+        {
+            _takers.Remove(taker);
+        }
+
+        return given.IsCompleted ? CutUnlessUsable(await given, node, tls) : null;
     }
 
     /// <summary>Keeps a connection whose transaction is complete. Returns false if it is closed, is old, must make room, or finds the pool full.</summary>
@@ -104,7 +143,14 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
             }
 
             idle.WasUsed = true;
-            idle.IdleSince = time.GetTimestamp();
+            idle.IdleSince = _keptAt[idle.Node.Key] = time.GetTimestamp();
+            if (_takers.Find(taker => taker.Key == key) is { } first)
+            {
+                _takers.Remove(first);
+                first.Given.SetResult(idle);
+                return true;
+            }
+
             connections.Push(idle);
             _timer ??= time.CreateTimer(static self => ((LmtpConnectionPool)self!).Sweep(), this, SweepPeriod, SweepPeriod);
             return true;
@@ -117,7 +163,7 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
         var opening = new Opening(this, node.Key, time);
         lock (_gate)
         {
-            _waiting.Add(opening);
+            _openings.Add(opening);
         }
 
         return opening;
@@ -133,8 +179,14 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
                 return false;
             }
 
-            var first = _waiting.Find(opening => opening.Store == node.Key);
-            return first is not null && time.GetElapsedTime(first.Began) > UsualOpening && _waiting.Remove(first);
+            var first = _openings.Find(opening => opening.Store == node.Key && !opening.HasGotRoom);
+            if (first is null || time.GetElapsedTime(first.Began) <= UsualOpening)
+            {
+                return false;
+            }
+
+            first.HasGotRoom = true;
+            return true;
         }
     }
 
@@ -165,6 +217,32 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
         }
 
         return false;
+    }
+
+    private TimeSpan PatienceAt(StoreNode node)
+    {
+        lock (_gate)
+        {
+            var areComingBack = _keptAt.TryGetValue(node.Key, out var at) && time.GetElapsedTime(at) < Lately;
+            if (areComingBack && _openings.Count(opening => opening.Store == node.Key) >= EnoughOpenings)
+            {
+                return WaitInBurst;
+            }
+        }
+
+        return IsShortOfRoom ? WaitInShortage : TimeSpan.Zero;
+    }
+
+    private LmtpConnection? CutUnlessUsable(LmtpConnection idle, StoreNode node, StoreTlsIdentity tls)
+    {
+        if (IsCurrent(idle, node) && IsTrusted(idle, tls) && !idle.Connection.Connection.ConnectionClosed.IsCancellationRequested)
+        {
+            return idle;
+        }
+
+        // The store has closed the connection, its registration has changed, or the trust has ended.
+        _ = idle.CutAsync().AsTask();
+        return null;
     }
 
     private bool IsTrusted(LmtpConnection idle, StoreTlsIdentity tls)
@@ -209,6 +287,8 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
 
     private bool TakeStarving(string store) => _starving.Find(opening => opening.Store == store) is { } first && _starving.Remove(first);
 
+    private sealed record Taker((object? Home, string Store) Key, TaskCompletionSource<LmtpConnection> Given);
+
     private sealed class Opening : IDisposable
     {
         private readonly LmtpConnectionPool _pool;
@@ -225,6 +305,8 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
 
         public long Began { get; }
 
+        public bool HasGotRoom { get; set; }
+
         public void Dispose()
         {
             _timer.Dispose();
@@ -232,7 +314,7 @@ internal sealed class LmtpConnectionPool(TimeProvider time) : IDisposable
             {
                 _isOver = true;
                 _pool._starving.Remove(this);
-                _pool._waiting.Remove(this);
+                _pool._openings.Remove(this);
             }
         }
 

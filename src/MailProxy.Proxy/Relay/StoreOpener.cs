@@ -3,9 +3,6 @@ namespace MailProxy.Proxy.Relay;
 /// <summary>Opens transactions with stores by LMTP, and with smarthosts by SMTP. For a store, an idle connection is used if there is one.</summary>
 internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session, RelayServices services)
 {
-    private const int MostLooks = 25;
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(10);
-
     /// <param name="isSmarthost">True for a smarthost, which always gets a new connection.</param>
     /// <param name="mayReuse">False if a new connection must be made, because an idle one turned out to be closed.</param>
     /// <param name="deadline">The time limit. Concurrent calls must not share this object, because it can track only one timeout at a time.</param>
@@ -46,20 +43,10 @@ internal sealed class StoreOpener(RelayEnvelope envelope, SessionContext session
         services.IdleConnections.TryTake(node, session.Connection, services.Settings.StoreTls) is { } idle
             ? BeginAsync(idle, hop, services.Settings.Limits.StoreLogin, null, deadline) : default;
 
-    // A full store greets a new connection only when another has ended. Taking that one over is cheaper for both sides.
     private async ValueTask<Outcome<StoreTransaction>> ReuseSoonAsync(StoreNode node, NextHop hop, SessionDeadline deadline)
     {
-        for (var looks = 0; ; looks++)
-        {
-            var opened = await ReuseAsync(node, hop, deadline);
-            if (opened.IsDone || opened.Report is not null || looks == MostLooks || !services.IdleConnections.IsShortOfRoom)
-            {
-                return opened;
-            }
-
-            await Task.Delay(LookEvery, services.Time, deadline.Token);
-            await session.Connection.ReturnHomeAsync();
-        }
+        var idle = await services.IdleConnections.TakeSoonAsync(node, session.Connection, services.Settings.StoreTls, deadline.Token);
+        return idle is null ? default : await BeginAsync(idle, hop, services.Settings.Limits.StoreLogin, null, deadline);
     }
 
     private async ValueTask<Outcome<StoreTransaction>> ConnectAsync(StoreNode node, NextHop hop, bool mayReuse, SessionDeadline deadline)
