@@ -214,7 +214,9 @@ internal sealed class RelayMessage : IDisposable
         }
 
         // If the sender is repeating this message, some stores may have it already. They do not get its end, so they keep no second copy.
-        var served = _repeats.StoresThatHaveIt(isChanged: _miltered is { IsEdited: true } || _submitted is { HasAdded: true });
+        // A lost message must stay lost even if the broken store has it, because the other stores have missed some of its bytes.
+        var isChanged = _miltered is { IsEdited: true } || _submitted is { HasAdded: true };
+        var served = IsLost ? [] : _repeats.StoresThatHaveIt(isChanged);
         _stores = served.Count == 0 ? _stores : [.. _stores.Except(served)];
         if (!await SendEndAsync())
         {
