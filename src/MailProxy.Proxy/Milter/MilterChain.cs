@@ -7,6 +7,9 @@ namespace MailProxy.Proxy.Milter;
 /// </summary>
 internal sealed class MilterChain : IAsyncDisposable
 {
+    // Bounds the milters' work for a sender that pauses after each recipient. RFC 5321 4.5.3.1.8 asks for 100 recipients.
+    private const int MostRepeated = 100;
+
     private static readonly RelayReply NoAnswer = new(451, "4.7.1 A filter of this server does not answer, please try again later.");
     private static readonly RelayReply ChangedItsMind = new(451, "4.7.1 A filter of this server asks to try again later.");
 
@@ -17,7 +20,7 @@ internal sealed class MilterChain : IAsyncDisposable
     private readonly List<MessageSpool> _spools = [];
     private readonly MessageSpool _message;
 
-    private readonly List<string> _recipients = [];
+    private readonly List<JudgedRecipient> _recipients = [];
     private MilterFacts _facts;
     private RelayEnvelope? _envelope;
     private bool _hasPaused;
@@ -102,8 +105,7 @@ internal sealed class MilterChain : IAsyncDisposable
     {
         if (_hasPaused && !IsConnected)
         {
-            // Without the earlier recipients. Otherwise a sender that pauses after each would multiply the milters' work.
-            await ResumeAsync([], budget: null);
+            await ResumeAsync(_recipients.Count <= MostRepeated ? _recipients : [], budget: null);
         }
 
         var refusal = _failureReply;
@@ -112,6 +114,10 @@ internal sealed class MilterChain : IAsyncDisposable
             try
             {
                 refusal = Note(milter, "RCPT", await milter.RecipientAsync(address));
+                if (refusal is not null && _recipients.Count < MostRepeated)
+                {
+                    _recipients.Add(new(address, RefusedBy: milter.Options));
+                }
             }
             catch (MilterException exception)
             {
@@ -126,7 +132,7 @@ internal sealed class MilterChain : IAsyncDisposable
 
         if (refusal is null)
         {
-            _recipients.Add(address);
+            _recipients.Add(new(address, RefusedBy: null));
         }
 
         HasRefusedRecipients |= refusal is not null;
@@ -225,7 +231,7 @@ internal sealed class MilterChain : IAsyncDisposable
     }
 
     // The client was told that all this is accepted. So a milter that now refuses or discards only puts the message off.
-    private async ValueTask ResumeAsync(List<string> recipients, MilterBudget? budget)
+    private async ValueTask ResumeAsync(List<JudgedRecipient> recipients, MilterBudget? budget)
     {
         await PauseAsync();
         foreach (var server in _servers.ToList().TakeWhile(_ => _failureReply is null && !_isDiscarded))

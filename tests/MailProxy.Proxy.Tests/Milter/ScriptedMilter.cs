@@ -41,6 +41,8 @@ internal sealed class ScriptedMilter : IAsyncDisposable
     /// </summary>
     public Dictionary<char, string[]> Answers { get; } = [];
 
+    public string? RefusedRecipient { get; set; }
+
     /// <summary>The command after which the milter closes the connection.</summary>
     public char DiesOn { get; set; }
 
@@ -148,7 +150,8 @@ internal sealed class ScriptedMilter : IAsyncDisposable
             return false;
         }
 
-        foreach (var answer in command is 'Q' or 'A' || IsSilent(command) ? [] : Answers.GetValueOrDefault(command, ["c"]))
+        var isRefused = command == 'R' && Encoding.Latin1.GetString(packet.Data) == $"<{RefusedRecipient}>\0";
+        foreach (var answer in command is 'Q' or 'A' || IsSilent(command) ? [] : Answers.GetValueOrDefault(command, [isRefused ? "r" : "c"]))
         {
             MilterPacket.Write(output, (byte)answer[0], Encoding.Latin1.GetBytes(answer[1..]));
         }

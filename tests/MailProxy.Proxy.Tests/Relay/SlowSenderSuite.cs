@@ -150,6 +150,35 @@ public abstract class SlowSenderSuite(RigTransport on)
     }
 
     [Theory]
+    [InlineData(MailProtocol.Mx, false)]
+    [InlineData(MailProtocol.Mx, true)]
+    [InlineData(MailProtocol.Submission, false)]
+    public async Task A_repeat_that_breaks_at_the_store_that_has_it_reaches_no_other_store_in_part(MailProtocol protocol, bool pauses)
+    {
+        await using var rig = new ProxyRig(on);
+        var (one, two) = (await WatchedStore.StartAsync(rig, "store-1"), await WatchedStore.StartAsync(rig, "store-2"));
+        two.Verdict = "451 4.3.0 Later";
+        var client = await rig.BeginAsync(protocol, Alice, Bob);
+        await client.FinishAsync("451 *", lines: 2_000);
+
+        (one.Refusal, two.Verdict) = (("DATA", "421 4.3.2 Stopping"), null);
+        await client.NameAsync(Alice, Bob);
+        if (pauses)
+        {
+            await rig.PauseAsync(one, two);
+        }
+
+        await client.FinishAsync("451 *", lines: 2_000);
+        Assert.Empty(two.Copies);
+
+        one.Refusal = default;
+        await client.NameAsync(Alice, Bob);
+        await client.FinishAsync(lines: 2_000);
+        Assert.Single(one.Copies);
+        Assert.Equal(Message(2_000).Split("\r\n\r\n")[1], Assert.Single(two.Copies).Content.Split("\r\n\r\n")[1]);
+    }
+
+    [Theory]
     [InlineData("held")]
     [InlineData("moving")]
     [InlineData("moved")]
@@ -194,6 +223,33 @@ public abstract class SlowSenderSuite(RigTransport on)
         }
 
         Assert.Equal(3, store.Copies.Count);
+    }
+
+    // A milter may limit the number of recipients, or remember a spam trap until the end of the message.
+    [Fact]
+    public async Task After_a_pause_a_milter_knows_the_earlier_recipients_and_those_that_it_refused()
+    {
+        await using var milter = new ScriptedMilter();
+        await using var rig = new ProxyRig(on);
+        rig.Milter.Servers.Add(new() { Name = "m", Address = milter.Address });
+        var (one, two) = (await WatchedStore.StartAsync(rig, "store-1"), await WatchedStore.StartAsync(rig, "store-2"));
+        milter.RefusedRecipient = Bob;
+        var client = await rig.BeginAsync(MailProtocol.Mx, Alice);
+        await client.SayAsync($"RCPT TO:<{Bob}>", "550 *");
+        await RecipientsUntilPauseAsync();
+        await client.SayAsync("RCPT TO:<postmaster@example.org>");
+        Assert.Equal(3, await RecipientsUntilPauseAsync());
+
+        await client.FinishAsync();
+        Assert.Equal(3, (await milter.SeeUntilAsync('E')).Count(packet => packet[0] == 'R'));
+        Assert.Equal((2, 0), (one.Copies.Count, two.Copies.Count));
+
+        async Task<int> RecipientsUntilPauseAsync()
+        {
+            var quit = milter.SeeUntilAsync('Q');
+            await rig.PauseUntilAsync(() => quit.IsCompletedSuccessfully);
+            return (await quit).Count(packet => packet[0] == 'R');
+        }
     }
 
     [Theory]

@@ -29,6 +29,9 @@ internal sealed class WatchedStore
     /// <summary>A command that is refused, and the reply.</summary>
     public (string Verb, string Reply) Refusal { get; set; }
 
+    /// <summary>The reply to a complete message that is not stored, or null to store it.</summary>
+    public string? Verdict { get; set; }
+
     public static async Task<WatchedStore> StartAsync(ProxyRig rig, string id)
     {
         var store = new WatchedStore();
@@ -118,8 +121,12 @@ internal sealed class WatchedStore
 
         private string Deliver()
         {
-            _mailboxes.ForEach(mailbox => store.Copies.Enqueue((mailbox, _content.ToString())));
-            var replies = Enumerable.Repeat("250 stored", _isLmtp ? _mailboxes.Count : 1);
+            if (store.Verdict is null)
+            {
+                _mailboxes.ForEach(mailbox => store.Copies.Enqueue((mailbox, _content.ToString())));
+            }
+
+            var replies = Enumerable.Repeat(store.Verdict ?? "250 stored", _isLmtp ? _mailboxes.Count : 1);
             Reset();
             return string.Join("\r\n", replies);
         }
