@@ -47,7 +47,8 @@ public struct Pop3Conversation : IConversation, IConversationSteps
     public readonly int TailFromStore =>
         _state.Store == StoreState.Lines && _state.Unanswered == 1 && !_state.Has(ConversationFlags.IsEnding) ? MessageEnd.Mark.Length : 0;
 
-    private readonly bool IsAnswered => _state.Unanswered == 0 && _state.Store == StoreState.LineStart;
+    /// <summary>True if the store has completely answered each command.</summary>
+    public readonly bool IsAnswered => _state.Unanswered == 0 && _state.Store == StoreState.LineStart;
 
     readonly bool IConversationSteps.IsClientHeld => _state.Has(ConversationFlags.IsEnding);
 

@@ -19,7 +19,7 @@ internal sealed class LiveSession(
     private SessionDeadline? _deadline = deadline;
     private ConnectionContext? _store;
     private EndpointHealth? _endpoint;
-    private ISpliceFollower? _follower;
+    private IProtocolFollower? _follower;
     private ISplice? _splice;
     private string? _endReason;
     private ProxyFailure _endFailure;
@@ -211,9 +211,7 @@ internal sealed class LiveSession(
         await EndUseAsync(hasFinished);
     }
 
-    // An idle POP3 session is at no boundary either, because its goodbye must wait for a command.
-    private bool IsUnanswered() =>
-        !_isStoreGone && _follower?.Stand == SpliceStand.Busy && MovedOut == _movedOutWhenAsked && context.Listener.Protocol != MailProtocol.Pop3;
+    private bool IsUnanswered() => !_isStoreGone && _follower is { AwaitsStore: true } && MovedOut == _movedOutWhenAsked;
 
     // Closes the connection to the store's server. Returns true if the server has closed its side, which shows that it has finished with the mailbox.
     private async ValueTask<bool> CloseStoreAsync()

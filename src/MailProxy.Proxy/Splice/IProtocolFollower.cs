@@ -1,0 +1,7 @@
+namespace MailProxy.Proxy.Splice;
+
+internal interface IProtocolFollower : ISpliceFollower
+{
+    /// <summary>True if the store may be working on a command.</summary>
+    bool AwaitsStore { get; }
+}
