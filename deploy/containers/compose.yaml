@@ -7,10 +7,12 @@ services:
     volumes:
       - ./mailproxy:/etc/mailproxy:ro
       - state:/var/lib/mailproxy
+      # The spool for slow senders can take 1 GiB, so it is on a disk.
+      - /tmp
     # Must be longer than Drain:Deadline, so that the proxy has time to end each session with a goodbye (such as IMAP's BYE).
     stop_grace_period: 40s
     read_only: true
-    tmpfs: [/tmp, /var/tmp]
+    tmpfs: [/var/tmp]
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     sysctls:
