@@ -9,4 +9,10 @@ public interface IPendingVerdict : IDisposable
     void Accepted();
 
     void Refused();
+
+    /// <summary>
+    /// The client has prevented the verdict. Stores delay their refusals, so a guesser needs none. This counts as a wrong
+    /// password, unless the user has logged in from this address before.
+    /// </summary>
+    void Abandoned();
 }

@@ -22,6 +22,18 @@ public sealed class StoreVerdictTests : HttpTierFixture
         Assert.Equal((status, isRight), ((int)response.StatusCode, await verdict.IsRight.Task.WaitAsync(Patience)));
     }
 
+    [Fact]
+    public async Task A_guesser_who_leaves_before_the_answer_is_counted()
+    {
+        using var verdict = new FirstVerdict();
+        Directory.Pending = verdict;
+        var request = SendAsync(Request(new Uri(User, "/v1/wait"), "alice@example.org"));
+        await First!.Waiting.Task.WaitAsync(Patience);
+        Client.CancelPendingRequests();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => request);
+        Assert.False(await verdict.IsRight.Task.WaitAsync(Patience));
+    }
+
     private sealed class FirstVerdict : IPendingVerdict
     {
         public TaskCompletionSource<bool?> IsRight { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -29,6 +41,8 @@ public sealed class StoreVerdictTests : HttpTierFixture
         public void Accepted() => IsRight.TrySetResult(true);
 
         public void Refused() => IsRight.TrySetResult(false);
+
+        public void Abandoned() => IsRight.TrySetResult(false);
 
         public void Dispose() => IsRight.TrySetResult(null);
     }

@@ -1,43 +1,54 @@
+using Yarp.ReverseProxy.Forwarder;
+
 namespace MailProxy.Http.Users;
 
 /// <summary>Reads from the status of a response what the store thinks of a password that the directory has not checked.</summary>
 internal static class StoreVerdict
 {
-    // A request may wait for news for an hour, but a refusal comes within seconds. A guesser who leaves before it still
-    // counts as running for this time.
+    // A request may wait for news for an hour, but a refusal comes within seconds.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(18);
 
     /// <param name="refused">Is called if the password is wrong.</param>
     public static void Await(HttpContext context, IPendingVerdict? pending, TimeProvider time, Action refused)
     {
-        var answered = new TaskCompletionSource();
-        _ = EndAsync(answered.Task, pending, time);
+        // A store may read the whole body before it refuses, and the client decides how long that takes.
+        var never = Timeout.InfiniteTimeSpan;
+        var limit = Uploads.IsStreamed(context) ? null : time.CreateTimer(_ => pending?.Dispose(), null, Patience, never);
         context.Response.OnStarting(() =>
         {
-            // If a store refuses the proxy's own credentials, the status is 503. Many servers answer OPTIONS for anybody.
-            var status = context.Response.StatusCode;
-            if (status == StatusCodes.Status401Unauthorized)
-            {
-                pending?.Refused();
-                refused();
-            }
-            else if (context.RequestAborted.IsCancellationRequested)
-            {
-                return Task.CompletedTask;
-            }
-            else if (status is >= 200 and < 300 && !HttpMethods.IsOptions(context.Request.Method))
-            {
-                pending?.Accepted();
-            }
-
-            answered.SetResult();
+            Judge(context, pending, refused);
+            return Task.CompletedTask;
+        });
+        context.Response.OnCompleted(() =>
+        {
+            // This counts only if there was no verdict.
+            pending?.Abandoned();
+            limit?.Dispose();
             return Task.CompletedTask;
         });
     }
 
-    private static async Task EndAsync(Task answered, IPendingVerdict? pending, TimeProvider time)
+    // If a store refuses the proxy's own credentials, the status is 503. Many servers answer OPTIONS for anybody.
+    private static void Judge(HttpContext context, IPendingVerdict? pending, Action refused)
     {
-        await answered.WaitAsync(Patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        pending?.Dispose();
+        var status = context.Response.StatusCode;
+        var hasBadBody = context.GetForwarderErrorFeature()?.Error == ForwarderError.RequestBodyClient;
+        if (status == StatusCodes.Status401Unauthorized)
+        {
+            pending?.Refused();
+            refused();
+        }
+        else if (context.RequestAborted.IsCancellationRequested || hasBadBody)
+        {
+            pending?.Abandoned();
+        }
+        else if (status is >= 200 and < 300 && !HttpMethods.IsOptions(context.Request.Method))
+        {
+            pending?.Accepted();
+        }
+        else
+        {
+            pending?.Dispose();
+        }
     }
 }

@@ -18,10 +18,12 @@ internal sealed class Uploads(HttpOptions options, Func<TimeSpan> patience, Time
 
     public static bool HasBody(HttpContext context) => context.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true };
 
+    public static bool IsStreamed(HttpContext context) => HasBody(context) && context.Request.ContentLength is null or > SmallBody;
+
     /// <summary>Waits until the request may go to its store. Returns false if it was refused, or its client has gone.</summary>
     public async Task<bool> AdmitAsync(HttpContext context, string user, TimeSpan retryAfter)
     {
-        if (context.Request.ContentLength <= SmallBody)
+        if (!IsStreamed(context))
         {
             return await ReceiveAsync(context);
         }

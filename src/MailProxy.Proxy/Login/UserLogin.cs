@@ -95,8 +95,13 @@ internal sealed class UserLogin(
     {
         var route = services.Routing.Route(User, MailProtocol.Submission);
         _routed = route.Value;
-        return services.Settings.Submission.Mode == SubmissionMode.Relay
-            || route is not { IsDone: true, Value.Store: { } store } || !store.Ports.ContainsKey(StoreService.Submission);
+        if (services.Settings.Submission.Mode == SubmissionMode.Relay)
+        {
+            return true;
+        }
+
+        // Without a route, no store checks the password. A store's outage must not open the relay to strangers.
+        return route is { IsDone: true, Value.Store: { } store } ? !store.Ports.ContainsKey(StoreService.Submission) : Unchecked is null;
     }
 
     /// <summary>Finds the user's store, and the password or token for it. Waits while the user's logins are on hold.</summary>

@@ -100,6 +100,17 @@ public sealed class UncheckedPasswordTests : IAsyncDisposable
         Assert.True(await IsThrottledAsync());
     }
 
+    [Theory]
+    [InlineData(false, "454 *")]
+    [InlineData(true, "235 *")]
+    public async Task Without_a_route_only_a_checked_password_falls_back_to_the_relay(bool isChecked, string reply)
+    {
+        _options.HttpAuth.ChecksPasswords = isChecked;
+        await StartAsync(MailProtocol.Submission);
+        _rig.Router.Pin("alice@example.org", "no-such-store");
+        await (await LogInAsync(MailProtocol.Submission, "any")).ExpectAsync(reply);
+    }
+
     private static async Task<DialogueClient> AwaitPasswordAsync(ScriptedStore store, MailProtocol protocol)
     {
         var proxy = await store.AcceptOneAsync();

@@ -61,6 +61,8 @@ internal sealed class LoginThrottle(ThrottleOptions options, TimeProvider time, 
         entry.User?.Leave(attempt.Mark);
     }
 
+    public bool IsKnown(ThrottledAttempt attempt) => Known(attempt, Now) is not null;
+
     public void Failed(ThrottledAttempt attempt)
     {
         attempt.Shared?.Failed();

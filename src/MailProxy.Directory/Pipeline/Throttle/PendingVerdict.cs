@@ -36,6 +36,18 @@ internal sealed class PendingVerdict : IPendingVerdict
         }
     }
 
+    public void Abandoned()
+    {
+        if (_guard.IsKnown(_attempt))
+        {
+            Dispose();
+        }
+        else
+        {
+            Refused();
+        }
+    }
+
     public void Dispose()
     {
         if (IsFirstEnd())

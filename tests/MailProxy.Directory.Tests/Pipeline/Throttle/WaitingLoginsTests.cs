@@ -10,11 +10,13 @@ using Xunit;
 namespace MailProxy.Directory.Tests.Pipeline.Throttle;
 
 /// <summary>Many right logins that wait for a slow directory.</summary>
-public sealed class WaitingLoginsTests
+public sealed class WaitingLoginsTests : IAsyncDisposable
 {
     private readonly FakeTimeProvider _time = new();
     private readonly RecordingLogger _log = new();
     private readonly ScriptedProvider _provider = new();
+
+    public ValueTask DisposeAsync() => _provider.DisposeAsync();
 
     [Theory]
     [InlineData(3, 200, false)]
