@@ -1,5 +1,3 @@
-using System.Net;
-
 namespace MailProxy.Runtime;
 
 /// <summary>A request in a <see cref="FairLine"/>.</summary>
@@ -33,18 +31,4 @@ internal sealed class UserShare(string? name)
     public int Held { get; set; }
 
     public LinkedList<TurnWaiter> Waiters { get; } = [];
-}
-
-internal sealed class AddressShare(IPAddress network)
-{
-    public IPAddress Network => network;
-
-    public int Held { get; set; }
-
-    public int Waiting { get; set; }
-
-    /// <summary>The waiters from this address that are the first of their user.</summary>
-    public LinkedList<TurnWaiter> Candidates { get; } = [];
-
-    public LinkedListNode<AddressShare> InRound => field ??= new(this);
 }
