@@ -115,7 +115,7 @@ internal sealed class RelayMessage : IDisposable
             var part = ClientContent.Slice(buffer, ReadLength);
             var output = isWanted ? _piece : null;
             var status = _submitted is null ? dots.TryRead(part, output, out var consumed) : _submitted.TryReadDotted(part, output, out consumed);
-            _repeats.Read(part.Slice(0, consumed));
+            _repeats.Read(part.Slice(0, consumed), isChunk: false);
             wire.Input.AdvanceTo(consumed);
             HasMissedEnd = _submitted?.HasMissedEnd ?? dots.HasBareLineEnd;
             if (dots.HasBareLineEnd)
@@ -153,7 +153,7 @@ internal sealed class RelayMessage : IDisposable
             var part = ClientContent.Slice(buffer, Math.Min(size, ReadLength));
             var length = (int)part.Length;
             size -= length;
-            _repeats.Read(part);
+            _repeats.Read(part, isChunk: true);
             if (IsWanted && _submitted is not null)
             {
                 var before = _piece.Length;

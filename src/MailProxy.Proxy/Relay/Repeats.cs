@@ -20,7 +20,7 @@ internal sealed class Repeats : IDisposable
 
     // The object that computes the message's digest, or null if nobody will need the digest. Hashing is skipped where possible, because it is a large part of
     // the time spent on a message.
-    private readonly CopyDigest? _copy;
+    private readonly SentDigest? _copy;
     private byte[]? _digest;
     private MessageVerdict? _verdict;
 
@@ -35,7 +35,7 @@ internal sealed class Repeats : IDisposable
     public Repeats(RelayTransaction transaction, SessionContext session, RelayServices services, RelayPolicy policy, bool mayChange)
     {
         (_transaction, _session, _services, _policy) = (transaction, session, services, policy);
-        _copy = mayChange || MayNeedMemory() || MayBeRepeat ? new CopyDigest(transaction.Envelope.Sender) : null;
+        _copy = mayChange || MayNeedMemory() || MayBeRepeat ? new SentDigest(transaction.Envelope.Sender) : null;
     }
 
     private string Sender => _transaction.Envelope.Sender;
@@ -47,16 +47,7 @@ internal sealed class Repeats : IDisposable
     private bool MayBeRepeat => !Memory.IsEmpty && Deliveries.Any(static delivery => delivery.Group.Length > 0);
 
     /// <summary>Adds the next bytes of the message, as the client sent them, to the digest.</summary>
-    public void Read(in ReadOnlySequence<byte> octets)
-    {
-        if (_copy is not null)
-        {
-            foreach (var piece in octets)
-            {
-                _copy.Append(piece.Span);
-            }
-        }
-    }
+    public void Read(in ReadOnlySequence<byte> octets, bool isChunk) => _copy?.Append(octets, isChunk);
 
     /// <summary>Returns the stores at which every recipient has the message from an earlier attempt. Call this when the message is complete.</summary>
     /// <param name="isChanged">True if the proxy or a milter has changed the message.</param>

@@ -179,6 +179,28 @@ public abstract class SlowSenderSuite(RigTransport on)
     }
 
     [Theory]
+    [InlineData(MailProtocol.Mx, 1, 1)]
+    [InlineData(MailProtocol.Mx, 14, 1)]
+    [InlineData(MailProtocol.Submission, 15, 1)]
+    [InlineData(MailProtocol.Mx, 14, 2)]
+    public async Task A_repeat_in_chunks_is_recognised_but_not_a_message_with_other_dots(MailProtocol protocol, int cut, int copies)
+    {
+        await using var rig = new ProxyRig(on);
+        var (one, two) = (await WatchedStore.StartAsync(rig, "store-1"), await WatchedStore.StartAsync(rig, "store-2"));
+        two.Verdict = "452 4.2.2 Full";
+        var client = await rig.BeginAsync(protocol, Alice, Bob);
+        await client.FinishAsync("451 *", lines: 3);
+
+        two.Verdict = null;
+        var message = copies == 1 ? Message(3) : Dotted(Message(3)) + ".\r\n";
+        await client.NameAsync(Alice, Bob);
+        await client.SendAsync($"BDAT {cut}\r\n{message[..cut]}BDAT {message.Length - cut} LAST\r\n{message[cut..]}");
+        await client.ExpectAsync("250 *");
+        await client.ExpectAsync("250 *");
+        Assert.Equal((copies, 1), (one.Copies.Count, two.Copies.Count));
+    }
+
+    [Theory]
     [InlineData("held")]
     [InlineData("moving")]
     [InlineData("moved")]
