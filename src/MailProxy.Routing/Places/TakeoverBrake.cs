@@ -37,9 +37,12 @@ internal static class TakeoverBrake
     {
         var failing = Failing(scene, table).ToList();
 
-        // Drained servers that are down are not counted, because they may be switched off for maintenance.
+        // Drained servers that are down are not counted, because they may be switched off for maintenance. One that was
+        // taken over during this fault still counts, or the operator's decision about it would release the others too.
+        var began = failing.Min(server => scene.Failures.GetValueOrDefault(server.Name)?.Since);
+        bool IsInMaintenance(PlaceServer server) => server.IsOut && server.IsDrained && !(server.FailedAt >= began);
         var others = table.Servers.Except(failing)
-            .Where(server => scene.Listed.ContainsKey(server.Name) && !(server.IsOut && server.IsDrained)).ToList();
+            .Where(server => scene.Listed.ContainsKey(server.Name) && !IsInMaintenance(server)).ToList();
         return 2 * (failing.Count + others.Count(server => server.IsOut)) > failing.Count + others.Count;
     }
 

@@ -42,6 +42,15 @@ public sealed class TakeoverBrakeTests
     }
 
     [Theory]
+    [InlineData(-5, false)]
+    [InlineData(3_600, true)]
+    public void A_drain_decides_about_no_other_server_that_was_failing_then(int seconds, bool isTaken)
+    {
+        var scene = FailSecond(Drain(WithoutFirst(3), 0), seconds, hadUsers: false);
+        Assert.Equal(isTaken, IsSecondTaken(scene));
+    }
+
+    [Theory]
     [InlineData(0, false, false)]
     [InlineData(0, true, true)]
     [InlineData(80, false, true)]
