@@ -27,6 +27,9 @@ public sealed class DirectoryOptions : ProviderOptions
     /// <summary>True if one of the providers speaks nginx's auth_http protocol. Such a provider can return the address of a user's server.</summary>
     public bool NamesServers => IsChain ? Chain.Exists(link => link.IsHttp) : IsHttp;
 
+    public bool MayLeavePasswordsUnchecked() =>
+        IsChain ? Chain.Exists(link => link.IsHttp && !link.HttpAuth.ChecksPasswords) : IsHttp && !HttpAuth.ChecksPasswords;
+
     public CredentialKinds Takes => Providers
         .Aggregate(CredentialKinds.None, (all, provider) => all | (provider.IsOAuth ? CredentialKinds.Tokens : CredentialKinds.Passwords));
 
