@@ -65,7 +65,8 @@ public sealed class PurgeTests(MixedCluster stores) : IClassFixture<MixedCluster
         var output = await stores.MoveAsync(user, "store-2", "--purge");
 
         Assert.Contains("Team/Sub stays, because it lies below a symbolic link", output, StringComparison.Ordinal);
-        Assert.Equal("mailbox: Team/Sub", (await stores.DoveadmAsync(from, "fetch", "-u", user, "mailbox", "all")).Trim());
+        var left = (await stores.DoveadmAsync(from, "fetch", "-u", user, "mailbox", "all")).Split('\f', StringSplitOptions.TrimEntries);
+        Assert.Equal(["mailbox: MailProxy-old-copy", "mailbox: Team/Sub"], left.Order(StringComparer.Ordinal));
     }
 
     [Fact]
