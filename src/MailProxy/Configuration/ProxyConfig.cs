@@ -219,7 +219,9 @@ public sealed class ProxyConfig : INodeConfig
 
     private IEnumerable<string> RelayNotes()
     {
-        if (Directory.MayLeavePasswordsUnchecked() && Listeners.Exists(listener => listener.Protocol == MailProtocol.Submission))
+        // A server that the service names by its address always has a port for submission.
+        var mayRelay = Submission.Mode == SubmissionMode.Relay || Routing.Mode == RoutingMode.Consul || Routing.Stores.Count > 0;
+        if (mayRelay && Directory.MayLeavePasswordsUnchecked() && Listeners.Exists(listener => listener.Protocol == MailProtocol.Submission))
         {
             yield return "Directory:HttpAuth:ChecksPasswords: set this if your service checks passwords. If it does not, anybody can "
                 + "send mail wherever the proxy relays: with Submission:Mode relay, and for stores without a port for submission.";

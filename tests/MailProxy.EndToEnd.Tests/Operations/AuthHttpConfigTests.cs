@@ -8,9 +8,10 @@ namespace MailProxy.EndToEnd.Tests.Operations;
 public sealed class AuthHttpConfigTests
 {
     [Theory]
-    [InlineData("false", true)]
-    [InlineData("true", false)]
-    public async Task Check_tells_of_submission_for_which_nobody_may_check_the_password(string checks, bool isTold)
+    [InlineData("false", "consul", true)]
+    [InlineData("true", "consul", false)]
+    [InlineData("false", "static", false)]
+    public async Task Check_tells_of_submission_for_which_nobody_may_check_the_password(string checks, string routing, bool isTold)
     {
         using var folder = new TempDirectory();
         await File.WriteAllTextAsync(folder.File("proxy.json"), $$"""
@@ -18,7 +19,7 @@ public sealed class AuthHttpConfigTests
               "Node": { "Name": "x", "HostName": "mail.example.org" },
               "Listeners": [ { "Protocol": "submission", "Port": 587, "Tls": "none" } ],
               "Directory": { "Provider": "http", "HttpAuth": { "Urls": [ "http://127.0.0.1:9000/auth" ], "ChecksPasswords": {{checks}} } },
-              "Routing": { "Mode": "static" },
+              "Routing": { "Mode": "{{routing}}" },
               "Stores": { "Login": "password" }
             }
             """, TestContext.Current.CancellationToken);
