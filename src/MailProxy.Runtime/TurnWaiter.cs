@@ -23,12 +23,3 @@ internal sealed class TurnWaiter(UserShare user, AddressShare address, long unti
 
     public TaskCompletionSource<Turn?> Result { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 }
-
-internal sealed class UserShare(string? name)
-{
-    public string? Name => name;
-
-    public int Held { get; set; }
-
-    public LinkedList<TurnWaiter> Waiters { get; } = [];
-}
