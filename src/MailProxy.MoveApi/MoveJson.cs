@@ -20,6 +20,7 @@ namespace MailProxy.MoveApi;
 [JsonSerializable(typeof(DeletionRequest))]
 [JsonSerializable(typeof(DeletionResult))]
 [JsonSerializable(typeof(KeptCopies))]
+[JsonSerializable(typeof(HoldingPage))]
 [JsonSerializable(typeof(DigestPage))]
 [JsonSerializable(typeof(ListedPage))]
 [JsonSerializable(typeof(SetAsideFile[]))]

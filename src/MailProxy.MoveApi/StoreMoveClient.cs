@@ -59,6 +59,18 @@ public sealed class StoreMoveClient(HttpClient http)
     public Task<UserMoveState> UnfenceAsync(string user, string move, CancellationToken cancellationToken) =>
         SendAsync<UserMoveState>(HttpMethod.Delete, Path(user, "/fence", move), null, cancellationToken);
 
+    /// <summary>The same, also if the old copy has been purged.</summary>
+    public Task<UserMoveState> LiftFenceAsync(string user, string move, CancellationToken stop) =>
+        SendAsync<UserMoveState>(HttpMethod.Delete, Path(user, "/fence", move) + "&evenIfPurged=true", null, stop);
+
+    /// <summary>Sets <see cref="Holding.MergedInto"/>.</summary>
+    public Task<UserMoveState> NoteMergedAsync(string user, InboxCounters into, CancellationToken stop) =>
+        SendAsync<UserMoveState>(HttpMethod.Put, Path(user, "/merged"), into, stop);
+
+    /// <summary>Sets aside and deletes all mail of a user who is fenced, or held by <paramref name="move"/>.</summary>
+    public Task<DeletionResult> EraseAsync(string user, string move, CancellationToken stop) =>
+        SendAsync<DeletionResult>(HttpMethod.Post, Path(user, "/erase", move), null, stop);
+
     /// <summary>Turns the copied mail into the user's mailboxes at the target store, in one durable step. The target store then serves the user.</summary>
     public Task<UserMoveState> ActivateAsync(string user, ActivateRequest request, CancellationToken cancellationToken) =>
         SendAsync<UserMoveState>(HttpMethod.Post, Path(user, "/activate"), request, cancellationToken);
@@ -130,6 +142,13 @@ public sealed class StoreMoveClient(HttpClient http)
 
     /// <summary>Returns null for a store up to commit e2ebe377.</summary>
     public Task<KeptCopies?> CopiesAsync(string user, CancellationToken stop) => GetIfKnownAsync<KeptCopies>(Path(user, "/copies"), stop);
+
+    /// <summary>Returns null for an older store, which lacks this route.</summary>
+    public Task<Holding?> HoldingAsync(string user, CancellationToken stop) => GetIfKnownAsync<Holding>(Path(user, "/holding"), stop);
+
+    /// <inheritdoc cref="HoldingAsync"/>
+    public Task<HoldingPage?> ListHoldingsAsync(string after, CancellationToken stop) =>
+        GetIfKnownAsync<HoldingPage>($"/moves/holdings?after={Uri.EscapeDataString(after)}", stop);
 
     /// <inheritdoc cref="CopiesAsync"/>
     public Task<StoreUserPage?> ListLeftBehindAsync(string after, CancellationToken stop) =>

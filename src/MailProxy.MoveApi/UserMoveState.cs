@@ -23,6 +23,14 @@ public sealed record UserMoveState(
     StagedMail? Staged,
     string? ActivatedMove)
 {
+    /// <summary>True if the user's mailboxes have no message and no script, so that a move may replace them. Older stores never say so.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasOnlyEmptyMailboxes { get; init; }
+
+    /// <summary>True if the store serves mail of the user that keeps a move from bringing the user here.</summary>
+    [JsonIgnore]
+    public bool BlocksArrival => Serving == UserServing.Serving && HasMail && !HasOnlyEmptyMailboxes;
+
     /// <summary>The files that this step has set aside, or null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<SetAsideFile>? SetAside { get; init; }

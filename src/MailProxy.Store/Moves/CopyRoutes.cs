@@ -12,6 +12,11 @@ internal sealed class CopyRoutes(StoreMoves moves)
 
     public IResult Describe(string user) => Results.Json(moves.Engine.Moves.CopiesOf(user), MoveJson.Default.KeptCopies);
 
+    public IResult DescribeAll(string user) => Results.Json(moves.Engine.Moves.Holdings.Of(user), MoveJson.Default.Holding);
+
+    public IResult ListHoldings(HttpContext context) => Results.Json(
+        moves.Engine.Moves.Holdings.ReadPage(context.Request.Query["after"].ToString(), context.RequestAborted), MoveJson.Default.HoldingPage);
+
     public IResult ListLeftBehind(HttpContext context)
     {
         var users = moves.Engine.Moves.UserList.LeftBehind(context.Request.Query["after"].ToString()).Take(PageUsers).ToList();

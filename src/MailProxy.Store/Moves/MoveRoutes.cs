@@ -37,7 +37,9 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         routes.MapGet(User + "/pull", Guard(GetPullAsync));
         routes.MapPost(User + "/activate", Guard(ActivateAsync));
         routes.MapPut(User + "/fence", Guard(FenceAsync));
-        routes.MapDelete(User + "/fence", Guard(ByMove(moves.UnfenceAsync)));
+        routes.MapDelete(User + "/fence", Guard(UnfenceAsync));
+        routes.MapPut(User + "/merged", Guard(NoteMergedAsync));
+        routes.MapPost(User + "/erase", Guard(EraseAsync));
         routes.MapDelete(User + "/staged", Guard(DropWithoutProofAsync));
         routes.MapPost(User + "/staged", Guard(DropAsync));
         routes.MapDelete(User + "/left-behind", Guard(PurgeWithoutProofAsync));
@@ -60,6 +62,8 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         routes.MapGet(User + "/export/{mailbox}/digests", Guard(OnDisk(exports.Digests), isExport: true));
         var copies = new CopyRoutes(moves);
         routes.MapGet(User + "/copies", Guard(OnDisk((_, user) => copies.Describe(user))));
+        routes.MapGet(User + "/holding", Guard(OnDisk((_, user) => copies.DescribeAll(user))));
+        routes.MapGet("/moves/holdings", Guard(OnDisk((context, _) => copies.ListHoldings(context)), isOfUser: false));
         routes.MapGet(User + "/mail", Guard(OnDisk(copies.ReadMail)));
         routes.MapGet("/moves/left-behind", Guard(OnDisk((context, _) => copies.ListLeftBehind(context)), isOfUser: false));
         routes.MapGet("/moves/set-aside", Guard(OnDisk((_, _) => copies.ListSetAside()), isOfUser: false));
@@ -255,6 +259,21 @@ internal sealed class MoveRoutes(StoreMoves moves, StoreAccess access, ILogger l
         using var push = await moves.OpenPushAsync(user, MoveOf(context), cancellationToken);
         return State(moves.Get(user, await push.EndAsync(user, end, cancellationToken)));
     }
+
+    private async Task<IResult> UnfenceAsync(HttpContext context, string user, CancellationToken stop)
+    {
+        var evenIfPurged = bool.TryParse(context.Request.Query["evenIfPurged"], out var asked) && asked;
+        return State(await moves.UnfenceAsync(user, MoveOf(context), stop, evenIfPurged));
+    }
+
+    private async Task<IResult> NoteMergedAsync(HttpContext context, string user, CancellationToken stop)
+    {
+        await moves.Engine.Moves.NoteMergedAsync(user, await ReadAsync(context, MoveJson.Default.InboxCounters, stop), stop);
+        return State(moves.Get(user));
+    }
+
+    private async Task<IResult> EraseAsync(HttpContext context, string user, CancellationToken stop) =>
+        Deleted(await moves.EraseAsync(user, MoveOf(context), stop));
 
     private async Task<IResult> PrepareAsync(HttpContext context, string user, CancellationToken stop) =>
         Deleted(await moves.PrepareAsync(user, MoveOf(context), stop));

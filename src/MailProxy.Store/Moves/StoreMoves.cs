@@ -32,7 +32,7 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
 
     /// <summary>Begins or continues a copy that the moving command sends. The copy counts as incomplete until the command ends its pass.</summary>
     internal async Task<UserPush> OpenPushAsync(string user, string move, CancellationToken cancellationToken) =>
-        new(engine, await engine.Moves.BeginStageAsync(user, move, UserPush.Source, storeId, cancellationToken));
+        new(engine, await BeginStageAsync(user, move, UserPush.Source, cancellationToken));
 
     /// <summary>Starts an hourly search for copied mail that no move needs. Call this method once.</summary>
     public void Start() => _timer = time.CreateTimer(static self => ((StoreMoves)self!).Sweep(), this, StagedSweep.Interval, StagedSweep.Interval);
@@ -93,9 +93,9 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
         return Report(user, request.Move, "fenced");
     }
 
-    public async Task<UserMoveState> UnfenceAsync(string user, string move, CancellationToken cancellationToken)
+    public async Task<UserMoveState> UnfenceAsync(string user, string move, CancellationToken cancellationToken, bool evenIfPurged = false)
     {
-        await engine.Moves.UnfenceAsync(user, move, cancellationToken);
+        await engine.Moves.UnfenceAsync(user, move, cancellationToken, evenIfPurged);
         return Report(user, move, "unfenced");
     }
 
@@ -140,6 +140,14 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
         return result;
     }
 
+    /// <summary>Sets aside and deletes all mail of a user who is held by <paramref name="move"/>, or fenced.</summary>
+    public async Task<DeletionResult> EraseAsync(string user, string move, CancellationToken cancellationToken)
+    {
+        var result = await _deleting.EraseAsync(user, move, cancellationToken);
+        MoveLog.Done(logger, move, user, "erased");
+        return result;
+    }
+
     /// <summary>Begins to copy a user's mail from another store. If the mail is already being copied, returns the progress.</summary>
     public async Task<PullProgress> PullAsync(string user, string move, Uri from, CancellationToken cancellationToken, bool skipDamaged = false)
     {
@@ -152,7 +160,7 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
 
         try
         {
-            var staged = await engine.Moves.BeginStageAsync(user, move, from.AbsoluteUri, storeId, cancellationToken);
+            var staged = await BeginStageAsync(user, move, from.AbsoluteUri, cancellationToken);
             job.Start(
                 async stop =>
                 {
@@ -216,6 +224,22 @@ public sealed class StoreMoves(StoreEngine engine, MoveOptions options, string s
         }
 
         _stop.Dispose();
+    }
+
+    // A wrong route may have left a session in the empty mailboxes that the copy will replace.
+    private async Task<StagedCopy> BeginStageAsync(string user, string move, string from, CancellationToken stop)
+    {
+        var staged = await engine.Moves.BeginStageAsync(user, move, from, storeId, stop);
+        try
+        {
+            await EndSessionsAsync(user, stop);
+            return staged;
+        }
+        catch
+        {
+            staged.Dispose();
+            throw;
+        }
     }
 
     private async Task<LiveMail> AskSourceAsync(string user, string move, CancellationToken cancellationToken)

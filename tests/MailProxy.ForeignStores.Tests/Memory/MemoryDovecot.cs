@@ -119,7 +119,7 @@ internal sealed class MemoryDovecot : MemoryStore
                 Rows(Texts(given["mailbox"]).Select(folder => new { path = PathOf(user, folder).Replace("/dbox-Mails", "", StringComparison.Ordinal) })),
             "mailboxPath" => Rows(Texts(given["mailbox"]).Select(folder => new { path = PathOf(user, folder) })),
             "mailboxStatus" when (bool?)given["totalSum"] == true && Texts(given["mailboxMask"]) is ["*"] => Weigh(user),
-            "mailboxStatus" when Texts(given["field"]) is ["messages"] && Texts(given["mailboxMask"]) is ["*"] => Count(user),
+            "mailboxStatus" when Texts(given["mailboxMask"]) is ["*"] => Count(user, Texts(given["field"])),
             "mailboxUpdate" => Update(user, given),
             "purge" => Rows(),
             "user" when Texts(given["userMask"]) is [var name] => name == "*" ? Error(NotPossible) : Home(name),
@@ -178,11 +178,20 @@ internal sealed class MemoryDovecot : MemoryStore
         return Rows(new { messages = $"{all.Count}", vsize = $"{all.Sum(message => message.Content.Length)}" });
     }
 
-    private JsonArray Count(string user)
+    private JsonArray Count(string user, string[] fields)
     {
+        static long ValueOf(StoredFolder folder, string field) => field switch
+        {
+            "messages" => folder.Messages.Count,
+            "vsize" => folder.Messages.Values.Sum(message => message.Content.Length),
+            "uidvalidity" => folder.UidValidity,
+            "uidnext" => folder.UidNext,
+            _ => throw new NotSupportedException($"The Dovecot in memory has no model of the field {field}."),
+        };
         Disk.Users = Disk.Users.SetItem(user, Disk[user]);
         var folders = Disk[user].Folders.Concat(Disk[Public].Folders.Remove("INBOX"));
-        return Rows(folders.Select(folder => new { mailbox = folder.Key, messages = $"{folder.Value.Messages.Count}" }));
+        return Rows(folders.Select(
+            folder => fields.Select(field => (field, $"{ValueOf(folder.Value, field)}")).Append(("mailbox", folder.Key)).ToDictionary()));
     }
 
     private JsonArray Update(string user, JsonObject given)
@@ -224,6 +233,11 @@ internal sealed class MemoryDovecot : MemoryStore
     private JsonArray ListFolders(string parent)
     {
         var paths = Disk.Users.SelectMany(user => user.Value.Folders.Keys.Select(folder => PathOf(user.Key, folder)));
+        if (IsMaildir)
+        {
+            paths = paths.Concat(Disk.Users.Keys.Where(user => Disk.Has(user, "INBOX")).Select(user => $"{PathOf(user, "INBOX")}/cur"));
+        }
+
         var names = paths.Where(path => path.StartsWith(parent, StringComparison.Ordinal)).Select(path => path[parent.Length..].Split('/')[0]);
         return Rows(names.Distinct().Select(path => new { path }));
     }

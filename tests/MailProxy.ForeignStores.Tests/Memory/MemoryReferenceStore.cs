@@ -175,7 +175,7 @@ internal sealed class MemoryReferenceStore : MemoryStore
             ("PUT", ["hold"]) => Steps.Hold(user, Read<HoldRequest>(body)),
             ("DELETE", ["hold"]) => Steps.Release(user, Move()),
             ("PUT", ["fence"]) => Steps.Fence(user, Read<FenceRequest>(body)),
-            ("DELETE", ["fence"]) => Steps.Unfence(user, Move()),
+            ("DELETE", ["fence"]) => Steps.Unfence(user, Move(), !IsOlder && query["evenIfPurged"] == "true"),
             ("POST", ["activate"]) => Steps.Activate(user, Read<ActivateRequest>(body)),
             ("DELETE", ["staged"]) => Steps.State(user, Steps.DropStage(user, Move(), source: null)),
             ("DELETE", ["left-behind"]) => Steps.State(user, Steps.Purge(user, Move(), request: null)),
@@ -204,6 +204,10 @@ internal sealed class MemoryReferenceStore : MemoryStore
             ("GET", ["set-aside", var name]) => FileOf(name).Tar,
             ("PUT", ["set-aside", var name, "restored"]) => NoteRestored(FileOf(name)),
             ("GET", ["users", var user, "copies"]) => Gate.Describe(user),
+            ("GET", ["holdings"]) => ListHoldings(query["after"]),
+            ("GET", ["users", var user, "holding"]) => Gate.HoldingOf(user),
+            ("PUT", ["users", var user, "merged"]) => Steps.NoteMerged(user, Read<InboxCounters>(body)),
+            ("POST", ["users", var user, "erase"]) => Steps.Erase(user, ReferenceSteps.Checked(query["move"])),
             ("GET", ["users", var user, "mail"]) => Gate.ReadMail(user),
             ("GET", ["users", var user, "export", var folder, "digests"]) => new DigestPage(Gate.Digest(Copies.Folder(user, Number(folder))), true),
             ("POST", ["users", var user, "prepare"]) => Steps.Prepare(user, ReferenceSteps.Checked(query["move"])),
@@ -211,6 +215,14 @@ internal sealed class MemoryReferenceStore : MemoryStore
             ("POST", ["users", var user, "left-behind"]) => Steps.Purge(user, ReferenceSteps.Checked(Proof().Move), Proof()),
             _ => null,
         };
+    }
+
+    // The pages are short, so that a few users already need several.
+    private HoldingPage ListHoldings(string? after)
+    {
+        var names = Disk.Users.Keys.Where(user => user != Public && NameOrder.Instance.Compare(user, after) > 0).Order(NameOrder.Instance).ToList();
+        var page = names.Take(2).Select(Gate.HoldingOf).Where(one => one is not { Own: null, Staged: null, RefersTo: null });
+        return new([.. page], names.Count > 2 ? names[1] : null);
     }
 
     private bool IsAbandoned(string user, StoredStage stage) =>
@@ -235,7 +247,7 @@ internal sealed class MemoryReferenceStore : MemoryStore
 
     private IEnumerable<StoreUser> Served() =>
         from user in Disk.Users
-        where user.Value is { Fence: null, Folders.IsEmpty: false }
+        where user.Value is { Fence: null, Stage: null, Folders.IsEmpty: false }
         let messages = user.Value.Folders.Values.SelectMany(folder => folder.Messages.Values).ToList()
         select new StoreUser(user.Key, messages.Count, messages.Sum(message => message.Content.Length));
 

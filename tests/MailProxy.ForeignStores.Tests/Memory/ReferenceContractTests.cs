@@ -11,7 +11,7 @@ public sealed class ReferenceContractTests
     [
         .. Pulled.Union(Pushed), "release", "unfence", "drop", "flag", "low-end", "compared-end",
         "no-lease", "purge", "proven-purge", "proven-drop",
-        "digests", "renumber",
+        "digests", "renumber", "lift", "merged", "erase",
     ];
 
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
@@ -87,7 +87,7 @@ public sealed class ReferenceContractTests
             answer = $"{refusal.Status} {refusal.Code}";
         }
 
-        if (step is "purge" or "proven-purge" or "drop" or "proven-drop" or "activate")
+        if (step is "purge" or "proven-purge" or "drop" or "proven-drop" or "activate" or "erase")
         {
             answer += await LookAtCopiesAsync(from.Client, user) + await LookAtCopiesAsync(to.Client, user);
         }
@@ -110,6 +110,9 @@ public sealed class ReferenceContractTests
             "release" => await from.Client.ReleaseAsync(user, move, Stop),
             "fence" => await from.Client.FenceAsync(user, new(move, copiedIn, new("other", "localhost", 143, null, null)), Stop),
             "unfence" => await from.Client.UnfenceAsync(user, move, Stop),
+            "lift" => await from.Client.LiftFenceAsync(user, move, Stop),
+            "merged" => await from.Client.NoteMergedAsync(user, new(7, 3), Stop),
+            "erase" => await from.Client.EraseAsync(user, move, Stop),
             "purge" => await from.Client.PurgeLeftBehindAsync(user, move, Stop),
             "proven-purge" or "dry" =>
                 await from.Client.PurgeLeftBehindAsync(user, new DeletionRequest(move, await ReadAsync(to), step == "dry"), Stop),
@@ -156,7 +159,10 @@ public sealed class ReferenceContractTests
         var inbox = head.Names.FirstOrDefault(name => name.Name == "INBOX");
         var uids = inbox is null ? [] : (await client.UidsAsync(user, move, inbox.Mailbox, Stop)).Ranges;
         var listed = (await client.ListUsersAsync("", 1_000, withSizes: true, Stop)).Users.FirstOrDefault(one => one.User == user);
-        return $"{state.Serving} {state.HasMail} {state.Move} staged:{state.Staged?.Move}:{state.Staged?.Hold is null} {state.ActivatedMove} "
+        var holding = (await client.HoldingAsync(user, Stop))!;
+        return $"{holding.Own?.Messages} {holding.Own?.Octets} {holding.Staged?.Messages} {holding.Inbox?.UidNext} {holding.RefersTo} "
+            + $"{holding.MergedInto} {state.HasOnlyEmptyMailboxes} "
+            + $"{state.Serving} {state.HasMail} {state.Move} staged:{state.Staged?.Move}:{state.Staged?.Hold is null} {state.ActivatedMove} "
             + $"{head.Hold is null} {string.Join(',', names)} {head.Subscriptions.Count} {string.Join(',', uids)} {listed}";
     }
 

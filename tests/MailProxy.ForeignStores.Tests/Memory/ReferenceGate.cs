@@ -47,6 +47,25 @@ internal sealed class ReferenceGate(MemoryReferenceStore store)
             new(user, _disk), before, _disk.ListStaged(after), hasGaps || after.Run != after.Head!.Run, _ => "", default));
     }
 
+    public DeletionResult ClearAll(string user) =>
+        Ask(() => new DeletionGate(user, _disk).ClearAsync(_disk.ListOwn(user), DeletionCases.NoProof, new(IsInDoubt: true), default));
+
+    public Holding HoldingOf(string user)
+    {
+        static MailSize Weigh(MailCopy copy) => new(
+            copy.Messages.Count(), copy.Messages.Sum(one => one.Entry.Size), copy.Messages.Max(one => (DateTimeOffset?)one.Entry.InternalDate));
+        var stored = store.Disk[user];
+        var own = Weigh(_disk.ListOwn(user)) with { Scripts = stored.Scripts.Texts.Count };
+        return new(user)
+        {
+            Own = stored.Folders.IsEmpty && own.IsEmpty ? null : own,
+            Inbox = stored.Folders.TryGetValue("INBOX", out var inbox) ? new(inbox.UidValidity, inbox.UidNext) : null,
+            Staged = stored.Stage is null ? null : Weigh(Staged(user)),
+            RefersTo = stored.Fence?.To.Store,
+            MergedInto = stored.Fence?.MergedInto,
+        };
+    }
+
     public KeptCopies Describe(string user)
     {
         var own = _disk.ListOwn(user);

@@ -35,7 +35,10 @@ internal sealed class ReferenceSteps(MemoryReferenceStore store)
         var stored = Disk[user];
         var staged = stored.Stage is { } stage ? new StagedMail(stage.Move, stage.From, stage.Hold, stage.HasGaps) : null;
         var state = new UserMoveState(
-            user, store.Id, UserServing.Serving, !stored.Folders.IsEmpty, null, null, null, null, staged, stored.Activated);
+            user, store.Id, UserServing.Serving, !stored.Folders.IsEmpty, null, null, null, null, staged, stored.Activated)
+        {
+            HasOnlyEmptyMailboxes = !store.IsOlder && !stored.Folders.IsEmpty && store.Gate.HoldingOf(user).Own!.IsEmpty,
+        };
         if (stored.Fence is { } fence)
         {
             return state with { Serving = UserServing.Fenced, Move = fence.Move, Hold = fence.Hold, To = fence.To };
@@ -88,12 +91,12 @@ internal sealed class ReferenceSteps(MemoryReferenceStore store)
         return Write(user, Disk[user] with { Fence = new(request.Move, request.Hold, request.To, false, time, request.HasGaps) });
     }
 
-    public UserMoveState Unfence(string user, string move)
+    public UserMoveState Unfence(string user, string move, bool evenIfPurged)
     {
         if (Disk[user].Fence is { } fence)
         {
             RequireNoOther(fence.Move, move);
-            Require(!fence.IsPurged, "The mail has been removed.");
+            Require(!fence.IsPurged || evenIfPurged, "The mail has been removed.");
             Require(Disk[user].Stage is null, "A move is bringing the user back.");
         }
 
@@ -115,6 +118,22 @@ internal sealed class ReferenceSteps(MemoryReferenceStore store)
         return result;
     }
 
+    public UserMoveState NoteMerged(string user, InboxCounters into)
+    {
+        var fence = Disk[user].Fence;
+        Require(fence is not null, "The user has not left this store.");
+        return Write(user, Disk[user] with { Fence = fence with { MergedInto = into } });
+    }
+
+    public DeletionResult Erase(string user, string move)
+    {
+        Require(Disk[user].Stage is null, "The user has a staged copy.");
+        Require(Disk[user].Fence is not null || HoldOf(user)?.Move == move, "The user is not held.");
+        var result = store.Gate.ClearAll(user);
+        Disk[user] = new() { SetAside = Disk[user].SetAside };
+        return result;
+    }
+
     public StoredStage BeginStage(string user, string move, string from)
     {
         var stored = Disk[user];
@@ -122,9 +141,11 @@ internal sealed class ReferenceSteps(MemoryReferenceStore store)
         if (stored.Fence is null)
         {
             Require(stored.Activated != move, "This move has brought the user here already.");
-            Require(stored.Folders.IsEmpty && HoldOf(user) is null, "The user has mail here that no move left behind.");
+            var isEmpty = !State(user).HasMail || State(user).HasOnlyEmptyMailboxes;
+            Require(stored.Stage is not null || (isEmpty && HoldOf(user) is null), "The user has mail here that no move left behind.");
         }
 
+        store.EndSessions(user);
         var stage = (stored.Stage ?? new(move, from, [])) with { From = from, Hold = null, Touched = store.Network.Time.GetUtcNow() };
         Disk[user] = stored with { Stage = stage };
         return stage;
@@ -162,7 +183,6 @@ internal sealed class ReferenceSteps(MemoryReferenceStore store)
 
         RequireNoOther(stage.Move, request.Move);
         Require(stage.Hold == request.Hold && stage.Head is not null, "The copy is not complete under this hold.");
-        Require(stored.Fence is not null || stored.Folders.IsEmpty, "The user has mail here that no move left behind.");
         var result = store.Gate.ClearReplaced(user, request.Move, isEarly: false);
         Disk[user] = new()
         {

@@ -27,7 +27,8 @@ internal sealed record StoredUser
 internal sealed record StoredFile(SetAsideFile File, byte[] Tar);
 
 internal sealed record StoredFence(
-    string Move, string Hold, FenceTarget To, bool IsPurged = false, DateTimeOffset? Time = null, bool HasGaps = false);
+    string Move, string Hold, FenceTarget To, bool IsPurged = false, DateTimeOffset? Time = null, bool HasGaps = false,
+    InboxCounters? MergedInto = null);
 
 /// <param name="Folders">By their numbers at the source.</param>
 /// <param name="Head">The names at the end of the last pass.</param>

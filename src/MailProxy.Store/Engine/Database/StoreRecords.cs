@@ -95,11 +95,14 @@ internal static class StoreRecords
     /// <summary>Reads only the size of a message, so that the sizes of many messages can be added up quickly.</summary>
     public static long ReadSize(ReadOnlySpan<byte> value) => BinaryPrimitives.ReadInt64LittleEndian(value[16..]);
 
+    /// <summary>Reads only the INTERNALDATE of a message, in UTC.</summary>
+    public static DateTimeOffset ReadDate(ReadOnlySpan<byte> value) => new(BinaryPrimitives.ReadInt64LittleEndian(value[24..]), TimeSpan.Zero);
+
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static StoredMessage ReadMessage(uint uid, ReadOnlySpan<byte> value, ulong modSeqFloor = 0)
     {
         var offset = TimeSpan.FromMinutes(BinaryPrimitives.ReadInt16LittleEndian(value[32..]));
-        var date = new DateTimeOffset(BinaryPrimitives.ReadInt64LittleEndian(value[24..]), TimeSpan.Zero).ToOffset(offset);
+        var date = ReadDate(value).ToOffset(offset);
         int count = BinaryPrimitives.ReadUInt16LittleEndian(value[36..]);
         var rest = value[MessageFixedLength..];
         var keywords = count == 0 ? [] : ReadKeywords(ref rest, count);

@@ -71,7 +71,8 @@ internal static class ChangeMoves
     }
 
     /// <summary>Undoes <see cref="Fence"/>: this store serves the user again at once.</summary>
-    public static bool Unfence(CommitGroup group, UserState user, string move)
+    /// <param name="evenIfPurged">True if an operator wants the user served with an empty mailbox.</param>
+    public static bool Unfence(CommitGroup group, UserState user, string move, bool evenIfPurged)
     {
         var record = group.MoveOf(user.Name);
         if (record.Fence is not { } fence)
@@ -80,7 +81,7 @@ internal static class ChangeMoves
         }
 
         MustBeSameMove(user.Name, "fenced", fence.Move, move);
-        if (user.PendingMailboxes.IsEmpty && fence.IsPurged)
+        if (user.PendingMailboxes.IsEmpty && fence.IsPurged && !evenIfPurged)
         {
             throw Conflict($"The mail that {user.Name} left here has been removed: there is nothing to go back to.");
         }
@@ -92,6 +93,47 @@ internal static class ChangeMoves
 
         group.SetMove(user.Name, record with { Fence = null });
         return true;
+    }
+
+    /// <summary>Records that another mailbox has got all of the old copy.</summary>
+    public static bool NoteMerged(CommitGroup group, string user, InboxCounters into)
+    {
+        var record = group.MoveOf(user);
+        var fence = record.Fence ?? throw Conflict($"{user} has not left this store, so the mail here is no old copy.");
+        group.SetMove(user, record with { Fence = fence with { MergedInto = into } });
+        return true;
+    }
+
+    /// <summary>Returns the id of the fence or hold under which the user's mail cannot change. Throws if there is none.</summary>
+    public static string HoldToErase(MoveGate gate, string user, StoredMove record, string move)
+    {
+        if (record.Stage is { } stage)
+        {
+            throw Conflict($"{user} has a staged copy of move '{stage.Move}': drop that first.");
+        }
+
+        if (record.Fence is { } fence)
+        {
+            return fence.Hold;
+        }
+
+        var hold = gate.Hold(user);
+        return hold?.Move == move ? hold.Id : throw Conflict($"{user} is not held by '{move}'. Nothing was removed.");
+    }
+
+    /// <summary>Deletes all of a user's mail, and forgets the user's moves.</summary>
+    /// <param name="hold">From <see cref="HoldToErase"/>, before the mail was listed.</param>
+    public static void Erase(CommitGroup group, UserState user, string move, string hold, Clearance clearance)
+    {
+        if (HoldToErase(group.Gate, user.Name, group.MoveOf(user.Name), move) != hold)
+        {
+            throw UserCopyView.Changed();
+        }
+
+        CopyRemoval.RemoveOld(group, user, clearance, scripts: null);
+        group.SetMove(user.Name, StoredMove.None);
+        FilterRows.WriteAnswered(group, user.Name, null);
+        FilterRows.WriteUidls(group, user.Name, null);
     }
 
     /// <summary>Throws unless this move has taken the user away.</summary>
@@ -133,11 +175,12 @@ internal static class ChangeMoves
             throw Conflict($"Move '{move}' has brought {user.Name} here already.");
         }
 
-        if (record.Fence is null && (!user.PendingMailboxes.IsEmpty || group.Gate.Hold(user.Name) is not null))
+        // While there is a staged copy, the user's own mailboxes cannot change.
+        if (record is { Fence: null, Stage: null } && (HasMail(group, user) || group.Gate.Hold(user.Name) is not null))
         {
             throw Conflict(
                 $"{user.Name} has mail here that no finished move left behind: this store may be serving the user, or mail was delivered to it by mistake. "
-                + "Look at it (mailproxy user, IMAP); move or remove it before the user is moved here.");
+                + "'mailproxy locate USER' tells which, and what to do.");
         }
 
         var begun = record.Stage ?? new(move, from, null);
@@ -209,11 +252,6 @@ internal static class ChangeMoves
             throw Conflict($"The staged copy of {user.Name} is not complete under hold '{hold}': pull once more while the source is held or fenced.");
         }
 
-        if (record.Fence is null && !user.Mailboxes.IsEmpty)
-        {
-            throw Conflict($"{user.Name} has mail here that no finished move left behind: move or remove it first.");
-        }
-
         return true;
     }
 
@@ -241,6 +279,10 @@ internal static class ChangeMoves
 
     public static StoreFaultException NotStaged(string user, string move) =>
         Conflict($"There is no staged copy of {user} of move '{move}': pull first.");
+
+    // One login creates empty mailboxes. They are no mail.
+    private static bool HasMail(CommitGroup group, UserState user) => group.Filters.ReadScripts(user.Name) is not null
+        || user.PendingMailboxes.Values.Any(node => node.Mailbox?.CountPending(group).Messages > 0);
 
     private static StoreFaultException Conflict(string sentence) => new(StoreFaultKind.MoveConflict, sentence);
 

@@ -21,6 +21,10 @@ internal sealed class DeletingSteps(StoreParts parts, string store)
     public Task<DeletionResult> ActivateAsync(string user, string move, string hold, CancellationToken stop) =>
         RunAsync(user, view => ActivateAsync(view, move, hold, stop), stop);
 
+    /// <summary>Sets all of a user's mail aside, and deletes it.</summary>
+    public Task<DeletionResult> EraseAsync(string user, string move, CancellationToken stop) =>
+        RunAsync(user, view => EraseAsync(view, move, stop), stop);
+
     public void ForgetOld() => _prepared.ForgetOld();
 
     private async Task<DeletionResult> RunAsync(string user, Func<UserCopyView, Task<DeletionResult>> step, CancellationToken stop)
@@ -50,6 +54,15 @@ internal sealed class DeletingSteps(StoreParts parts, string store)
 
         var clearance = await gate.ClearAsync(view.ListOwn(), request?.Live ?? DeletionCases.NoProof, terms, stop);
         await view.CommitAsync(group => ChangeMoves.Purge(group, view.Own, clearance), stop);
+        return clearance.Result;
+    }
+
+    private async Task<DeletionResult> EraseAsync(UserCopyView view, string move, CancellationToken stop)
+    {
+        var user = view.Own.Name;
+        var hold = ChangeMoves.HoldToErase(parts.Gate, user, view.Record, move);
+        var clearance = await new DeletionGate(user, _disk).ClearAsync(view.ListOwn(), DeletionCases.NoProof, new(IsInDoubt: true), stop);
+        await view.CommitAsync(group => ChangeMoves.Erase(group, view.Own, move, hold, clearance), stop);
         return clearance.Result;
     }
 

@@ -15,17 +15,19 @@ internal sealed class EngineMoves(StoreParts parts)
         parts.Committer.MustBeConfirmed();
         var record = parts.Gate.Record(user);
         var hold = record.Fence is null ? parts.Gate.Hold(user) : null;
-        return new(
+        var hasMailboxes = parts.Users.Read(user, own => !own.Mailboxes.IsEmpty);
+        var state = new UserMoveState(
             user,
             store,
             record.Fence is not null ? UserServing.Fenced : hold is not null ? UserServing.Held : UserServing.Serving,
-            parts.Users.Read(user, state => !state.Mailboxes.IsEmpty),
+            hasMailboxes,
             record.Fence?.Move ?? hold?.Move,
             record.Fence?.Hold ?? hold?.Id,
             hold?.Ends,
             record.Fence?.To,
             record.Stage is { } stage ? new(stage.Move, stage.From, stage.Hold, stage.HasGaps) : null,
             record.Activated);
+        return state with { HasOnlyEmptyMailboxes = hasMailboxes && Holdings.IsEmpty(user) };
     }
 
     /// <summary>Begins or renews a hold, during which the user's mail does not change. The caller must end the user's sessions.</summary>
@@ -38,8 +40,11 @@ internal sealed class EngineMoves(StoreParts parts)
     public Task FenceAsync(string user, FenceRequest request, CancellationToken cancellationToken)
         => parts.Committer.SubmitAsync(group => ChangeMoves.Fence(group, user, request, parts.Time.GetUtcNow()), cancellationToken);
 
-    public Task UnfenceAsync(string user, string move, CancellationToken cancellationToken)
-        => parts.ChangeUserAsync(user, (group, state) => ChangeMoves.Unfence(group, state, move), cancellationToken);
+    public Task UnfenceAsync(string user, string move, CancellationToken cancellationToken, bool evenIfPurged = false)
+        => parts.ChangeUserAsync(user, (group, state) => ChangeMoves.Unfence(group, state, move, evenIfPurged), cancellationToken);
+
+    public Task NoteMergedAsync(string user, InboxCounters into, CancellationToken stop)
+        => parts.Committer.SubmitAsync(group => ChangeMoves.NoteMerged(group, user, into), stop);
 
     /// <summary>Begins or continues to copy a user's mail from another store.</summary>
     public async Task<StagedCopy> BeginStageAsync(string user, string move, string from, string store, CancellationToken cancellationToken)
@@ -67,6 +72,8 @@ internal sealed class EngineMoves(StoreParts parts)
     }
 
     public UserList UserList => new(parts);
+
+    public Holdings Holdings => new(parts);
 
     /// <summary>Refuses new users for a limited time. When the task completes, <see cref="UserList"/> contains all users who were accepted earlier.</summary>
     public Task CloseToNewcomersAsync(string move, TimeSpan lease, CancellationToken cancellationToken)

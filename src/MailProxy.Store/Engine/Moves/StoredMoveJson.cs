@@ -15,8 +15,10 @@ internal sealed partial class StoredMoveJson : JsonSerializerContext;
 /// <param name="IsPurged">True if the user's old mail in this store has been deleted.</param>
 /// <param name="Time">When the user left. Versions up to commit e2ebe377 recorded none.</param>
 /// <param name="HasGaps">True if the move may have left out damaged messages.</param>
+/// <param name="MergedInto">See <see cref="Holding.MergedInto"/>.</param>
 internal sealed record ForwardingRecord(
-    string Move, string Hold, FenceTarget To, bool IsPurged = false, DateTimeOffset? Time = null, bool HasGaps = false);
+    string Move, string Hold, FenceTarget To, bool IsPurged = false, DateTimeOffset? Time = null, bool HasGaps = false,
+    InboxCounters? MergedInto = null);
 
 /// <summary>The name of a mailbox at the source store. The user gets a mailbox with this name when this store begins to serve the copied mail.</summary>
 /// <param name="Name">The mailbox's name in normal form.</param>

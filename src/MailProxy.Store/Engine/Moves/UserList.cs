@@ -18,7 +18,8 @@ internal sealed class UserList(StoreParts parts)
 
     /// <summary>Returns the users who were not yet in the list at a mark, and perhaps some who were. Returns null if the store cannot tell.</summary>
     public IReadOnlyList<StoreUser>? Since(string mark) => parts.Gate.Arrivals.Since(mark)
-        ?.Where(user => user[0] >= First[0] && parts.Gate.Record(user).Fence is null && parts.Users.Read(user, state => !state.Mailboxes.IsEmpty))
+        ?.Where(user => user[0] >= First[0] && parts.Gate.Record(user) is { Fence: null, Stage: null })
+        .Where(user => parts.Users.Read(user, state => !state.Mailboxes.IsEmpty))
         .Select(user => new StoreUser(user, 0, 0)).ToList();
 
     /// <summary>Reads a page of users, sorted by the octets of their names in UTF-8.</summary>
@@ -70,7 +71,7 @@ internal sealed class UserList(StoreParts parts)
 
             if (found.Count == 0 || found[^1].User != user)
             {
-                if (parts.Gate.Record(user).Fence is not null)
+                if (parts.Gate.Record(user) is not { Fence: null, Stage: null })
                 {
                     skipped = user;
                     return true;

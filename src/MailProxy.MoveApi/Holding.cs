@@ -1,0 +1,34 @@
+namespace MailProxy.MoveApi;
+
+/// <summary>The answer to <c>GET /moves/users/{user}/holding</c>: all that a store has of a user. Asking creates nothing.</summary>
+public sealed record Holding(string User)
+{
+    /// <summary>The live mail, or behind a fence the old copy. Null if the user has no mailbox.</summary>
+    public MailSize? Own { get; init; }
+
+    /// <summary>The counters of that mail's INBOX.</summary>
+    public InboxCounters? Inbox { get; init; }
+
+    /// <summary>Null if no move is bringing the user.</summary>
+    public MailSize? Staged { get; init; }
+
+    /// <summary>The store that the fence names, or null.</summary>
+    public string? RefersTo { get; init; }
+
+    /// <summary>The INBOX of the mailbox into which the whole old copy was last merged, or null.</summary>
+    public InboxCounters? MergedInto { get; init; }
+}
+
+/// <summary>The answer to <c>GET /moves/holdings?after=USER</c>, sorted by <see cref="NameOrder"/>.</summary>
+/// <param name="Next">The value of "after" for the next page, or null at the end.</param>
+public sealed record HoldingPage(IReadOnlyList<Holding> Users, string? Next);
+
+/// <param name="Newest">The newest INTERNALDATE, or null if it is not known.</param>
+public sealed record MailSize(long Messages, long Octets, DateTimeOffset? Newest = null, int Scripts = 0)
+{
+    [JsonIgnore]
+    public bool IsEmpty => Messages == 0 && Scripts == 0;
+}
+
+/// <summary>By these a mailbox is known again at another store.</summary>
+public sealed record InboxCounters(uint UidValidity, uint UidNext);
