@@ -70,6 +70,8 @@ public sealed class ProxyNode : IDisposable
 
     public LiveSessions Sessions { get; }
 
+    public ReferralCircles Circles { get; } = new();
+
     internal SessionDeadlines Deadlines { get; }
 
     public RefusedLogins RefusedLogins => _services.Shared.RefusedLogins;
@@ -178,7 +180,7 @@ public sealed class ProxyNode : IDisposable
     }
 
     private UserRouting RoutingOf(ProxySettings settings, TimeProvider time) =>
-        new(_router, new StoreAddressing(_router, settings.Stores), settings.Limits.Hold, time);
+        new(_router, new StoreAddressing(_router, settings.Stores), Circles, settings.Limits.Hold, time);
 
     private StoreConnector ConnectorOf(ProxySettings settings, TimeProvider time) =>
         new(_transport, settings.StoreTls, _own, settings.Limits, Health, time) { Stores = settings.Stores };

@@ -44,7 +44,11 @@ public sealed class RoutingService : IRoutingSource
         { Homes = new(time) };
         Pins = new(_router);
         _loss = new RouteLoss(consul.Kv, new ConsulKeys(options.Prefix), () => _feeds!, time, _logger);
-        _context = new FeedContext(consul, options.Prefix, _router, watch, time, random, _logger) { Loss = _loss };
+        _context = new FeedContext(consul, options.Prefix, _router, watch, time, random, _logger)
+        {
+            Loss = _loss,
+            IsProxy = () => _membership is not null,
+        };
         _feeds = RoutingFeeds.Create(options.StoreServiceName, _context);
         _places = new ServerPlaces(_context);
         _router.Suspect = _places.Suspect;

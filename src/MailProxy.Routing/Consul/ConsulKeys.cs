@@ -38,6 +38,12 @@ internal sealed record ConsulKeys(string Prefix)
     /// <summary>The mark of <see cref="RouteLoss"/>. Every proxy's token may write here, and a key without a session counts as no proxy.</summary>
     public string Origin => $"{Proxies}.origin";
 
+    /// <summary>When a proxy last saw Consul go back in time.</summary>
+    public string Rewound => $"{Proxies}.rewound";
+
+    /// <summary>What <c>locate --all</c> last found.</summary>
+    public string Search => $"{Plans}.search";
+
     public string Locks => $"{Prefix}/locks/";
 
     public string Slots => $"{Prefix}/slots";

@@ -14,11 +14,11 @@ namespace MailProxy.Routing.Tests.Feed;
 /// </summary>
 internal sealed class FeedRig
 {
-    public FeedRig()
+    public FeedRig(bool isProxy = false)
     {
         Router = new Router("mp", () => TimeSpan.Zero, () => [], Log);
         var consul = new ConsulClient(new ConsulOptions { Address = "consul.test:8500" }, new SingleKeyHandler(() => SingleKey), Time);
-        var context = new FeedContext(consul, "mp", Router, new WatchOptions(), Time, new Random(1), Log);
+        var context = new FeedContext(consul, "mp", Router, new WatchOptions(), Time, new Random(1), Log) { IsProxy = () => isProxy };
         Feeds = RoutingFeeds.Create("mail-store", context);
         foreach (var feed in Feeds.OfType<IWatchSource<IReadOnlyList<KvPair>>>())
         {

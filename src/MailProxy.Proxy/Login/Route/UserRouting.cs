@@ -1,7 +1,7 @@
 namespace MailProxy.Proxy.Login.Route;
 
 /// <summary>Finds a user's store. If the user's logins are on hold, waits until the hold has ended, but not longer than <c>Limits:Hold</c>.</summary>
-internal sealed class UserRouting(IRouter router, StoreAddressing addressing, TimeSpan holdLimit, TimeProvider time)
+internal sealed class UserRouting(IRouter router, StoreAddressing addressing, ReferralCircles circles, TimeSpan holdLimit, TimeProvider time)
 {
     // The time to wait before a failed server is tried again. A server that is restarting answers soon.
     private static readonly TimeSpan TryServerAgain = TimeSpan.FromSeconds(1);
@@ -50,8 +50,14 @@ internal sealed class UserRouting(IRouter router, StoreAddressing addressing, Ti
             : referral.User.Length > 0 && !referral.User.Equals(user, StringComparison.OrdinalIgnoreCase) ? $"to another user, {referral}"
             : null;
         var target = problem is null ? addressing.Find(referral!.Host, referral.Port, protocol) : null;
+        var isCircle = target is not null && (target.Id == then.StoreId || target.Id == then.ReferredBy);
+        if (isCircle)
+        {
+            circles.Add(user, time.GetUtcNow());
+        }
+
         problem ??= target is null ? $"to {referral}, which is not a store of the catalog"
-            : target.Id == then.StoreId || target.Id == then.ReferredBy ? $"in a circle, to {target.Id}"
+            : isCircle ? $"in a circle, to {target.Id}"
             : null;
         if (problem is not null)
         {

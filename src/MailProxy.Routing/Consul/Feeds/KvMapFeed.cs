@@ -20,6 +20,7 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
     private readonly FolderReader<T> _reader;
     private readonly BlockingWatch<IReadOnlyList<KvPair>> _watch;
     private readonly SharedFolder<T> _shared;
+    private readonly RewindCheck _rewind;
     private SharedFolder<T>? _borrowed;
     private FolderContent<T> _known = FolderContent<T>.Empty;
     private (int Count, ulong Newest)? _taken;
@@ -33,6 +34,7 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
         _folder = $"{context.Prefix}/{map.Folder}/";
         _guard = new DisappearanceGuard(map.Name, context.Consul.Kv, context.Loss, context.Time, context.Logger);
         _shared = new SharedFolder<T>(_folder, context.Loss);
+        _rewind = new(map.Name, context);
         _reader = new FolderReader<T>(map, _folder, context.Logger);
         _watch = new BlockingWatch<IReadOnlyList<KvPair>>(this, context.Watch, context.Time, context.Random, context.Logger);
     }
@@ -68,12 +70,15 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
         }
 
         _known = new FolderContent<T>(values, saved.Unreadable.GetValueOrDefault(_map.Name) ?? []);
+        _rewind.Newest = saved.Indexes.GetValueOrDefault(_map.Name);
     }
 
     public RoutingView FillIn(RoutingView view) => Apply(view, Volatile.Read(ref _known));
 
     public void Save(RoutingSnapshot saved)
     {
+        // The index is read first. A saved index that is newer than the saved values would look like a restore.
+        saved.Indexes[_map.Name] = _rewind.Newest;
         var content = Volatile.Read(ref _known);
         saved.Maps[_map.Name] = content.Values.ToDictionary(entry => entry.Key, entry => _map.Write(entry.Value));
         saved.Unreadable[_map.Name] = content.Unreadable.ToDictionary();
@@ -106,6 +111,7 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
                 ConsulFault.Denied, $"the token may not read all of {_folder}: its policy needs key_prefix \"{_folder}\" {{ policy = \"read\" }}");
         }
 
+        _rewind.See(answer.Index);
         var nothingLeft = answer.Value.Count == 0;
         var lost = Lost(answer.Value);
         var isSuspect = nothingLeft && !(lost.Count >= DisappearanceGuard.Many && await WasEmptiedAsync(cancellationToken));
@@ -131,10 +137,14 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
             return WatchVerdict.Doubted;
         }
 
+        var isRouting = Part is ViewParts.Pins or ViewParts.Domains;
+        var isOlder = await _rewind.CheckAsync(isRouting && changed.Count > 0, IndexesOf(changed, answer.Value), cancellationToken);
+
         // Shared first, so that a proxy that is ready has something to offer.
         Share(next, answer.Index);
         Publish(next, changed);
         var content = (answer.Value.Count, Newest: nothingLeft ? 0 : answer.Value.Max(pair => pair.ModifyIndex));
+        _rewind.Take(content.Newest, isOlder);
         if (content != _taken)
         {
             _taken = content;
@@ -154,6 +164,15 @@ internal sealed class KvMapFeed<T> : IWatchSource<IReadOnlyList<KvPair>>, IFeed
             .. known.Values.Where(entry => !present.Contains(entry.Key) || IsOverwritten(entry.Key, known, read))
                 .Select(entry => new LostKey(_folder + entry.Key, Encoding.UTF8.GetBytes(_map.Write(entry.Value)))),
         ];
+    }
+
+    // Several spellings of a key may have one name. The newest of them is the one that has changed.
+    private IEnumerable<ulong> IndexesOf(List<string> names, IReadOnlyList<KvPair> pairs)
+    {
+        var wanted = names.ToHashSet(StringComparer.Ordinal);
+        return wanted.Count == 0 || _rewind.Newest == 0
+            ? []
+            : pairs.Where(pair => wanted.Contains(_reader.NameOf(pair) ?? "")).GroupBy(_reader.NameOf).Select(same => same.Max(pair => pair.ModifyIndex));
     }
 
     private void Share(FolderContent<T> content, ulong index)

@@ -13,6 +13,7 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
     private readonly string _key;
     private readonly DisappearanceGuard _guard;
     private readonly BlockingWatch<KvPair?> _watch;
+    private readonly RewindCheck _rewind;
     private SlotTable? _known;
     private volatile string? _refusal;
     private string? _published;
@@ -25,6 +26,7 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
         _context = context;
         _key = $"{context.Prefix}/slots";
         _guard = new DisappearanceGuard(Name, context.Consul.Kv, context.Loss, context.Time, context.Logger);
+        _rewind = new(Name, context);
         _watch = new BlockingWatch<KvPair?>(this, context.Watch, context.Time, context.Random, context.Logger);
     }
 
@@ -53,13 +55,18 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
         if (saved.Slots is { } value && SlotTableParser.TryParse(Encoding.UTF8.GetBytes(value), out var table, out _))
         {
             _known = table;
+            _rewind.Newest = saved.Indexes.GetValueOrDefault(Name);
         }
     }
 
     public RoutingView FillIn(RoutingView view) => Apply(view, Volatile.Read(ref _known), null);
 
-    public void Save(RoutingSnapshot saved) =>
+    public void Save(RoutingSnapshot saved)
+    {
+        // The index is read first. A saved index that is newer than the saved table would look like a restore.
+        saved.Indexes[Name] = _rewind.Newest;
         saved.Slots = Volatile.Read(ref _known) is { } table ? Encoding.UTF8.GetString(SlotTableParser.Write(table)) : null;
+    }
 
     public Task RunAsync(CancellationToken cancellationToken) => _watch.RunAsync(cancellationToken);
 
@@ -68,6 +75,7 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
 
     public async ValueTask<WatchVerdict> TakeAsync(ConsulAnswer<KvPair?> answer, CancellationToken cancellationToken)
     {
+        _rewind.See(answer.Value?.ModifyIndex ?? answer.Index);
         if (answer.Value is { } pair)
         {
             if (IsOverwritten(pair) && !await _guard.BelievesChangeAsync(cancellationToken))
@@ -76,14 +84,18 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
             }
 
             _guard.Reset();
+            var isOlder = await _rewind.CheckAsync(IsOverwritten(pair), [], cancellationToken);
             if (await ReadAsync(pair, cancellationToken) is { } table)
             {
                 Publish(table);
+                _rewind.Take(pair.ModifyIndex, isOlder);
                 Volatile.Write(ref _applied, pair.ModifyIndex);
             }
             else
             {
+                // A refused table is reported once.
                 Publish(_known);
+                _rewind.Take(isOlder ? pair.ModifyIndex : 0, isOlder);
             }
 
             return WatchVerdict.Believed;
@@ -94,8 +106,10 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
             return WatchVerdict.Doubted;
         }
 
+        var wasLower = await _rewind.CheckAsync(_known is not null, [], cancellationToken);
         _refusal = null;
         Publish(null);
+        _rewind.Take(0, wasLower);
         return WatchVerdict.Believed;
     }
 
@@ -153,4 +167,7 @@ internal sealed class SlotFeed : IWatchSource<KvPair?>, IFeed
 internal sealed record FeedContext(IConsulClient Consul, string Prefix, Router Router, WatchOptions Watch, TimeProvider Time, Random Random, ILogger Logger)
 {
     public RouteLoss? Loss { get; init; }
+
+    /// <summary>Returns false in an operator's command.</summary>
+    public Func<bool> IsProxy { get; init; } = () => false;
 }

@@ -23,6 +23,9 @@ internal sealed record RoutingSnapshot
     /// <summary>The reasons why values in Consul cannot be read, by kind and then by key.</summary>
     public Dictionary<string, Dictionary<string, string>> Unreadable { get; init => field = value ?? []; } = [];
 
+    /// <summary>The <see cref="RewindCheck.Newest"/> of each kind.</summary>
+    public Dictionary<string, ulong> Indexes { get; init => field = value ?? []; } = [];
+
     /// <summary>See <see cref="RouteLoss.Mark"/>.</summary>
     public string? Origin { get; init; }
 

@@ -96,6 +96,7 @@ public abstract class ReferralSuite(RigTransport on)
         await ReferAsync(two, "store-1");
         await client.ExpectAsync("a NO [UNAVAILABLE] *");
         await rig.Log.SeeAsync(entry => entry.Text.Contains("in a circle, to store-1", StringComparison.Ordinal));
+        Assert.Equal("alice@example.org", Assert.Single(rig.Node.Circles.Last).User);
     }
 
     [Fact]
