@@ -76,5 +76,5 @@ internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? dovea
         store.Candidates[0].Upkeep.Doveadm is null ? $"The server {store.Address} of {store.Id} registers no port for doveadm."
         : $"A move to {store.Id} needs Dovecot's doveadm_password. Name a file with it in Admin:DoveadmPasswordFile (docs/dovecot.md).");
 
-    private static bool HasWildcard(string user) => user.AsSpan().ContainsAny('*', '?');
+    public static bool HasWildcard(string user) => user.AsSpan().ContainsAny('*', '?');
 }

@@ -78,6 +78,9 @@ internal sealed class MoveContext(
             ? throw new MoveException($"The directory did not answer about {user}: {found.Detail}. Repeat the command when it answers.")
             : found;
 
+    public async Task<bool> IsDisabledAsync(string user, CancellationToken stop) =>
+        (await (await directory(stop)).InspectAsync(user, "imap", stop)).Outcome == AuthenticationOutcome.Disabled;
+
     /// <summary>Returns the user with this name or address.</summary>
     /// <exception cref="MoveException">There is no such user, or the directory gave no answer.</exception>
     public async Task<DirectoryUser> FindUserAsync(string name, CancellationToken stop) => OwnerOf(name, await LookUpAsync(name, stop)) switch

@@ -117,7 +117,7 @@ internal static class RecordComparison
             return $"{move.To} does not know this move";
         }
 
-        return target is { Serving: UserServing.Serving, HasMail: true } ? $"{move.To} has other mail of the user" : null;
+        return target.BlocksArrival ? $"{move.To} has other mail of the user" : null;
     }
 
     private static async Task<Side> AskAsync(MoveContext context, string store, StoreKind kind, string user, CancellationToken stop)

@@ -2,8 +2,9 @@ namespace MailProxy.ForeignStores.Copies;
 
 /// <summary>
 /// What a move has copied. It tells a message that the user has deleted since from one that never reached the live store. It is
-/// never a reason to delete. As text it has the lines of <see cref="Watermarks"/>, <c>move=ID</c>, <c>listed</c>, and a line
-/// <c>=KEY</c> for each message and script. Moves up to commit e2ebe377 wrote, and read, only the watermarks.
+/// never a reason to delete. As text it has the lines of <see cref="Watermarks"/>, <c>move=ID</c>, <c>listed</c>,
+/// <c>merged=UIDVALIDITY=UIDNEXT</c>, and a line <c>=KEY</c> for each message and script.
+/// Moves up to commit e2ebe377 wrote, and read, only the watermarks.
 /// </summary>
 internal sealed class CopyRecord(Watermarks marks, bool isListed)
 {
@@ -16,6 +17,9 @@ internal sealed class CopyRecord(Watermarks marks, bool isListed)
 
     /// <summary>The id of the move that took the user away, or an empty string.</summary>
     public string Move { get; set; } = "";
+
+    /// <inheritdoc cref="Holding.MergedInto"/>
+    public InboxCounters? MergedInto { get; set; }
 
     public static CopyRecord Parse(string text)
     {
@@ -31,6 +35,11 @@ internal sealed class CopyRecord(Watermarks marks, bool isListed)
             else if (line.ToString().Split('=') is ["move", var id] && id.All(char.IsAsciiLetterOrDigit))
             {
                 record.Move = id;
+            }
+            else if (line.ToString().Split('=') is ["merged", var first, var second]
+                && uint.TryParse(first, NumberStyles.None, null, out var validity) && uint.TryParse(second, NumberStyles.None, null, out var next))
+            {
+                record.MergedInto = new(validity, next);
             }
         }
 
@@ -63,6 +72,11 @@ internal sealed class CopyRecord(Watermarks marks, bool isListed)
     public override string ToString()
     {
         var text = new StringBuilder($"{Marks}move={Move}\r\n{(isListed ? "listed\r\n" : "")}");
+        if (MergedInto is { } inbox)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"merged={inbox.UidValidity}={inbox.UidNext}\r\n");
+        }
+
         foreach (var key in _keys)
         {
             text.Append(CultureInfo.InvariantCulture, $"={key:x16}\r\n");

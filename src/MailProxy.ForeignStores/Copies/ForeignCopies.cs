@@ -1,3 +1,6 @@
+using MailProxy.ForeignStores.Locating;
+using MailProxy.Moves.Locating;
+
 namespace MailProxy.ForeignStores.Copies;
 
 /// <inheritdoc/>
@@ -37,7 +40,8 @@ internal sealed class ForeignCopies(ForeignStoreAccess access) : IForeignCopies
         return await new Purge(context, order, old, live).RunAsync(stop);
     }
 
-    public async Task<MergeResult> MergeAsync(MoveContext context, UserCopies copies, bool all, CancellationToken stop)
+    public async Task<MergeResult> MergeAsync(
+        MoveContext context, UserCopies copies, bool all, LockCheck requireRoute, TextWriter notes, CancellationToken stop)
     {
         var source = await access.FindAccountAsync(context, copies.Old, copies.User, stop);
         var live = access.AccountOf(context, copies.Live, source.Name);
@@ -62,12 +66,40 @@ internal sealed class ForeignCopies(ForeignStoreAccess access) : IForeignCopies
                 return adder.Result;
             },
             stop);
-        if (result.Problems.Count == 0)
+        if (result.Problems.Count > 0)
+        {
+            return result;
+        }
+
+        // If the routes lead to an old copy, the source must stay as it is, or no store would serve the user.
+        var isWhole = record is null && old.Mail.Count > 0;
+        if (isWhole && mailbox is { Mark: null, Inbox: { } inbox })
+        {
+            await requireRoute(stop);
+            await MergedCopy.MarkAsync(old, live, new(inbox.UidValidity, inbox.UidNext), scripts, context, notes, stop);
+        }
+        else
         {
             await old.SettleAsync(old.Mail, context.Time, stop);
         }
 
         return result;
+    }
+
+    public Task<IReadOnlyList<StoreMail>> LookAsync(MoveContext context, StoreNode store, IReadOnlyList<Look> looks, CancellationToken stop) =>
+        new ForeignLooks(access, context, store).LookAsync(looks, stop);
+
+    public async Task UnmarkAsync(MoveContext context, string user, StoreNode store, CancellationToken stop)
+    {
+        var copy = await OldCopy.ReadAsync(await access.FindAccountAsync(context, store, user, stop), stop);
+        await copy.UnmarkAsync(stop);
+    }
+
+    public async Task<PurgeResult> EraseAsync(
+        MoveContext context, string user, StoreNode store, LockCheck requireLock, TextWriter notes, CancellationToken stop)
+    {
+        var account = access.AccountOf(context, store, (await context.RereadAsync(user, stop))?.Login?.Name ?? user);
+        return await Erasure.RunAsync(context, user, await OldCopy.ReadAsync(account, stop), requireLock, notes, stop);
     }
 
     public async Task<IReadOnlyList<MergeResult>> RestoreAsync(

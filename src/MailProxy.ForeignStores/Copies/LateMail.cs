@@ -3,15 +3,20 @@ namespace MailProxy.ForeignStores.Copies;
 /// <summary>Brings mail to the live store that reached the old one after the last pass. Only a reference store can refuse such mail.</summary>
 internal static class LateMail
 {
-    /// <summary>Appends each late message that the live store lacks, so that a second run appends nothing. Returns their number.</summary>
-    public static async Task<long> TakeAsync(OldCopy old, CopyRecord record, Account live, CancellationToken stop)
+    public static async Task<List<Mail>> FindAsync(OldCopy old, CopyRecord record, CancellationToken stop)
     {
         if (record.IsListed)
         {
             await old.Account.DigestAsync(old.Mail.Where(mail => mail.Message.Guid == 0), stop);
         }
 
-        var late = old.Mail.FindAll(record.IsLate);
+        return old.Mail.FindAll(record.IsLate);
+    }
+
+    /// <summary>Appends each late message that the live store lacks, so that a second run appends nothing. Returns their number.</summary>
+    public static async Task<long> TakeAsync(OldCopy old, CopyRecord record, Account live, CancellationToken stop)
+    {
+        var late = await FindAsync(old, record, stop);
         if (late.Count == 0)
         {
             return 0;

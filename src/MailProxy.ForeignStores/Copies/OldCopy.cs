@@ -56,7 +56,7 @@ internal sealed class OldCopy
         {
             throw new MoveException(
                 $"the routes name {live.Node.Id}, but the mailbox of {live.Name} there is marked as an old copy. Either the route is out "
-                + $"of date, or two stores see the same files. If the user does live there, delete the folder {Mark} there");
+                + $"of date, or two stores see the same files. See: mailproxy locate {ShellWord.Of(live.Name)}");
         }
     }
 
@@ -72,6 +72,16 @@ internal sealed class OldCopy
             Notes.Add(MailDigest.Of(content));
         },
         stop);
+
+    /// <exception cref="MoveException">The mark has stayed.</exception>
+    public async Task UnmarkAsync(CancellationToken stop)
+    {
+        if (Mailbox.Mark is { } mark && await Account.ByImapAsync(session => DeletionGate.RemoveMarkAsync(session, this, mark, stop), stop) != Removal.Done)
+        {
+            throw new MoveException(
+                $"the folder {Mark} at {Account.Node.Id} has mail of the user, or cannot be deleted. Move that mail to another folder there");
+        }
+    }
 
     /// <summary>Records that the live store has got these messages. Otherwise they would come again once the user has deleted them.</summary>
     public async Task SettleAsync(List<Mail> mail, TimeProvider time, CancellationToken stop)

@@ -7,7 +7,8 @@ namespace MailProxy.ForeignStores.Deleting;
 /// asks <see cref="MayGo(Review, Mail)"/> for all that it could delete, and then <see cref="RequireRightAsync"/>.
 /// </summary>
 /// <param name="copy">The account in which mail is deleted.</param>
-internal sealed class DeletionGate(Account copy, TwoCopies twoCopies, SetAsideWriter setAside, LockCheck requireLock)
+/// <param name="twoCopies">Null in an erasure, whose review has no live mail, so that only what is set aside may go.</param>
+internal sealed class DeletionGate(Account copy, TwoCopies? twoCopies, SetAsideWriter setAside, LockCheck requireLock)
 {
     private const int BatchMessages = 500;
 
@@ -20,6 +21,17 @@ internal sealed class DeletionGate(Account copy, TwoCopies twoCopies, SetAsideWr
         }
 
         await setAside.WriteAsync(missing, scripts, fates, stop);
+    }
+
+    /// <summary>Sets aside this mail and all scripts, in a file that does not end. Throws if a message cannot be read.</summary>
+    public async Task PrepareErasureAsync(Review review, List<Mail> mail, CancellationToken stop)
+    {
+        if (mail.Find(one => one.Digest == 0) is { } damaged)
+        {
+            throw new MoveException(Objections.OfUnreadable(copy.Node.Id, damaged));
+        }
+
+        await setAside.WriteAsync(mail, review.MissingScripts, new(review.LiveMailbox, record: null), stop);
     }
 
     /// <summary>Runs <c>doveadm backup</c>, which may delete any message and script of the copy.</summary>
@@ -89,6 +101,16 @@ internal sealed class DeletionGate(Account copy, TwoCopies twoCopies, SetAsideWr
         await Deletions.FreeRoomAsync(doveadm, copy.Name, stop);
     }
 
+    /// <summary>The mark of an old copy goes only if it has nothing but records that MailProxy wrote.</summary>
+    public static async Task<Removal> RemoveMarkAsync(ImapSession session, OldCopy old, Folder mark, CancellationToken stop)
+    {
+        var now = await session.SelectAsync(mark, stop);
+        var mail = now.AllMail();
+        await new ContentReader().DigestAsync(session, mail, stop);
+        await session.LeaveAsync(now, stop);
+        return mail.Exists(old.IsUsers) ? Removal.HasNewMail : await Deletions.DeleteFolderAsync(session, now, old.Mailbox.Prefix, stop);
+    }
+
     /// <summary>The folder of a probe goes only if it is empty.</summary>
     public static async Task RemoveProbeFolderAsync(ImapSession session, string prefix, CancellationToken stop)
     {
@@ -155,7 +177,7 @@ internal sealed class DeletionGate(Account copy, TwoCopies twoCopies, SetAsideWr
 
     private async Task RequireRightAsync(CancellationToken stop)
     {
-        if (!twoCopies.IsProven)
+        if (twoCopies is { IsProven: false })
         {
             throw new InvalidOperationException("The stores were not proven to be two copies.");
         }

@@ -21,17 +21,15 @@ internal static class Objections
             var counts = byFate[Fate.NeverThere].CountBy(mail => mail.Folder.Path).Select(folder => (folder.Key, folder.Value));
             var found = $"{ForeignMail.Describe([.. counts], user, live, copy)}. A move would delete it, and so would a purge";
             return fates.IsRouteOutdated
-                ? $"{found}. {live} has only an old copy, so the route is out of date: pin the user to the store with the mail, "
-                    + $"or bring it over with '{merge} --all'"
+                ? $"{found}. {live} has only an old copy, so the route is out of date: run 'mailproxy locate {ShellWord.Of(user)} --pin', "
+                    + $"or bring the mail over with '{merge} --all'"
                 : $"{found}. Bring it over with '{merge}'";
         }
 
-        if (byFate[Fate.Unreadable].FirstOrDefault() is { } damaged)
-        {
-            return $"{copy} cannot read UID {damaged.Uid} of {PrintableText.Of(damaged.Folder.Path)}, so it can be neither compared "
-                + "nor set aside. Repair or expunge it there";
-        }
-
-        return null;
+        return byFate[Fate.Unreadable].FirstOrDefault() is { } damaged ? OfUnreadable(copy, damaged) : null;
     }
+
+    public static string OfUnreadable(string store, Mail mail) =>
+        $"{store} cannot read UID {mail.Uid} of {PrintableText.Of(mail.Folder.Path)}, so it can be neither compared "
+        + "nor set aside. Repair or expunge it there";
 }

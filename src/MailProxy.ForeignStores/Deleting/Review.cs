@@ -41,6 +41,17 @@ internal sealed class Review
     public static async Task<Review> ForPurgeAsync(OldCopy copy, Account live, CancellationToken stop) =>
         await new Review(copy, live, await live.ReadAsync(stop)).ReadAsync(trustsGuids: false, stop);
 
+    /// <summary>In an erasure no store is live, so everything is missing.</summary>
+    public static async Task<Review> ForErasureAsync(OldCopy copy, CancellationToken stop)
+    {
+        await copy.Account.DigestAsync(copy.Mail, stop);
+        return new(copy, copy.Account, OldCopy.Empty(copy.Account).Mailbox)
+        {
+            Unpaired = copy.Mail,
+            CopyScripts = await copy.Account.ReadScriptsAsync(stop) ?? Scripts.None,
+        };
+    }
+
     public bool LiveHas(Mail mail) => _digests.Contains(mail.Digest) || _guids.Contains(mail.Message.Guid);
 
     private async Task<Review> ReadAsync(bool trustsGuids, CancellationToken stop)

@@ -32,7 +32,7 @@ internal sealed class ReferenceTarget(
     {
         var state when state.ActivatedMove == move.Id => move.Step >= MoveStep.Activating && state.Serving != UserServing.Fenced
             ? null : $"{of.To} has served {of.User} since this step of the move",
-        { Serving: UserServing.Serving, HasMail: true } => StoreApiMover.HasLiveMail(move).TrimEnd('.'),
+        { BlocksArrival: true } => StoreApiMover.HasLiveMail(move).TrimEnd('.'),
         _ => null,
     };
 

@@ -70,7 +70,7 @@ internal sealed class MailLocks(RetryingConsul consul)
     private static string NameOf(KvPair holder) => PrintableText.Of(Encoding.UTF8.GetString(holder.Value ?? []));
 
     private static MoveException Taken(string user, KvPair holder) => new(
-        $"A command of {NameOf(holder)} purges, merges or restores mail of {user}, or died less than 30 s ago. "
+        $"A command of {NameOf(holder)} purges, merges, restores or erases mail of {user}, or died less than 30 s ago. "
         + "Repeat this command when it has ended.");
 
     private async Task<ConsulLease?> TryTakeAsync(string key, string who, CancellationToken stop)

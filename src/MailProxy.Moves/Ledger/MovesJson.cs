@@ -11,4 +11,5 @@ namespace MailProxy.Moves.Ledger;
 [JsonSerializable(typeof(PlanDocument))]
 [JsonSerializable(typeof(JobRecord))]
 [JsonSerializable(typeof(SetAsideFile[]))]
+[JsonSerializable(typeof(Locating.SearchRecord[]))]
 internal sealed partial class MovesJson : JsonSerializerContext;

@@ -128,6 +128,20 @@ internal sealed class PinLedger(RetryingConsul consul)
         }
     }
 
+    /// <summary>Writes a pin, unless the user's pin is not <paramref name="expected"/> any more.</summary>
+    public async Task<bool> TryReplaceAsync(string user, Pin? expected, Pin next, CancellationToken stop)
+    {
+        var pair = await consul.GetAsync(consul.Keys.Pin(user), stop);
+        Pin? pin = null;
+        if ((pair is not null && !PinParser.TryParse(pair.Value, out pin, out _)) || pin != expected)
+        {
+            return false;
+        }
+
+        var operation = new TxnKvOperation { Verb = "cas", Key = consul.Keys.Pin(user), Value = PinParser.Write(next), Index = pair?.ModifyIndex ?? 0 };
+        return await consul.RunAsync(() => TryApplyAsync([operation], stop), stop);
+    }
+
     // Proxies keep their pins for a while if all disappear at once, unless they are told that this is meant.
     private async Task AnnounceIfLastAsync(HashSet<string> keys, CancellationToken stop)
     {

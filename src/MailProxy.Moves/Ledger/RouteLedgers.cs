@@ -30,6 +30,12 @@ internal sealed class RouteLedgers(RetryingConsul consul) : IDisposable
 
     public SetAsideHints SetAside { get; } = new(consul);
 
+    public Locating.SearchLedger Searches { get; } = new(consul);
+
+    /// <summary>True if an operator has locked the user out.</summary>
+    public async Task<bool> IsLockedAsync(string user, CancellationToken stop) =>
+        ConsulKey.Problem(user) is null && await consul.GetAsync(consul.Keys.Locks + user, stop) is not null;
+
     /// <summary>Returns the store that a domain's key names, or null if it has no key.</summary>
     public async Task<string?> StoreOfDomainAsync(string domain, CancellationToken stop)
     {

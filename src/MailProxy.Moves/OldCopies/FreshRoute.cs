@@ -6,9 +6,24 @@ internal sealed record FreshRoute(string Store, Pin? Pin)
     /// <exception cref="MoveException">The user is unknown, or has no store.</exception>
     public static async Task<FreshRoute> ReadAsync(MoveContext context, string user, CancellationToken stop)
     {
+        if (await FindAsync(context, user, stop) is { } route)
+        {
+            return route;
+        }
+
+        throw await context.RereadAsync(user, stop) is null ? new MoveException($"The directory knows no user {user}.") : NoStore(user);
+    }
+
+    /// <summary>Returns null if the user is unknown, or has no store.</summary>
+    public static async Task<FreshRoute?> FindAsync(MoveContext context, string user, CancellationToken stop)
+    {
         // The pin is read first, because it is removed only after the other rules have changed.
         var pin = await context.Moves.PinAsync(user, stop);
-        var found = await context.RereadAsync(user, stop) ?? throw new MoveException($"The directory knows no user {user}.");
+        if (await context.RereadAsync(user, stop) is not { } found)
+        {
+            return null;
+        }
+
         var known = context.Router.Route(user, found.Home);
 
         // Only the router finds a key in another spelling, such as capital letters.
@@ -19,10 +34,10 @@ internal sealed record FreshRoute(string Store, Pin? Pin)
         }
 
         var store = pin?.Store ?? found.Home ?? await ByDomainAsync(context, user, stop) ?? await BySlotAsync(context, user, stop);
-        return new(store ?? throw NoStore(user), pin);
+        return store is null ? null : new(store, pin);
     }
 
-    private static MoveException NoStore(string user) => new($"{user} has no store. See why: mailproxy route {ShellWord.Of(user)}");
+    private static MoveException NoStore(string user) => new($"{user} has no store. See where the mail is: mailproxy locate {ShellWord.Of(user)}");
 
     private static async Task<string?> ByDomainAsync(MoveContext context, string user, CancellationToken stop)
     {

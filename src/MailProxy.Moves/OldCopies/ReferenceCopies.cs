@@ -131,14 +131,14 @@ internal sealed class ReferenceCopies(MoveContext context)
         if (state is { Serving: UserServing.Fenced, To: { } elsewhere })
         {
             throw new MoveException(
-                $"The routes lead to {live.Id}, but it refers {user} to {elsewhere.Store}. Correct the route first.");
+                $"The routes lead to {live.Id}, but it refers {user} to {elsewhere.Store}. See: mailproxy locate {ShellWord.Of(user)}");
         }
 
         if (state.Staged is not null)
         {
             throw new MoveException(
                 $"The routes lead to {live.Id}, but it has only an unfinished move's copy of {user}. "
-                + "Finish that move, or correct the route.");
+                + $"See: mailproxy locate {ShellWord.Of(user)}");
         }
 
         return state;

@@ -11,7 +11,7 @@ internal sealed class UserMerge(MoveContext context, CommandReport report)
     private readonly List<string> _problems = [];
 
     public Task<int> MergeAsync(string name, string from, bool all, CancellationToken stop) =>
-        RunAsync(name, live => MergeAsync(live.With(context, context.RequireStore(from).Id, null), all, stop), stop);
+        RunAsync(name, live => MergeAsync(live, from, all, stop), stop);
 
     /// <param name="named">The name or path of one file, or null for all files of the user.</param>
     /// <param name="mayReadAnyFile">False if only listed files may be read, as for a client of the admin API.</param>
@@ -59,30 +59,22 @@ internal sealed class UserMerge(MoveContext context, CommandReport report)
         return end.Done ? 0 : 1;
     }
 
-    private async Task MergeAsync(UserCopies copies, bool all, CancellationToken stop)
+    private async Task MergeAsync(LiveMailbox live, string from, bool all, CancellationToken stop)
     {
-        if (StoreKinds.Of(copies.Old) != StoreKind.Reference)
-        {
-            _results.Add(await context.Foreign.Copies.MergeAsync(context, copies, all, stop));
-        }
-        else if (all || !await IsFencedAsync(copies, stop))
-        {
-            var mail = _reference.ReadAsync(copies.User, copies.Old, stop);
-            _results.AddRange(await context.Foreign.Copies.RestoreAsync(context, copies.User, copies.Live, [mail], stop));
-        }
-        else
+        var copies = live.With(context, context.RequireStore(from).Id, null);
+        Task RequireRouteAsync(CancellationToken cancel) => live.RequireRouteAsync(context, cancel);
+        var result = StoreKinds.Of(copies.Old) == StoreKind.Reference
+            ? await new ReferenceMerge(context, copies, report.CopierOutput).RunAsync(all, RequireRouteAsync, stop)
+            : await context.Foreign.Copies.MergeAsync(context, copies, all, RequireRouteAsync, report.CopierOutput, stop);
+        if (result is null)
         {
             await report.CopierOutput.WriteLineAsync(
                 $"{copies.Old.Id} has taken no mail for {copies.User} since the move. To add what the live mailbox has lost or deleted since, give --all.");
+            return;
         }
 
-        _problems.AddRange(_results.SelectMany(result => result.Problems));
-    }
-
-    private async Task<bool> IsFencedAsync(UserCopies copies, CancellationToken stop)
-    {
-        var state = await context.Clients.AskAsync(copies.Old, client => client.GetAsync(copies.User, stop));
-        return state.Serving == UserServing.Fenced;
+        _results.Add(result);
+        _problems.AddRange(result.Problems);
     }
 
     private async Task RestoreAsync(LiveMailbox live, string? named, bool mayReadAnyFile, CancellationToken stop)

@@ -31,7 +31,8 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         target.ActivatedMove == move.Id && target.Serving != UserServing.Fenced && target.Staged is null;
 
     public static string HasLiveMail(MoveRecord move) =>
-        $"{move.To} has live mail of {move.User} already, which the move would replace. It may have been delivered there while a pin or slot named that store. Move or delete it first.";
+        $"{move.To} has live mail of {move.User} already, which the move would replace. It may have been delivered there while a pin or slot named that store. "
+        + $"First run 'mailproxy user merge {ShellWord.Of(move.User)} --from {ShellWord.Of(move.To)}'.";
 
     public void UseLock(LockCheck requireLock) => _requireLock = requireLock;
 
@@ -77,14 +78,16 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
     {
         var target = await StateAsync(move.To, move, cancellationToken);
         var source = await StateAsync(move.From, move, cancellationToken);
-        if (target is { Serving: UserServing.Serving, HasMail: true })
+        if (target.BlocksArrival)
         {
             throw new MoveException(HasLiveMail(move));
         }
 
         if (source is { Serving: UserServing.Fenced, To: { } elsewhere })
         {
-            throw new MoveException($"{move.From} refers {move.User} to {elsewhere.Store}, so the user has moved. If 'mailproxy route' still names {move.From}, correct the route first.");
+            throw new MoveException(
+                $"{move.From} refers {move.User} to {elsewhere.Store}, so the user has moved. To see where the mail is, and how to "
+                + $"correct the route: mailproxy locate {ShellWord.Of(move.User)}");
         }
 
         // An older store would keep the staged copy of a move that is refused later.
@@ -153,13 +156,13 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
         }
 
         var target = await StateAsync(move.To, move, cancellationToken);
-        var request = new FenceRequest(move.Id, HoldOfCopy(target, move), FenceTargetOf(move.To), skipsDamaged || target.Staged!.HasGaps);
+        var request = new FenceRequest(move.Id, HoldOfCopy(target, move), FenceTargetOf(Node(move.To)), skipsDamaged || target.Staged!.HasGaps);
         await AskAsync(move.From, client => client.FenceAsync(move.User, request, cancellationToken));
     }
 
     /// <param name="hold">The id of the old store's hold, during which the copy was found to be complete.</param>
     public Task FenceAsync(MoveRecord move, string hold, CancellationToken cancellationToken) =>
-        AskAsync(move.From, client => client.FenceAsync(move.User, new FenceRequest(move.Id, hold, FenceTargetOf(move.To)), cancellationToken));
+        AskAsync(move.From, client => client.FenceAsync(move.User, new FenceRequest(move.Id, hold, FenceTargetOf(Node(move.To))), cancellationToken));
 
     public async Task UnfenceAsync(MoveRecord move, CancellationToken cancellationToken)
     {
@@ -338,12 +341,11 @@ internal sealed class StoreApiMover(StoreApiClients clients, Func<string, StoreN
 
     private Uri BaseOf(string store) => StoreApiClients.BaseOf(Node(store));
 
-    private FenceTarget FenceTargetOf(string store)
+    public static FenceTarget FenceTargetOf(StoreNode node)
     {
-        var node = Node(store);
         int? Port(params StoreService[] services) => services.Where(node.Ports.ContainsKey).Select(service => (int?)node.Ports[service]).FirstOrDefault();
         return new FenceTarget(
-            store, node.Address, Port(StoreService.Imap, StoreService.Imaps), Port(StoreService.Pop3, StoreService.Pop3s), Port(StoreService.Lmtp));
+            node.Id, node.Address, Port(StoreService.Imap, StoreService.Imaps), Port(StoreService.Pop3, StoreService.Pop3s), Port(StoreService.Lmtp));
     }
 
     private StoreNode Node(string store) => nodeOf(store) ?? throw new MoveException($"Consul lists no store {store}");

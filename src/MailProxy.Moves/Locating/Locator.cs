@@ -1,0 +1,127 @@
+using MailProxy.Directory;
+using MailProxy.Moves.OldCopies;
+
+namespace MailProxy.Moves.Locating;
+
+/// <summary>Compares one user's route, as Consul and the directory have it now, with what the stores have.</summary>
+/// <param name="logins">Where a store that has no other way may be asked by a login.</param>
+internal sealed class Locator(MoveContext context, LocateLogins logins)
+{
+    /// <summary>The time limit for one store's answer. A hung doveadm would otherwise take two minutes.</summary>
+    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Set-aside files to name beside the stores' mail.</summary>
+    public ILookup<string, SetAsideFile> SetAside { get; init; } = Array.Empty<SetAsideFile>().ToLookup(file => file.User);
+
+    public static async Task<ILookup<string, SetAsideFile>> FindSetAsideAsync(MoveContext context, TimeSpan patience, CancellationToken stop)
+    {
+        var search = await SetAsideSearch.RunAsync(context, context.Router.Stores, patience, stop);
+        return search.Files.Select(found => found.File).ToLookup(file => file.User, StringComparer.OrdinalIgnoreCase);
+    }
+
+    /// <summary>Returns the canonical name for a name or an address. A closed account has only the name as typed.</summary>
+    public static async Task<string> NameOfAsync(MoveContext context, string typed, CancellationToken stop)
+    {
+        var isKnown = (await context.LookUpAsync(typed, stop)).Outcome == LookupOutcome.Found;
+        return isKnown ? (await context.FindUserAsync(typed, stop)).Name : PinLedger.Canonical(typed);
+    }
+
+    public static StoreMail NotRegistered(string store) => new(store) { Doubt = $"Consul lists no store {store}. If it exists, register it." };
+
+    public Look LookFor(string user, DirectoryUser? known, string store, string? route) => new(user, known?.Login?.Name ?? user)
+    {
+        MayLogIn = logins == LocateLogins.Everywhere || (logins == LocateLogins.AtOwnStore && store == route),
+    };
+
+    /// <summary>Asks every store.</summary>
+    public Task<UserLocation> LocateAsync(string user, bool pins, CancellationToken stop) =>
+        LocateAsync(user, [.. context.Router.Stores.Select(store => new StoreMail(store.Id))], pins, stop);
+
+    /// <summary>Asks the routed store, and again those of an earlier look that have answered.</summary>
+    /// <param name="pins">True to write a pin if exactly one store has the user's mailbox, and all have answered.</param>
+    public async Task<UserLocation> LocateAsync(string user, IReadOnlyList<StoreMail> earlier, bool pins, CancellationToken stop)
+    {
+        var (sighting, pin) = await SightAsync(user, earlier, stop);
+        var location = sighting.Judge();
+
+        // A pin with "moving" belongs to a drain or a rebalance that will come to this user.
+        if (!pins || location.PinTo is not { } store || pin?.Moving is not null || ConsulKey.Problem(user) is not null)
+        {
+            return location;
+        }
+
+        // A move that has begun since the look has changed the pin.
+        if (!await context.Routes.Pins.TryReplaceAsync(user, pin, new(store, pin?.State ?? PinState.Active), stop))
+        {
+            return (await SightAsync(user, earlier, stop)).Sighting.Judge();
+        }
+
+        return (sighting with { Route = store }).Judge() with { Pinned = store };
+    }
+
+    /// <summary>Asks every store, and gives no verdict.</summary>
+    public async Task<Sighting> SightAsync(string user, CancellationToken stop) =>
+        (await SightAsync(user, [.. context.Router.Stores.Select(store => new StoreMail(store.Id))], stop)).Sighting;
+
+    private async Task<(Sighting Sighting, Pin? Pin)> SightAsync(string user, IReadOnlyList<StoreMail> earlier, CancellationToken stop)
+    {
+        var route = await FreshRoute.FindAsync(context, user, stop);
+        var known = await context.RereadAsync(user, stop);
+        var moves = await context.Moves.ListAsync(stop);
+        var stores = earlier.ToList();
+        if (route is not null && !stores.Exists(store => store.Store == route.Store))
+        {
+            stores.Add(new(route.Store));
+        }
+
+        var answers = await Task.WhenAll(stores.Select(async store =>
+        {
+            var look = LookFor(user, known, store.Store, route?.Store) with { Server = store.Store == route?.Store ? route.Pin?.Server : null };
+            return store.Doubt is null ? await AskAsync(store.Store, look, stop) : store;
+        }));
+        var sighting = new Sighting(user, route?.Store, WithSetAside(user, answers))
+        {
+            IsInDirectory = known is not null,
+            Move = moves.FirstOrDefault(listing => listing.Move.User == user),
+        };
+        return (sighting, route?.Pin);
+    }
+
+    private async Task<StoreMail> AskAsync(string store, Look look, CancellationToken stop)
+    {
+        if (context.NodeOf(store) is not { } node)
+        {
+            return NotRegistered(store);
+        }
+
+        using var timeout = new CancellationTokenSource(Patience, context.Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
+        try
+        {
+            return (await new StoreLooks(context).LookAsync(node, [look], limit.Token))[0];
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            return new(store) { Doubt = $"{store} gave no answer within {Patience.TotalSeconds:0} s." };
+        }
+    }
+
+    private List<StoreMail> WithSetAside(string user, StoreMail[] answers)
+    {
+        var stores = answers.ToDictionary(store => store.Store);
+        foreach (var files in SetAside[user].GroupBy(file => file.Store))
+        {
+            var size = new MailSize(files.Sum(file => file.Messages), files.Sum(file => file.Octets), Scripts: files.Sum(file => file.Scripts));
+            stores[files.Key] = stores.GetValueOrDefault(files.Key, new(files.Key)) with { SetAside = size };
+        }
+
+        return [.. stores.Values];
+    }
+}
+
+internal enum LocateLogins
+{
+    Nowhere,
+    AtOwnStore,
+    Everywhere,
+}

@@ -1,0 +1,185 @@
+namespace MailProxy.Moves.Locating;
+
+/// <summary>All that is known of one user, and the verdict that follows from it. This asks nobody.</summary>
+/// <param name="Route">The store that the routes name, or null.</param>
+/// <param name="Stores">A store that is left out has nothing of the user.</param>
+internal sealed record Sighting(string User, string? Route, IReadOnlyList<StoreMail> Stores)
+{
+    public bool IsInDirectory { get; init; } = true;
+
+    public MoveListing? Move { get; init; }
+
+    private string Word => ShellWord.Of(User);
+
+    private StoreMail? Routed => Route is null ? null : Stores.FirstOrDefault(store => store.Store == Route) ?? new(Route);
+
+    private IEnumerable<StoreMail> OldCopies => Stores.Where(store => store.Old is { Messages: > 0 });
+
+    public UserLocation Judge()
+    {
+        if (Move is not null)
+        {
+            return Say(LocateVerdict.Moving, MoveLedger.AlreadyMoving(Move).Message);
+        }
+
+        var found = IsInDirectory ? JudgeAnswers() : JudgeStranger();
+        var silent = Stores.Where(store => store.Doubt is not null).Select(store => store.Store).ToList();
+
+        // Two live mailboxes are a split, whatever a third store has.
+        if (silent.Count == 0 || found.Verdict == LocateVerdict.Split)
+        {
+            return found;
+        }
+
+        var hasFault = found.HasFault && Routed?.Doubt is null;
+        var sentence = $"It is not known what {Names(silent)} {(silent.Count == 1 ? "has" : "have")}.";
+        return Say(LocateVerdict.Unknown, hasFault ? $"{sentence} By the other stores: {found.Sentence}" : sentence) with { HasFault = hasFault };
+    }
+
+    private static string Names(IEnumerable<string> stores) => string.Join(" and ", stores);
+
+    // Dovecot may give an INBOX that never had mail another UIDVALIDITY.
+    private static bool Continues(StoreMail next, StoreMail old)
+    {
+        var expected = old.MergedInto ?? old.Inbox;
+        if (expected is null or { UidNext: <= 1 })
+        {
+            return (next.Live ?? next.Old) is { Messages: > 0 } || expected?.UidValidity == next.Inbox?.UidValidity;
+        }
+
+        return next.Inbox is { } inbox && inbox.UidValidity == expected.UidValidity && inbox.UidNext >= expected.UidNext;
+    }
+
+    private UserLocation JudgeStranger()
+    {
+        var keepers = Stores.Where(store => store.HasMail).Select(store => store.Store).ToList();
+        if (keepers.Count == 0)
+        {
+            return Say(LocateVerdict.Right, "The directory knows no such user, and no store has mail under this name.");
+        }
+
+        return Say(
+            LocateVerdict.Hidden,
+            $"The directory knows no such user, so nobody can read the mail at {Names(keepers)}. Add the user again, or erase the mail.",
+            $"mailproxy user erase {Word} --confirm {Word}");
+    }
+
+    private UserLocation JudgeAnswers()
+    {
+        var live = Stores.Where(store => store.HasLiveMail).ToList();
+        if (live.Count > 1)
+        {
+            return JudgeSplit(live);
+        }
+
+        var home = live.SingleOrDefault() ?? FindEmptyHome();
+        if (home is not null && home.Store != Route)
+        {
+            var sentence = $"{(Route is null ? "No rule names a store" : $"The route leads to {Route}")}, but the mailbox is at {home.Store}.";
+            return Say(LocateVerdict.Hidden, sentence, $"mailproxy locate {Word} --pin") with { PinTo = home.Store };
+        }
+
+        return Routed is { Refuses: false } routed ? JudgeLeftovers(routed) : JudgeRefusal();
+    }
+
+    private UserLocation JudgeSplit(List<StoreMail> live)
+    {
+        var home = live.Find(store => store.Store == Route) ?? live.MaxBy(store => store.Live!.Messages)!;
+        var commands = live.Where(store => store != home).Select(store => Merge(store, all: false)).ToList();
+        if (home.Store != Route)
+        {
+            commands.Insert(0, Serve(home));
+        }
+
+        return Say(LocateVerdict.Split, $"{Names(live.Select(store => store.Store))} each have live mail.", [.. commands]);
+    }
+
+    // A user who has deleted all mail still has a home: the empty mailbox that has gone on from the old copies.
+    private StoreMail? FindEmptyHome()
+    {
+        var empty = Stores.Where(store => store is { Live: not null, Refuses: false }).ToList();
+        var successors = empty.FindAll(store => OldCopies.Any(old => Continues(store, old)));
+        if (successors.Count > 0)
+        {
+            return successors.Find(store => store.Store == Route) ?? (successors.Count == 1 ? successors[0] : null);
+        }
+
+        var needsHome = Routed is null or { Refuses: true };
+        return needsHome && empty.Count == 1 && !Stores.Any(store => store.HasMail) ? empty[0] : null;
+    }
+
+    private UserLocation JudgeRefusal()
+    {
+        var fullest = Stores.Where(store => store.HasMail).MaxBy(store => (store.Old ?? store.Staged)!.Newest ?? DateTimeOffset.MinValue);
+        var chosen = fullest ?? Routed;
+        if (chosen is null)
+        {
+            return Say(LocateVerdict.Refused, "No rule names a store, and no store has mail of the user.", $"mailproxy route {Word}");
+        }
+
+        var why = Routed switch
+        {
+            null => "No rule names a store",
+            { RefersTo: { } other } => $"{Route} refers the user to {other}",
+            { Old: not null } => $"{Route} has only an old copy",
+            _ => $"{Route} has only the copy of an unfinished move",
+        };
+        return Say(LocateVerdict.Refused, $"{why}, and no store has live mail.", Serve(chosen));
+    }
+
+    private UserLocation JudgeLeftovers(StoreMail routed)
+    {
+        var parted = FindParted(routed);
+        var late = OldCopies.Where(store => store.Late > 0).Except(parted).ToList();
+        if (!routed.HasLiveMail && !OldCopies.Any())
+        {
+            parted.AddRange(Stores.Where(store => store.Staged is { IsEmpty: false }));
+        }
+
+        if (parted.Count + late.Count == 0)
+        {
+            return Say(LocateVerdict.Right, routed.HasLiveMail ? $"The mail is at {Route}, where the route leads." : $"The route leads to {Route}. The user has no mail.");
+        }
+
+        string[] reasons =
+        [
+            .. parted.Select(store => $"The mailbox at {Route} does not continue the copy at {store.Store}, and may lack its mail."),
+            .. late.Select(store => $"{store.Late} messages reached the old copy at {store.Store} after the move."),
+        ];
+        return Say(
+            routed.HasLiveMail ? LocateVerdict.Split : LocateVerdict.Hidden,
+            string.Join(' ', reasons),
+            [.. parted.Select(store => Merge(store, all: true)), .. late.Select(store => Merge(store, all: false))]);
+    }
+
+    // An old copy is accounted for if the live mailbox has gone on from it, or another old copy that is accounted for.
+    private List<StoreMail> FindParted(StoreMail live)
+    {
+        var parted = OldCopies.ToList();
+        var successors = new Queue<StoreMail>(live.Live is null ? [] : [live]);
+        while (successors.TryDequeue(out var next))
+        {
+            foreach (var old in parted.FindAll(old => Continues(next, old)))
+            {
+                parted.Remove(old);
+                successors.Enqueue(old);
+            }
+        }
+
+        return parted;
+    }
+
+    private string Merge(StoreMail from, bool all) => $"mailproxy user merge {Word} --from {ShellWord.Of(from.Store)}{(all ? " --all" : "")}";
+
+    private string Serve(StoreMail store) => $"mailproxy user serve {Word} {ShellWord.Of(store.Store)}";
+
+    private UserLocation Say(LocateVerdict verdict, string sentence, params string[] commands)
+    {
+        var shown = Stores.Where(store => !store.HasNothing && store.Store != Route).OrderBy(store => store.Store, StringComparer.Ordinal);
+        return new(User, verdict, Route, Routed is { } routed ? [routed, .. shown] : [.. shown], sentence)
+        {
+            Commands = commands,
+            HasFault = verdict is LocateVerdict.Hidden or LocateVerdict.Split or LocateVerdict.Refused,
+        };
+    }
+}

@@ -1,0 +1,83 @@
+namespace MailProxy.Moves.Locating;
+
+/// <summary>Asks a store of any kind what it has of users. This creates nothing there. A failure becomes a <see cref="StoreMail.Doubt"/>.</summary>
+internal sealed class StoreLooks(MoveContext context)
+{
+    private const int AtOnce = 4;
+
+    public static StoreMail Of(string store, Holding holding)
+    {
+        var isFenced = holding.RefersTo is not null;
+        return new(store)
+        {
+            Live = isFenced ? null : holding.Own,
+            Old = isFenced ? holding.Own : null,
+            Staged = holding.Staged,
+            RefersTo = holding.RefersTo,
+            Inbox = holding.Inbox,
+            MergedInto = holding.MergedInto,
+        };
+    }
+
+    /// <summary>Returns an answer for each user, in their order.</summary>
+    /// <param name="users">Canonical names.</param>
+    public async Task<IReadOnlyList<StoreMail>> LookAsync(StoreNode store, IReadOnlyList<string> users, CancellationToken stop)
+    {
+        List<Look> looks = [];
+        foreach (var user in users)
+        {
+            looks.Add(new(user, (await context.RereadAsync(user, stop))?.Login?.Name ?? user));
+        }
+
+        return await LookAsync(store, looks, stop);
+    }
+
+    /// <summary>Returns an answer for each look, in their order.</summary>
+    public async Task<IReadOnlyList<StoreMail>> LookAsync(StoreNode store, IReadOnlyList<Look> looks, CancellationToken stop)
+    {
+        if (StoreKinds.Of(store) != StoreKind.Reference)
+        {
+            return await context.Foreign.Copies.LookAsync(context, store, looks, stop);
+        }
+
+        var answers = new StoreMail[looks.Count];
+        await Parallel.ForAsync(
+            0, looks.Count, new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stop },
+            async (index, cancel) => answers[index] = await AskReferenceAsync(store, looks[index].User, cancel));
+        return answers;
+    }
+
+    private static async Task<Holding> AskOlderAsync(StoreMoveClient client, string user, CancellationToken stop)
+    {
+        var state = await client.GetAsync(user, stop);
+        var holding = new Holding(user) { RefersTo = state.To?.Store, Staged = state.Staged is null ? null : new(0, 0) };
+        if (!state.HasMail)
+        {
+            return holding;
+        }
+
+        var reader = new StoreMailReader(client, user);
+        var head = await reader.HeadAsync(stop);
+        var size = await reader.WeighAsync(stop);
+        var inbox = head.Names.FirstOrDefault(name => name.Name == "INBOX");
+        return holding with
+        {
+            Own = new(size.Messages, size.Octets, Scripts: head.Scripts?.Texts.Count ?? 0),
+            Inbox = inbox is null ? null : new(inbox.UidValidity, inbox.UidNext),
+        };
+    }
+
+    private async Task<StoreMail> AskReferenceAsync(StoreNode store, string user, CancellationToken stop)
+    {
+        try
+        {
+            var holding = await context.Clients.AskAsync(
+                store, async client => await client.HoldingAsync(user, stop) ?? await AskOlderAsync(client, user, stop));
+            return Of(store.Id, holding);
+        }
+        catch (MoveException exception)
+        {
+            return new(store.Id) { Doubt = exception.Message };
+        }
+    }
+}

@@ -1,0 +1,109 @@
+using MailProxy.Moves.OldCopies;
+
+namespace MailProxy.Moves.Locating;
+
+/// <summary>Runs <c>mailproxy user serve</c>: lets a store serve what it has of a user, and pins the user there.</summary>
+internal sealed class UserServe(MoveContext context, CommandReport report)
+{
+    /// <param name="despiteSilence">True to go on although another store did not answer.</param>
+    /// <returns>The exit code.</returns>
+    public async Task<int> RunAsync(string name, string store, bool despiteSilence, CancellationToken stop)
+    {
+        await context.StartAsync(stop);
+        var user = (await context.FindUserAsync(name, stop)).Name;
+        context.RequireStore(store);
+        await using var lease = await context.Moves.Locks.TakeAsync(user, context.Operator, report.CopierOutput, stop);
+        var locator = new Locator(context, LocateLogins.AtOwnStore);
+        var before = await locator.SightAsync(user, stop);
+        var chosen = RequireNoBetterStore(before, store, despiteSilence);
+
+        var node = context.ServerOf(store, user, null);
+        if (StoreKinds.Of(node) == StoreKind.Reference)
+        {
+            await OpenReferenceAsync(user, node, cancel => context.Moves.Locks.RequireAsync(user, lease, cancel), stop);
+        }
+        else if (chosen.Old is not null)
+        {
+            await context.Foreign.Copies.UnmarkAsync(context, user, node, stop);
+            report.Say($"The mailbox at {store} is no longer marked as an old copy.");
+        }
+
+        if (before.Route != store)
+        {
+            // A hold by an operator stays.
+            await context.Routes.Pins.ChangeAsync(user, pin => new(store, pin is { Move: null } ? pin.State : PinState.Active), stop);
+        }
+
+        var after = await locator.LocateAsync(user, before.Stores, pins: false, stop);
+        string[] lines = [$"{store} serves {user}, and the route leads there.", .. after.HasFault ? after.Commands.Prepend(after.Sentence) : []];
+        report.Tell(string.Join("\n  ", lines), after with { Pinned = before.Route == store ? null : store });
+        return 0;
+    }
+
+    // Serving an old or empty copy beside the live mailbox would hide the user's mail.
+    private static StoreMail RequireNoBetterStore(Sighting found, string store, bool despiteSilence)
+    {
+        if (found.Move is not null)
+        {
+            throw MoveLedger.AlreadyMoving(found.Move);
+        }
+
+        var chosen = found.Stores.First(one => one.Store == store);
+        if (chosen is { Doubt: not null, CannotBeAsked: false })
+        {
+            throw new MoveException($"{chosen.Doubt.TrimEnd('.')}. Nothing was changed.");
+        }
+
+        var others = found.Stores.Where(one => one != chosen).ToList();
+        var better = others.Find(one => one.HasLiveMail) ?? (chosen.HasMail ? null : others.Find(one => one.HasMail));
+        if (!chosen.HasLiveMail && better is not null)
+        {
+            throw new MoveException(
+                $"{store} has no live mail of {found.User}, and {better.Store} has mail. Nothing was changed. "
+                + $"See: mailproxy locate {ShellWord.Of(found.User)}");
+        }
+
+        if (!despiteSilence && found.Stores.FirstOrDefault(one => one.Doubt is not null) is { } silent)
+        {
+            throw new MoveException(
+                $"{silent.Doubt!.TrimEnd('.')}. That store may have newer mail, so nothing was changed. To go on all the same, add --anyway.");
+        }
+
+        return chosen;
+    }
+
+    private async Task OpenReferenceAsync(string user, StoreNode store, LockCheck requireLock, CancellationToken stop)
+    {
+        var state = await context.Clients.AskAsync(store, client => client.GetAsync(user, stop));
+        if (state.Staged is { } staged)
+        {
+            state = await EndStagedAsync(user, store, staged, requireLock, stop);
+        }
+
+        if (state is { Serving: UserServing.Fenced, Move: { } move })
+        {
+            await requireLock(stop);
+            await context.Clients.AskAsync(store, client => client.LiftFenceAsync(user, move, stop));
+            report.Say($"{store.Id} no longer refers {user} to {state.To?.Store}.");
+        }
+    }
+
+    // A complete copy is newer than the store's own. In both cases the store's gate sets aside what goes.
+    private async Task<UserMoveState> EndStagedAsync(string user, StoreNode store, StagedMail staged, LockCheck requireLock, CancellationToken stop)
+    {
+        if (!await new ReferenceOldCopy(context.Clients, store, user, report.CopierOutput).HasGateAsync(stop))
+        {
+            throw new MoveException($"{store.Id} is an older version, which would delete mail of {user} without setting it aside. Upgrade it first.");
+        }
+
+        var state = await context.Clients.AskLongAsync(
+            store, user, requireLock,
+            (client, token) => staged.Hold is { } hold
+                ? client.ActivateAsync(user, new(staged.Move, hold), token)
+                : client.DropStagedAsync(user, staged.Move, token),
+            stop);
+        report.Say(staged.Hold is null ? $"{store.Id} has dropped an incomplete copy." : $"{store.Id} has activated the complete copy of an unfinished move.");
+        await ReferenceOldCopy.ReportAsync(state.SetAside, report.CopierOutput, new(context));
+        return state;
+    }
+}

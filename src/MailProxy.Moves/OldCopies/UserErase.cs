@@ -1,0 +1,117 @@
+using MailProxy.Moves.Locating;
+
+namespace MailProxy.Moves.OldCopies;
+
+/// <summary>Runs <c>mailproxy user erase</c>. Each store's gate sets all of the mail aside before it is deleted.</summary>
+internal sealed class UserErase(MoveContext context, CommandReport report)
+{
+    private const int LeaseSeconds = 60;
+
+    private readonly List<ErasedCopy> _erased = [];
+    private readonly List<string> _problems = [];
+
+    /// <returns>The exit code.</returns>
+    public async Task<int> RunAsync(string name, CancellationToken stop)
+    {
+        await context.StartAsync(stop);
+
+        // An address is not resolved: a closed account's name may be an alias of somebody else by now.
+        var user = PinLedger.Canonical(name);
+        await RequireClosedAsync(user, stop);
+        await using var lease = await context.Moves.Locks.TakeAsync(user, context.Operator, report.CopierOutput, stop);
+        var found = await new Locator(context, LocateLogins.Nowhere).SightAsync(user, stop);
+        if (found.Move is not null)
+        {
+            throw MoveLedger.AlreadyMoving(found.Move);
+        }
+
+        foreach (var store in found.Stores.Where(store => !store.HasNothing))
+        {
+            await TryEraseAsync(user, store, cancel => context.Moves.Locks.RequireAsync(user, lease, cancel), stop);
+        }
+
+        var end = new EraseEnd(_problems.Count == 0, user, _erased, _problems);
+        string[] lines =
+        [
+            _erased.Count == 0 ? $"No mail of {user} was erased." : $"The mail of {user} was set aside, and then deleted:",
+            .. _erased.Select(copy => $"  at {copy.Store}: {copy.Messages} messages"),
+            .. _problems.Select(problem => $"  not done: {problem}"),
+        ];
+        report.Tell(string.Join('\n', lines), end);
+        return end.Done ? 0 : 1;
+    }
+
+    private async Task RequireClosedAsync(string user, CancellationToken stop)
+    {
+        var isClosed = await context.RereadAsync(user, stop) is null
+            || await context.Routes.IsLockedAsync(user, stop)
+            || await context.IsDisabledAsync(user, stop);
+        if (!isClosed)
+        {
+            throw new MoveException(
+                $"{user} can still log in, so nothing was erased. Disable the account in the directory, or run: mailproxy user lock {ShellWord.Of(user)}");
+        }
+    }
+
+    private async Task TryEraseAsync(string user, StoreMail found, LockCheck requireLock, CancellationToken stop)
+    {
+        if (found.Doubt is not null)
+        {
+            _problems.Add(found.Doubt);
+            return;
+        }
+
+        try
+        {
+            var store = context.ServerOf(found.Store, user, (await context.Moves.PinAsync(user, stop))?.Server);
+            var result = StoreKinds.Of(store) == StoreKind.Reference
+                ? await EraseAtReferenceAsync(user, store, requireLock, stop)
+                : await context.Foreign.Copies.EraseAsync(context, user, store, requireLock, report.CopierOutput, stop);
+            if (result.SetAside > 0)
+            {
+                _erased.Add(new(store.Id, result.Messages));
+            }
+
+            _problems.AddRange(result.Left.Select(left => $"{store.Id}: {left}."));
+        }
+        catch (MoveException exception)
+        {
+            _problems.Add(exception.Message);
+        }
+    }
+
+    private async Task<PurgeResult> EraseAtReferenceAsync(string user, StoreNode store, LockCheck requireLock, CancellationToken stop)
+    {
+        var clients = context.Clients;
+        if (await clients.AskAsync(store, client => client.HoldingAsync(user, stop)) is not { } holding)
+        {
+            throw new MoveException($"{store.Id} is an older version, which cannot erase a user. Upgrade it first.");
+        }
+
+        List<SetAsideFile> files = [];
+        var state = await clients.AskAsync(store, client => client.GetAsync(user, stop));
+        if (state.Staged is { } staged)
+        {
+            var dropped = await clients.AskLongAsync(store, user, requireLock, (client, token) => client.DropStagedAsync(user, staged.Move, token), stop);
+            files.AddRange(dropped.SetAside ?? []);
+        }
+
+        // The same id in each run lets a repeated command take over the hold of an interrupted one.
+        var move = state.Serving == UserServing.Fenced ? state.Move! : "erase";
+        async Task KeepHeldAsync(CancellationToken cancel)
+        {
+            await requireLock(cancel);
+            if (state.Serving != UserServing.Fenced)
+            {
+                await clients.AskAsync(store, client => client.HoldAsync(user, new(move, LeaseSeconds), cancel));
+            }
+        }
+
+        var result = await clients.AskLongAsync(store, user, KeepHeldAsync, (client, token) => client.EraseAsync(user, move, token), stop);
+        await clients.AskAsync(store, client => client.ReleaseAsync(user, move, stop));
+        files.AddRange(result.Files);
+        await ReferenceOldCopy.ReportAsync(files, report.CopierOutput, new(context));
+        var stagedMessages = holding.Staged?.Messages ?? 0;
+        return new(result.Messages + stagedMessages, result.Octets, 0, result.SetAside + stagedMessages, files, []);
+    }
+}
