@@ -1,5 +1,7 @@
+using MailProxy.Moves.Locating;
 using MailProxy.Moves.OldCopies;
 using MailProxy.Operations.Jobs;
+using MailProxy.Operations.Locating;
 using MailProxy.Operations.Mail;
 using MailProxy.Operations.Moving;
 using MailProxy.Operations.OldCopies;
@@ -45,10 +47,19 @@ internal static class OperationTable
         Operation.Of<RouteRequest, RouteAnswer>(
             "route", "Show the store of a user, and why.", Effect.Looks, RouteOperation.FindAsync,
             new ApiRoute("GET", "/users/{user}/route", "Show the store of a user, and why.", "protocol")) with { Json = OperationJson.Routes },
+        Moving(Interruption.Stops, Operation.Of<LocateRequest, Ended>(
+            "locate", "Ask the stores where a user's mail is, or everybody's, and compare that with the routes. Exit code 0: all is right.",
+            Effect.Changes, LocateOperations.LocateAsync,
+            new ApiRoute("GET", "/users/{user}/location", "Show what each store has of a user, with a verdict.")
+            { Returns = [typeof(UserLocation)], Reports = [typeof(MoveProblem)] },
+            new ApiRoute("POST", "/users/{user}/location/pin", "Pin a user to the one store that has the mailbox.", "log-in")
+            { Flag = "pin", Returns = [typeof(UserLocation)], Reports = [typeof(MoveProblem)] },
+            new ApiRoute("POST", "/locate", "Compare everybody's route with the stores.", "pin", "log-in", "rate")
+            { Flag = "all", Returns = [typeof(SearchEnd)], Reports = [typeof(SearchProgress), typeof(UserLocation), typeof(MoveProblem)] })),
         Operation.Of<WhyRequest, WhyAnswer>(
             "user why", "Tell why a user cannot log in: wrong password, disabled, too many attempts, a move, store down ... Needs no password.",
             Effect.Looks, UserOperations.DiagnoseAsync,
-            new ApiRoute("GET", "/users/{user}", "Tell why a user cannot log in.", "protocol", "client")),
+            new ApiRoute("GET", "/users/{user}", "Tell why a user cannot log in.", "protocol", "client", "no-locate")),
         Operation.Of<FindUsersRequest, FoundUsers>(
             "user find", "List users by a part of their name.", Effect.Looks, UserOperations.FindAsync,
             new ApiRoute("GET", "/users", "List users by a part of their name.") { Needs = ["part"] }),
@@ -78,8 +89,19 @@ internal static class OperationTable
             "user purge", "Delete the old copies that a user's moves have left. What the live mailbox lacks is brought over or set aside first.",
             Effect.Changes, OldCopyOperations.PurgeUserAsync, Purge("/users/{user}/purge", "Delete a user's old copies.", "from"))),
         Moving(Interruption.Stops, Operation.Of<MergeUserRequest, Ended>(
-            "user merge", "Add mail from another store that the user's live mailbox lacks. Nothing is deleted.", Effect.Changes, OldCopyOperations.MergeAsync,
+            "user merge", "Add mail from another store that the user's live mailbox lacks. That store keeps it as an old copy.",
+            Effect.Changes, OldCopyOperations.MergeAsync,
             Merge("/users/{user}/merge", "Add mail from another store that the live mailbox lacks.", "all") with { Needs = ["from"] })),
+        Moving(Interruption.Stops, Operation.Of<ServeUserRequest, Ended>(
+            "user serve", "Make a store serve a user whom all stores refuse, with the copy that it has, and pin the user there.",
+            Effect.Changes, LocateOperations.ServeAsync,
+            new ApiRoute("POST", "/users/{user}/serve", "Make a store serve a user with the copy that it has.", "anyway")
+            { Needs = ["store"], Returns = [typeof(UserLocation)], Reports = [typeof(MoveProblem)] })),
+        Moving(Interruption.Stops, Operation.Of<EraseUserRequest, Ended>(
+            "user erase", "Remove a closed account's mail from all reference stores and Dovecots. All of it is set aside first.",
+            Effect.Changes, OldCopyOperations.EraseAsync,
+            new ApiRoute("POST", "/users/{user}/erase", "Set a closed account's mail aside, and delete it.")
+            { Needs = ["confirm"], Returns = [typeof(EraseEnd)], Reports = [typeof(MoveProblem)] })),
         Operation.Of<HoldUserRequest, HoldAnswer>(
             "user hold", "Let a user's new logins and mail wait until 'user release', for work on the mailbox. Open sessions go on.",
             Effect.Changes, UserOperations.SetHoldAsync,

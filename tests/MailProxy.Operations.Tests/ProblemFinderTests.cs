@@ -29,6 +29,19 @@ public sealed class ProblemFinderTests : IAsyncDisposable
         Assert.Equal(kinds, _proxy.Kinds());
     }
 
+    [Fact]
+    public void A_circle_of_referrals_is_a_problem_until_the_user_logs_in_or_stays_away()
+    {
+        _proxy.Node.Proxy.Circles.Add("alice@example.org", _proxy.Time.GetUtcNow());
+        _proxy.Node.Proxy.Circles.Add("bob@example.org", _proxy.Time.GetUtcNow());
+        _proxy.Pass(1);
+        _proxy.Node.Traffic.LastLogins!.Add("alice@example.org", "imap", null, _proxy.Time.GetTimestamp());
+        Assert.True(_proxy.Finder.Find() is [{ Kind: "users_refused", Detail: "bob@example.org" }]);
+
+        _proxy.Pass(15 * 60);
+        Assert.Equal("", _proxy.Kinds());
+    }
+
     [Theory]
     [InlineData("fails", null, "directory_down")]
     [InlineData("fails", "note", "directory_down")]

@@ -26,7 +26,7 @@ internal sealed class WatchedProxy : IStoreProbe, IAsyncDisposable
         proxy.Health.ProbeWith(this);
         Node = new("proxy-1", proxy, Users, routing, Time)
         {
-            Traffic = new(Time),
+            Traffic = new(Time) { LastLogins = new(Time) },
             Checks = Checks,
             Dropped = () => [("access log", Dropped)],
             DirectoryOptions = () => new(),

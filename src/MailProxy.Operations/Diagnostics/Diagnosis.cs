@@ -1,3 +1,4 @@
+using MailProxy.Moves.Locating;
 using MailProxy.Routing.Rules;
 
 namespace MailProxy.Operations.Diagnostics;
@@ -27,6 +28,20 @@ internal sealed record Diagnosis(WhyCause Cause, string Explanation, string? Adv
                 WhyCause.None,
                 $"Nothing keeps {nodes[0].Name} from logging in, and no proxy remembers a refused login.",
                 "If the mail program fails before it sends a name, add --client ADDRESS.");
+
+    /// <summary>Adds what the stores have told. The proxies see a store's refusal only after a login has failed.</summary>
+    public Diagnosis With(UserLocation? location)
+    {
+        if (location is not { HasFault: true } || Cause is not (WhyCause.None or WhyCause.Refused))
+        {
+            return this;
+        }
+
+        var isRefused = location is { Verdict: LocateVerdict.Refused, Stores: [{ RefersTo: not null } or { Staged: not null }, ..] };
+        return isRefused
+            ? new(WhyCause.RefusedEverywhere, $"No store serves {location.User}: {location.Sentence}", $"To do: {location.Commands[0]}")
+            : this with { Explanation = $"{Explanation} But mail may be missing: {location.Sentence}", Advice = Cause == WhyCause.None ? null : Advice };
+    }
 
     /// <summary>Returns true if logins of the user wait at this node during a move.</summary>
     public static bool IsHeld(AdminUser node) => RouteOf(node) is { Outcome: RouteOutcome.Held };

@@ -49,4 +49,7 @@ internal enum WhyCause
 
     /// <summary>The last login was refused for a reason that is not in this list. The sentence for the operator names the reason.</summary>
     Refused,
+
+    /// <summary>The user's store refuses the user, and no other has live mail.</summary>
+    RefusedEverywhere,
 }

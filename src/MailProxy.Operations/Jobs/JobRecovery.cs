@@ -48,6 +48,12 @@ internal static class JobRecovery
             return await EndAsync(JobStates.Stopped, $"{job.Node} has died or stopped. If the record is still there, repeat the command.");
         }
 
+        // The account may have been opened again, or another store may serve the user by now.
+        if (request is EraseUserRequest or Locating.ServeUserRequest)
+        {
+            return await EndAsync(JobStates.Stopped, $"{job.Node} has died or stopped. See 'mailproxy locate USER', and repeat the command if it is needed.");
+        }
+
         if (request is OldCopyRequest)
         {
             if (await handle.FindStopperAsync(call.Stop) is { } stopper)

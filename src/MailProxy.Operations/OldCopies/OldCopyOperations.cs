@@ -21,6 +21,12 @@ internal static class OldCopyOperations
     public static Task<Ended> RestoreAsync(OperationCall call, RestoreSetAsideRequest request) =>
         AddAsync(call, merge => merge.RestoreAsync(request.User, request.File, mayReadAnyFile: call.IsInTerminal, call.Stop));
 
+    public static Task<Ended> EraseAsync(OperationCall call, EraseUserRequest request)
+    {
+        var report = new MoveReport(MoveOperations.OutputOf(call));
+        return RunAsync(call, report, context => new UserErase(context, report).RunAsync(request.User, call.Stop));
+    }
+
     public static async Task<SetAsideAnswer> ListAsync(OperationCall call, SetAsideRequest request)
     {
         await using var context = call.Cluster.OpenMoves(call.Operator);
@@ -54,7 +60,8 @@ internal static class OldCopyOperations
         return RunAsync(call, report, context => run(new(context, report)));
     }
 
-    private static async Task<Ended> RunAsync(OperationCall call, CommandReport report, Func<MoveContext, Task<int>> run)
+    /// <summary>Runs a command that may be interrupted and repeated.</summary>
+    public static async Task<Ended> RunAsync(OperationCall call, CommandReport report, Func<MoveContext, Task<int>> run)
     {
         try
         {

@@ -31,6 +31,18 @@ public sealed record MergeUserRequest : OldCopyRequest
     internal override string? Problem() => string.IsNullOrEmpty(From) ? "Name the store whose mail is added: --from STORE." : null;
 }
 
+public sealed record EraseUserRequest : OldCopyRequest
+{
+    [Argument("USER", "The canonical name of a closed account: one that is locked, disabled, or gone from the directory.")]
+    public required string User { get; init; }
+
+    [Option("The name once more. Required.", Placeholder = "USER")]
+    public string? Confirm { get; init; }
+
+    internal override string? Problem() =>
+        User.Trim().Length > 0 && Confirm == User ? null : "This removes all mail of the user from all stores. Type the same name again: --confirm USER.";
+}
+
 public sealed record RestoreSetAsideRequest : OldCopyRequest
 {
     [Argument("USER", "The canonical name, or an address.")]

@@ -40,6 +40,7 @@ internal sealed class WrittenFiles
         MoveEnd end => end with { SetAsideFiles = Files },
         BulkMoveEnd end => end with { SetAsideFiles = Files },
         PurgeEnd end => end with { SetAsideFiles = Files },
+        EraseEnd end => end with { SetAsideFiles = Files },
         _ => line,
     };
 }

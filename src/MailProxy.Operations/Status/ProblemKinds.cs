@@ -59,6 +59,18 @@ internal static class ProblemKinds
         "routes_lost", Critical, "Consul has lost routes", "Nobody while these proxies run: they keep the routes. A new proxy would not have them.",
         "Give the output of 'mailproxy routes lost --json' to 'consul kv import -'. A backup is older than these routes.");
 
+    public static ProblemKind ConsulRewound { get; } = new(
+        "consul_rewound", Warning, "Consul has gone back in time", "Users who have moved or come since may see an old or empty mailbox.",
+        "Run 'mailproxy locate --all --pin' (docs/after-a-disaster.md).");
+
+    public static ProblemKind MailMisplaced { get; } = new(
+        "mail_misplaced", Warning, "The last search found mail that its users do not see", "These users miss mail, or cannot log in.",
+        "'mailproxy locate --all' names the commands that mend it. Run it again afterwards.");
+
+    public static ProblemKind UsersRefused { get; } = new(
+        "users_refused", Warning, "Stores refer users to each other", "They cannot log in, and their mail waits at the senders.",
+        "For each, run: mailproxy locate USER");
+
     public static ProblemKind RoutingWarns { get; } = new(
         "routing_warns", Warning, "The routes need repair", "Users who depend on what is named here.", "Correct it in Consul.");
 

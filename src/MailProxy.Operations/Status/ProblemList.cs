@@ -1,6 +1,7 @@
 using MailProxy.MoveApi;
 using MailProxy.Moves.Jobs;
 using MailProxy.Moves.Room;
+using MailProxy.Operations.Locating;
 using MailProxy.Operations.Mail;
 using MailProxy.Operations.Stores;
 using static MailProxy.Operations.Status.ProblemKinds;
@@ -23,12 +24,12 @@ internal static class ProblemList
 
     public static StatusAnswer Of(
         IReadOnlyList<NodeAnswer<NodeFindings>> answers, IReadOnlyList<JobListing> jobs, IReadOnlyDictionary<string, StoreRoom> rooms, DateTimeOffset now,
-        IReadOnlyList<SetAsideFile>? setAside = null)
+        IReadOnlyList<SetAsideFile>? setAside = null, LastSearch? search = null)
     {
         var nodes = WithoutFalseDeaths(answers.Values());
         var seen = nodes.SelectMany(node => Isolate(node, nodes).Select(finding => (Finding: finding, Node: (string?)node.Node)))
             .Concat(OfSilence(answers).Concat(OfSenders(nodes)).Concat(OfJobs(jobs, now)).Concat(OfRooms(rooms)).Select(finding => (finding, (string?)null)))
-            .Concat(OfSetAside(setAside ?? []).Select(finding => (finding, (string?)null)))
+            .Concat(OfSetAside(setAside ?? []).Concat(search?.Findings ?? []).Select(finding => (finding, (string?)null)))
             .ToLookup(one => (one.Item1.Kind, one.Item1.Subject));
         bool Has(ProblemKind kind, string subject) => seen.Contains((kind.Name, subject));
         bool IsExplained(string kind, string store) =>
@@ -40,7 +41,10 @@ internal static class ProblemList
                 .Select(group => Word([.. group.Select(one => one.Item1)], [.. group.Select(one => one.Item2).OfType<string>().Distinct()], nodes.Count))
                 .OrderByDescending(problem => problem.Severity).ThenBy(problem => problem.Since ?? now).ThenBy(problem => problem.What, StringComparer.Ordinal),
         ];
-        return new(problems.Count == 0 ? Severity.Ok : problems[0].Severity, answers.Count, nodes.Select(node => node.Stores).DefaultIfEmpty().Max(), problems);
+        return new(problems.Count == 0 ? Severity.Ok : problems[0].Severity, answers.Count, nodes.Select(node => node.Stores).DefaultIfEmpty().Max(), problems)
+        {
+            LastSearch = search?.Result,
+        };
     }
 
     // What a newer proxy reports, and this version does not know, is a warning.

@@ -1,5 +1,6 @@
 using MailProxy.Moves.Jobs;
 using MailProxy.Moves.Room;
+using MailProxy.Operations.Locating;
 
 namespace MailProxy.Operations.Status;
 
@@ -16,10 +17,11 @@ internal static class StatusOperation
         var asking = call.Cluster.Proxies.AskAnyAsync(AskAsync, call.Stop);
         var (jobs, rooms) = (JobsAsync(call.Cluster, limit.Token), RoomsAsync(call.Cluster, limit.Token));
         var setAside = call.Cluster.SetAside.ReadAsync(call, limit.Token);
-        await Task.WhenAll(jobs, rooms, setAside).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var search = LastSearch.ReadAsync(call.Cluster, limit.Token);
+        await Task.WhenAll(jobs, rooms, setAside, search).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return ProblemList.Of(
             await asking, jobs.IsCompletedSuccessfully ? await jobs : [], rooms.IsCompletedSuccessfully ? await rooms : new Dictionary<string, StoreRoom>(),
-            call.Cluster.Time.GetUtcNow(), setAside.IsCompletedSuccessfully ? await setAside : []);
+            call.Cluster.Time.GetUtcNow(), setAside.IsCompletedSuccessfully ? await setAside : [], search.IsCompletedSuccessfully ? await search : null);
     }
 
     // A proxy answers before its probes of hung servers have ended, so it is asked again.

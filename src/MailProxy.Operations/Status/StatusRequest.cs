@@ -1,4 +1,6 @@
+using MailProxy.Moves.Locating;
 using MailProxy.Operations.Diagnostics;
+using MailProxy.Operations.Locating;
 
 namespace MailProxy.Operations.Status;
 
@@ -11,6 +13,9 @@ public sealed record StatusAnswer(Severity State, int Proxies, int Stores, IRead
     /// <summary>The exit code of a monitoring plugin that cannot tell.</summary>
     internal const int Unknown = 3;
 
+    /// <summary>What <c>locate --all</c> last found, or null.</summary>
+    public SearchEnd? LastSearch { get; init; }
+
     internal override int ExitCode => (int)State;
 
     // Monitoring systems show the first line, and draw the figures after its bar.
@@ -18,7 +23,11 @@ public sealed record StatusAnswer(Severity State, int Proxies, int Stores, IRead
         '\n',
         Problems.Select(problem => $"\n{problem.ToText()}").Prepend(string.Create(
             CultureInfo.InvariantCulture,
-            $"{State.ToString().ToUpperInvariant()}: {Summary()} | problems={Problems.Count} proxies={Proxies} stores={Stores}")));
+            $"{State.ToString().ToUpperInvariant()}: {Summary()} | problems={Problems.Count} proxies={Proxies} stores={Stores}"))) + SearchText();
+
+    private string SearchText() => LastSearch is { } search
+        ? $"\n\nThe last search for the users' mail, at {Diagnosis.Time(search.Ended)}, found {LocationText.Summary(search)}"
+        : "";
 
     private string Summary() => Problems.Count == 0 ? "no problem found"
         : ClusterProblem.Plain(string.Join("; ", Problems.Take(3).Select(problem => problem.What))) + (Problems.Count > 3 ? $"; and {Problems.Count - 3} more" : "");

@@ -1,4 +1,5 @@
 using MailProxy.Operations.Diagnostics;
+using MailProxy.Operations.Locating;
 
 namespace MailProxy.Operations.Users;
 
@@ -22,9 +23,12 @@ internal static class UserOperations
 
         var move = told.Any(Diagnosis.IsHeld) ? await nodes.FindMoveAsync(first.Name, call.Stop) : null;
         var diagnosis = Diagnosis.Of(user, told, move, call.Cluster.Time.GetUtcNow(), call.Cluster.File.IsNamed ? $" --config {call.Cluster.File.Path}" : "");
+        var location = request.NoLocate || Diagnosis.RouteOf(first) is null ? null : await LocateOperations.TryLocateAsync(call, first.Name);
+        diagnosis = diagnosis.With(location);
         return new(first.Name, JsonNamingPolicy.SnakeCaseLower.ConvertName(diagnosis.Cause.ToString()), diagnosis.Sentence, told, answers.Unanswered())
         {
             Explanation = diagnosis.Explanation,
+            Location = location,
         };
     }
 

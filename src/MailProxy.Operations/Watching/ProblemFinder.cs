@@ -10,6 +10,9 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
     // A move holds its user for a minute at most, unless it has a longer --timeout.
     private static readonly TimeSpan LongHold = TimeSpan.FromSeconds(75);
 
+    // Senders try again within this time.
+    private static readonly TimeSpan CircleLasts = TimeSpan.FromMinutes(15);
+
     private static readonly string[] WithSeveralDetails = [ProxyWarns.Name, RoutingWarns.Name, ServerFull.Name, TakeoverStopped.Name];
 
     private readonly Lock _gate = new();
@@ -84,6 +87,7 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
         var held = _held.Where(user => now - user.Value > LongHold).OrderBy(user => user.Value).ToList();
         yield return held.Count == 0 ? null : UsersHeld.At(
             "", string.Join(", ", held.Take(5).Select(user => user.Key)) + (held.Count > 5 ? $" and {held.Count - 5} more" : ""), held[0].Value);
+        yield return OfCircles(now);
         if (node.Routing is not RoutingService consul)
         {
             yield break;
@@ -109,6 +113,13 @@ internal sealed class ProblemFinder(WatchedNode node, NodeProbes probes)
         {
             yield return RoutingWarns.At("", problem.Text);
         }
+    }
+
+    private Finding? OfCircles(DateTimeOffset now)
+    {
+        bool HasLoggedIn(string user, DateTimeOffset since) => node.Traffic.LastLogins?.Of(user) is [var last, ..] && last.Time > since;
+        var refused = node.Proxy.Circles.Last.Where(one => now - one.Time < CircleLasts && !HasLoggedIn(one.User, one.Time)).ToList();
+        return refused.Count == 0 ? null : UsersRefused.At("", string.Join(", ", refused.Select(one => one.User)));
     }
 
     private IEnumerable<Finding?> OfNode() =>

@@ -51,6 +51,17 @@ public sealed class AdminOptions
     [Range(typeof(TimeSpan), "00:00:00", "01:00:00")]
     public TimeSpan NfsCacheTime { get; set; } = TimeSpan.FromSeconds(90);
 
+    /// <summary>
+    /// How often this node runs 'mailproxy locate --all', without pins. It also does so when Consul has gone back in time. Set it on one node with an
+    /// admin API and an operator's rights. 0: never.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:00", "366.00:00:00")]
+    public TimeSpan LocateEvery { get; set; }
+
+    /// <summary>The most users a second that such a search looks at.</summary>
+    [Range(1, 1_000_000)]
+    public int LocateRate { get; set; } = 50;
+
     /// <summary>PEM file with the certificate for the host in Url, and the intermediate certificates. Not set: no TLS.</summary>
     public string? Certificate { get; set; }
 
@@ -112,6 +123,7 @@ public sealed class AdminOptions
         Check(
             ReadTokenFile.Length == 0 || TokenFile.Length > 0,
             $"{path}:TokenFile: name a file with a token. Without it, a client with the token in ReadTokenFile could change everything.");
+        Check(LocateEvery == TimeSpan.Zero || IsOn, $"{path}:LocateEvery: only a node with an admin API searches. Set {path}:Port.");
         Check(ClientAuthorities is null || Certificate is not null,
             $"{path}:Certificate: client certificates are only used with TLS, so the admin API needs a certificate of its own.");
         if (TokenFile.Length > 0 && AdminTokenFile.Problem(TokenFile) is { } problem)

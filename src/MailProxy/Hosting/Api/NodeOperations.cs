@@ -35,12 +35,14 @@ internal sealed class NodeOperations(string file, Func<ProxyConfig> running, Run
         return result.Task;
     }
 
-    /// <summary>Begins to take up the jobs of nodes that have died, to delete ended set-aside files, and to offer the stores' room as metrics.</summary>
+    /// <summary>Begins to take up the jobs of nodes that have died, to delete ended set-aside files, to search for mail, and to offer the stores' room.</summary>
     public void Start(ILogger logger)
     {
         _rooms = new(() => Open(TextWriter.Null), time);
         _running[Task.Run(() => new JobWatch(() => Open(TextWriter.Null), logger, time).RunAsync(_finish.Token))] = true;
         _running[Task.Run(() => new Operations.OldCopies.SetAsideWatch(Open, logger, time).RunAsync(_finish.Token))] = true;
+        var searches = new Operations.Locating.SearchWatch(Open, () => (running().Admin.LocateEvery, running().Admin.LocateRate), logger, time);
+        _running[Task.Run(() => searches.RunAsync(_finish.Token))] = true;
     }
 
     /// <summary>Tells running commands to start no new work.</summary>
