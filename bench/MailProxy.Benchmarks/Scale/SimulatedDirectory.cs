@@ -36,6 +36,9 @@ internal sealed class SimulatedDirectory : IDirectoryProvider, IHomeWriter
     public ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken) =>
         throw new NotSupportedException("Simulated users do not log in.");
 
+    public ValueTask<AuthenticationResult> InspectAsync(string user, string protocol, CancellationToken cancellationToken) =>
+        new(new AuthenticationResult(AuthenticationOutcome.Authenticated));
+
     public ValueTask StartAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;

@@ -31,7 +31,8 @@ internal sealed class ReferenceMerge(MoveContext context, UserCopies copies, Tex
         }
 
         // If the routes lead to an old copy, the source must stay as it is, or no store would serve the user.
-        var live = (await new StoreLooks(context).LookAsync(copies.Live, [User], stop))[0];
+        var look = new Look(User, (await context.FindUserAsync(User, stop)).Login?.Name ?? User) { MayLogIn = true, Server = copies.Live.Server };
+        var live = (await new StoreLooks(context).LookAsync(copies.Live, [look], stop))[0];
         if (live is not { Live: not null, Inbox: { } inbox } || await IsSameStoreAsync(state, stop))
         {
             return result;

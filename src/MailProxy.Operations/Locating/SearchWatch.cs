@@ -35,7 +35,7 @@ internal sealed class SearchWatch(Func<TextWriter, ClusterView> open, Func<(Time
         }
     }
 
-    private async Task SearchIfDueAsync(CancellationToken stop)
+    public async Task SearchIfDueAsync(CancellationToken stop)
     {
         var (every, rate) = settings();
         if (every == TimeSpan.Zero)

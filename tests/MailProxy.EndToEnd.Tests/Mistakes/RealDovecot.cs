@@ -11,6 +11,7 @@ namespace MailProxy.EndToEnd.Tests.Mistakes;
 internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : RealStore(store.Id, disk), IAsyncDisposable
 {
     private readonly int _first = PortBase.Find() + 9100;
+    private Dictionary<string, string> _meta = [];
     private DovecotServer? _server;
 
     public override int ImapsPort => _first + 93;
@@ -76,7 +77,8 @@ internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : Rea
 
         _server = new(new(files[Id], _first, DovecotTls.Required) { Mail = homes, More = text });
         await _server.InstallAsync(files.Authority);
-        await consul.RegisterAsync(Id, new(ports.ToDictionary(port => port.Key, port => $"{port.Value}")) { ["login"] = "master" });
+        _meta = new(ports.ToDictionary(port => port.Key, port => $"{port.Value}")) { ["login"] = "master" };
+        await RegisterAsync(consul);
         if (flaw == Flaw.PublicFolder)
         {
             string[] config = ["-c", _server.Options.File];
@@ -85,6 +87,8 @@ internal sealed class RealDovecot(SiteStore store, string disk, Flaw flaw) : Rea
                 "doveadm", [.. config, "save", "-u", Site.Everybody, "-m", RealUser.PublicFolder], Letters.Message(Letters.PublicId))).Expect(0);
         }
     }
+
+    public Task RegisterAsync(GuardedConsul consul) => consul.RegisterAsync(Id, _meta);
 
     public override Task StartAsync() => _server!.StartAsync();
 

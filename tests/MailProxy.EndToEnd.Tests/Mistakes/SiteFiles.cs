@@ -51,10 +51,10 @@ internal sealed class SiteFiles : IDisposable
     public static MailProxyProcess Start(string[] words, string config) =>
         MailProxyProcess.StartWithin(Programs.Find("setsid") is { } setsid ? [setsid] : [], [.. words, "--config", config]);
 
-    public void WriteUsers(IReadOnlyDictionary<string, string> homes) => Write("users.json", new
+    public void WriteUsers(IReadOnlyDictionary<string, string> homes, IEnumerable<string>? names = null) => Write("users.json", new
     {
-        domains = (string[])["example.org"],
-        users = Site.Users.Select(name => new { name, password = "{PLAIN}secret", home = homes.GetValueOrDefault(name) }),
+        domains = (string[])["example.org", "example.com"],
+        users = (names ?? Site.Users).Select(name => new { name, password = "{PLAIN}secret", home = homes.GetValueOrDefault(name) }),
     });
 
     public string WriteStore(string id, string disk, Dictionary<string, int> ports) => Write($"{id}.json", new

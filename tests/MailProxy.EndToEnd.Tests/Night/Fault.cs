@@ -42,7 +42,7 @@ internal sealed record Fault(string Name, string Says, int Exit, string Alert, F
     // The runbook's command.
     private static async Task ImportLostRoutesAsync(InstalledCluster cluster)
     {
-        var recipe = Shipped.PageBlock.Read("runbooks.md", "Consul's bad nights").Single().Text;
+        var recipe = Shipped.PageBlock.Read("after-a-disaster.md", "Consul is lost")[0].Text;
         (await ForeignProgram.RunAsync("bash", ["-euc", $$"""
             set -o pipefail
             mailproxy() { {{string.Join(' ', MailProxyProcess.Command)}} "$@" --config {{cluster.File("proxy-1.json")}}; }

@@ -2,6 +2,7 @@ using MailProxy.Operations.Locating;
 using MailProxy.Operations.Moving;
 using MailProxy.Operations.OldCopies;
 using MailProxy.Operations.Status;
+using Microsoft.Extensions.Logging.Abstractions;
 using static MailProxy.ForeignStores.Tests.Commands.RigCommands;
 using static MailProxy.ForeignStores.Tests.MoveRig;
 
@@ -191,21 +192,26 @@ public sealed class LocateTests
     }
 
     [Fact]
-    public async Task A_node_repeats_the_search_and_writes_no_pin()
+    public async Task A_node_repeats_the_search_when_it_is_due_and_writes_no_pin()
     {
         await using var rig = await StartAsync(Kind.Reference, Kind.Reference);
         await rig.PutAsync($"users/{Alice}", "new");
-        rig.Clock.Skips = TimeSpan.FromMinutes(1);
-        using var stop = new CancellationTokenSource();
-        var watching = new SearchWatch(
-            notes => rig.Call(notes).Cluster, () => (TimeSpan.FromDays(1), 50), Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance, rig.Clock)
-            .RunAsync(stop.Token);
+        rig.Clock.Skips = TimeSpan.FromSeconds(1);
+        var watch = new SearchWatch(notes => rig.Call(notes).Cluster, () => (TimeSpan.FromDays(1), 1), NullLogger.Instance, rig.Clock);
+        async Task<int> SearchesAsync()
+        {
+            await watch.SearchIfDueAsync(Stop).WaitAsync(Patience, Stop);
+            return rig.Network.Requests.Count(request => request == "old GET holdings");
+        }
 
-        await Testing.Eventually.TrueAsync(async () => (await rig.ExportAsync("plans")).ContainsKey("plans/.search"));
+        Assert.Equal((1, 1), (await SearchesAsync(), await SearchesAsync()));
+        await rig.PutAsync("proxies/.rewound", "2026-01-02T03:04:05Z");
+        Assert.Equal((2, 2), (await SearchesAsync(), await SearchesAsync()));
+        rig.Clock.Leap(TimeSpan.FromDays(1));
+        Assert.Equal(3, await SearchesAsync());
 
-        await stop.CancelAsync();
-        await watching;
         Assert.Equal("new", await rig.WhereAsync());
+        Assert.Equal(["mail_misplaced"], await ProblemsAsync(rig));
     }
 
     private static async Task<string[]> ProblemsAsync(MoveRig rig) =>

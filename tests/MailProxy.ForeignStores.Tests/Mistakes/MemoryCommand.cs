@@ -40,10 +40,10 @@ internal sealed class MemoryCommand(IdleClock clock, Turnstile turnstile, int re
     private static Request Parse(string line)
     {
         var words = line.Split(' ').ToList();
-        var operation = OperationTable.All.Single(operation => operation.Command == $"{words[0]} {words[1]}");
+        var operation = OperationTable.All.Last(operation => line.StartsWith($"{operation.Command} ", StringComparison.Ordinal) || line == operation.Command);
         var given = new Dictionary<string, string>();
         var arguments = new Queue<string>(operation.Parameters.Where(one => !one.Word.StartsWith('-')).Select(one => one.Name));
-        for (var at = 2; at < words.Count; at++)
+        for (var at = operation.Command.Split(' ').Length; at < words.Count; at++)
         {
             if (!words[at].StartsWith('-'))
             {

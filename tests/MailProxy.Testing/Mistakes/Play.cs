@@ -11,6 +11,7 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
     private readonly Routes _routes = new(world, order.Site);
     private readonly Terminal _terminal = new(world, tally) { MayRefuse = order.Site.Flaw != Flaw.None };
     private readonly Dictionary<Snapshot, Func<Task>> _saved = [];
+    private readonly HashSet<string> _scripts = [];
     private int _letters;
 
     public async Task<Outcome> RunAsync()
@@ -26,6 +27,9 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
                 await PlayAsync(step);
             }
 
+            await world.EndLocksAsync();
+            await _oracle.UpdateAsync();
+            await new Recovery(_site, _terminal, _routes, _oracle, tally).RunAsync(_scripts);
             await BringBackAsync();
             return new(order, Verdict.Passed, "", _terminal.Log);
         }
@@ -225,6 +229,11 @@ internal sealed class Play(Order order, IWorld world, Tally tally)
             ids.Add($"+{use.Id}");
             _oracle.Acknowledged(use.Id);
             tally.Add("mail", "acknowledged");
+        }
+
+        if (step.Verb == Verb.WriteScript)
+        {
+            _scripts.Add(use.Id);
         }
 
         _oracle.Outdate();

@@ -17,9 +17,10 @@ internal sealed class Terminal(IWorld world, Tally tally)
         return command;
     }
 
-    public Task RunAsync(string line) => FinishAsync(Start(line));
+    /// <summary>Returns what the command has printed.</summary>
+    public async Task<string> RunAsync(string line) => (await FinishAsync(Start(line)))[0];
 
-    public async Task FinishAsync(params ICommand[] commands)
+    public async Task<string[]> FinishAsync(params ICommand[] commands)
     {
         var ends = await Task.WhenAll(commands.Select(command => command.RunToEndAsync()));
         foreach (var (command, (exit, output)) in commands.Zip(ends))
@@ -35,13 +36,15 @@ internal sealed class Terminal(IWorld world, Tally tally)
                 throw new VerdictException(Verdict.WrongRefusal, $"There was no fault, but '{_lines[command]}' has failed.");
             }
         }
+
+        return Array.ConvertAll(ends, end => end.Output);
     }
 
     public async Task KillAsync(ICommand command) => Note(command, "killed", await command.KillAsync());
 
     private void Note(ICommand command, string end, string output)
     {
-        var name = string.Join(' ', _lines[command].Split(' ').Where((word, index) => index < 2 || word is "--resume" or "--abort"));
+        var name = string.Join(' ', _lines[command].Split(' ').Where((word, index) => (index < 2 && !word.Contains('@')) || word is "--resume" or "--abort"));
         tally.Add("all commands", end);
         tally.Add(name, end);
         Log.AddRange(output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => $"    | {line}"));
