@@ -17,7 +17,7 @@ internal sealed class ProxyNodes : IDisposable
     public ProxyNodes(ClusterSettings config, TextWriter notes, TimeProvider time)
     {
         (_config, _notes, Time) = (config, notes, time);
-        _client = new AdminClient(config.LoadAdminAccess(config.Stores.Health.ProbeTimeout > Patience ? config.Stores.Health.ProbeTimeout : Patience));
+        _client = new AdminClient(config.LoadAdminAccess(PatienceOf(config)));
         Consul = config.Routing.Mode == RoutingMode.Consul ? new ClusterAdmin(config.Consul, Time) : null;
     }
 
@@ -204,6 +204,9 @@ internal sealed class ProxyNodes : IDisposable
             $"Consul does not answer, so this is what {cluster.Node} knew {cluster.Seconds:0} s ago: {problem.Message}"));
         return cluster;
     }
+
+    /// <summary>The time limit for a request that waits for a store.</summary>
+    public static TimeSpan PatienceOf(ClusterSettings config) => config.Stores.Health.ProbeTimeout > Patience ? config.Stores.Health.ProbeTimeout : Patience;
 
     public void Dispose()
     {

@@ -9,9 +9,6 @@ internal static class LocateOperations
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    // 'user why' is asked while a user waits, and often because a store hangs.
-    private static readonly TimeSpan Glance = TimeSpan.FromSeconds(2);
-
     public static Task<Ended> LocateAsync(OperationCall call, LocateRequest request)
     {
         var report = new MoveReport(MoveOperations.OutputOf(call));
@@ -33,13 +30,14 @@ internal static class LocateOperations
             return null;
         }
 
-        using var timeout = new CancellationTokenSource(Glance * 2, call.Cluster.Time);
+        var patience = ProxyNodes.PatienceOf(call.Cluster.Settings);
+        using var timeout = new CancellationTokenSource(patience * 2, call.Cluster.Time);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Stop, timeout.Token);
         try
         {
             await using var context = call.Cluster.OpenMoves(call.Operator);
             await context.StartAsync(limit.Token);
-            return await new Locator(context, LocateLogins.Nowhere) { Patience = Glance }.LocateAsync(user, pins: false, limit.Token);
+            return await new Locator(context, LocateLogins.Nowhere) { Patience = patience }.LocateAsync(user, pins: false, limit.Token);
         }
         catch (Exception exception) when (
             exception is MoveException or ConsulException or CertificateFileException or IOException or UnauthorizedAccessException

@@ -23,7 +23,10 @@ internal static class UserOperations
 
         var move = told.Any(Diagnosis.IsHeld) ? await nodes.FindMoveAsync(first.Name, call.Stop) : null;
         var diagnosis = Diagnosis.Of(user, told, move, call.Cluster.Time.GetUtcNow(), call.Cluster.File.IsNamed ? $" --config {call.Cluster.File.Path}" : "");
-        var location = request.NoLocate || Diagnosis.RouteOf(first) is null ? null : await LocateOperations.TryLocateAsync(call, first.Name);
+
+        // A server that hangs would delay an answer that is known already.
+        var isServerAway = diagnosis.Cause is WhyCause.StoreDown or WhyCause.StoreOffline or WhyCause.StoreCertificate or WhyCause.DirectoryAway;
+        var location = request.NoLocate || isServerAway || Diagnosis.RouteOf(first) is null ? null : await LocateOperations.TryLocateAsync(call, first.Name);
         diagnosis = diagnosis.With(location);
         return new(first.Name, JsonNamingPolicy.SnakeCaseLower.ConvertName(diagnosis.Cause.ToString()), diagnosis.Sentence, told, answers.Unanswered())
         {
