@@ -1,0 +1,102 @@
+using System.Text.RegularExpressions;
+
+namespace MailProxy.Testing.Mistakes;
+
+/// <summary>Follows "Compare and mend" of docs/after-a-disaster.md, and then looks for all mail that a store still has.</summary>
+internal sealed partial class Recovery(Site site, Terminal terminal, Routes routes, Oracle oracle, Tally tally)
+{
+    // A pin, a store that serves, and the merges each need a round.
+    private const int Rounds = 4;
+
+    /// <param name="scripts">The ids of the scripts, for which no Dovecot is asked.</param>
+    public async Task RunAsync(IReadOnlySet<string> scripts)
+    {
+        if (!terminal.MayRefuse)
+        {
+            // Without a fault, all is right as it is.
+            foreach (var user in Site.Users)
+            {
+                await terminal.RunAsync($"locate {user} --log-in");
+            }
+
+            return;
+        }
+
+        foreach (var user in Site.Users)
+        {
+            await EndMoveAsync(user);
+        }
+
+        await RunAsync("locate --all --pin --log-in");
+        foreach (var user in Site.Users)
+        {
+            var said = await MendAsync(user);
+            await routes.UpdateAsync();
+            RequireNamed(user, said, scripts);
+        }
+    }
+
+    [GeneratedRegex(@"^To do: mailproxy ((?:locate|user merge|user serve) .*)$", RegexOptions.Multiline)]
+    private static partial Regex Commands();
+
+    private static bool IsNamed(Find find, string said)
+    {
+        var store = find.Way == Way.SetAside ? @"\S+" : Regex.Escape(find.Store);
+        var row = find.Way == Way.SetAside ? "set aside +[1-9]" : @"((live|old|staged)(, [^,]+?)*  +[1-9]|not known)";
+        return Regex.IsMatch(said, $@"(?m)^{store}( \(route\))? +{row}");
+    }
+
+    private async Task<string> RunAsync(string line)
+    {
+        var said = await terminal.RunAsync(line);
+        await oracle.RequireNoLossAsync();
+        return said;
+    }
+
+    private async Task EndMoveAsync(string user)
+    {
+        string[] lines = [$"user move {user} --resume --accept-new-uidls", .. site.Stores.Select(store => $"user move {user} {store.Id} --discard")];
+        foreach (var line in lines)
+        {
+            if (await routes.IsMovingAsync(user))
+            {
+                await RunAsync(line);
+            }
+        }
+    }
+
+    private async Task<string> MendAsync(string user)
+    {
+        var said = await terminal.RunAsync($"locate {user} --log-in");
+        for (var round = 0; round < Rounds && Commands().Match(said) is { Success: true } command; round++)
+        {
+            var line = command.Groups[1].Value.Trim();
+            var isStoreUnasked = site.Stores.Any(store => store.Server == Server.Imap);
+            var option = line.Split(' ')[1] == "serve" ? " --anyway" : " --log-in";
+            await RunAsync(isStoreUnasked && !line.StartsWith("user merge", StringComparison.Ordinal) ? line + option : line);
+            said = await terminal.RunAsync($"locate {user} --log-in");
+        }
+
+        tally.Add("verdicts at the end", Regex.Match(said, $@"{user}: ([a-z ]+)\.").Groups[1].Value);
+        return said;
+    }
+
+    private void RequireNamed(string user, string said, IReadOnlySet<string> scripts)
+    {
+        foreach (var copies in oracle.Finds.Where(find => Letters.OwnerOf(find.Id) == user && !scripts.Contains(find.Id)).GroupBy(find => find.Id))
+        {
+            if (copies.Contains(new Find(copies.Key, routes[user].Store, Way.Login)))
+            {
+                tally.Add("messages at the end", "in the live mailbox");
+            }
+            else if (copies.FirstOrDefault(find => IsNamed(find, said)) is { } named)
+            {
+                tally.Add("messages at the end", named.Way == Way.SetAside ? "named as set aside" : "named in another copy");
+            }
+            else
+            {
+                throw new VerdictException(Verdict.OutOfReach, $"{copies.Key} is neither in the live mailbox nor named by locate.");
+            }
+        }
+    }
+}
