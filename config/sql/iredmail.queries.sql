@@ -27,3 +27,6 @@ SELECT CONCAT('@', a.target_domain) FROM alias_domain AS a JOIN domain AS d ON d
 -- DomainQuery
 SELECT 1 FROM domain WHERE active AND NOT backupmx
    AND (domain = @domain OR domain IN (SELECT target_domain FROM alias_domain WHERE alias_domain = @domain AND active));
+
+-- ListQuery
+SELECT username AS name FROM mailbox WHERE username > @after ORDER BY username LIMIT 1000;

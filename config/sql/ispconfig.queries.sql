@@ -24,3 +24,6 @@ SELECT CONCAT_WS(',', IF(u.postfix = 'y' AND u.disabledeliver = 'n', u.email, NU
 
 -- DomainQuery
 SELECT 1 FROM mail_domain WHERE domain = @domain AND active = 'y';
+
+-- ListQuery
+SELECT email AS name FROM mail_user WHERE email > @after ORDER BY email LIMIT 1000;

@@ -42,3 +42,6 @@ SELECT m.username FROM alias_domain AS d JOIN mailbox AS m ON m.username = CONCA
 SELECT 1 FROM domain WHERE domain = @domain AND active = 1 AND backupmx = 0
 UNION ALL
 SELECT 1 FROM alias_domain WHERE alias_domain = @domain AND active = 1;
+
+-- ListQuery
+SELECT username AS name FROM mailbox WHERE username > @after AND kind NOT REGEXP 'location|thing|group' ORDER BY username LIMIT 1000;

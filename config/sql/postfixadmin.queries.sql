@@ -26,3 +26,6 @@ SELECT CONCAT(@local, d.target)
 
 -- DomainQuery
 SELECT 1 FROM domain WHERE domain = @domain AND active AND NOT backupmx;
+
+-- ListQuery
+SELECT username AS name FROM mailbox WHERE username > @after ORDER BY username LIMIT 1000;

@@ -41,6 +41,8 @@ public abstract class DelegatingDirectory(IDirectoryProvider inner) : IDirectory
 
     public IEnumerable<string>? ListUsers() => Inner.ListUsers();
 
+    public Task<UserListing> ListUsersAsync(CancellationToken cancellationToken) => Inner.ListUsersAsync(cancellationToken);
+
     public virtual int Forget(string user) => Inner.Forget(user);
 
     public virtual void ForgetWhere(Func<DirectoryUser, bool> isMeant) => Inner.ForgetWhere(isMeant);

@@ -26,8 +26,12 @@ public interface IDirectoryProvider : IUserDirectory, IAsyncDisposable
     /// </summary>
     long Version => 0;
 
-    /// <summary>The names of all users, or null if this directory cannot list them.</summary>
+    /// <summary>The names of all users, or null if this directory does not have them in memory.</summary>
     IEnumerable<string>? ListUsers() => null;
+
+    /// <summary>Lists all users, also the disabled ones. A server is asked page by page, so this is for operators' commands.</summary>
+    Task<UserListing> ListUsersAsync(CancellationToken cancellationToken) => Task.FromResult(
+        ListUsers() is { } names ? UserListing.Of(names) : UserListing.Failed(Unreadiness ?? "this kind of directory has no list"));
 
     /// <summary>Deletes the cached answers that name such a user, also the last good ones. Answers that are on their way are not cached either.</summary>
     void ForgetWhere(Func<DirectoryUser, bool> isMeant)

@@ -24,6 +24,24 @@ internal sealed class ProviderChain(IReadOnlyList<ChainLink> links) : IDirectory
         await Task.WhenAll(links.Select(link => link.Provider.StartAsync(cancellationToken).AsTask()));
     }
 
+    /// <summary>Unites the lists of all providers that have users of their own. If one of them gives no list, the chain has none.</summary>
+    public async Task<UserListing> ListUsersAsync(CancellationToken cancellationToken)
+    {
+        var all = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var link in links.Where(link => link.Users is null))
+        {
+            var listing = await link.Provider.ListUsersAsync(cancellationToken);
+            if (listing.Names is null)
+            {
+                return UserListing.Failed($"{link.Name}: {listing.Problem}");
+            }
+
+            all.UnionWith(listing.Names.Where(name => For(name, Taking(link.Provider.Takes)).Contains(link)));
+        }
+
+        return UserListing.Of(all);
+    }
+
     public async ValueTask<AuthenticationResult> AuthenticateAsync(AuthenticationRequest request, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);

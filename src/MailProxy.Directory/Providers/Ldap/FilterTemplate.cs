@@ -4,7 +4,7 @@ namespace MailProxy.Directory.Providers.Ldap;
 // placeholder = "{user}" / "{local}" / "{domain}"
 
 /// <summary>A search filter with placeholders for a user's name. The name is always escaped, so that it cannot change the filter.</summary>
-internal sealed class FilterTemplate
+internal sealed partial class FilterTemplate
 {
     /// <summary>The maximum length of a filter in characters. Real filters are much shorter.</summary>
     public const int MaxCharacters = 4096;
@@ -50,6 +50,15 @@ internal sealed class FilterTemplate
 
         return filter.ToString();
     }
+
+    /// <summary>
+    /// Returns a filter that finds every entry which this one finds for some name. It tests for presence (RFC 4515 3), because many attributes have no rule
+    /// for substrings.
+    /// </summary>
+    public string ForAll() => ItemWithPlaceholder().Replace(_text, "(${attribute}=*)");
+
+    [GeneratedRegex(@"\((?<attribute>[\w.;-]+)[^(){]*\{[^()]*\)")]
+    private static partial Regex ItemWithPlaceholder();
 
     private static string? FindProblem(string text)
     {

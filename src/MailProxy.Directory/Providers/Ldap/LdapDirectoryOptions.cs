@@ -42,6 +42,11 @@ public sealed class LdapDirectoryOptions
     /// <summary>Filter that finds the user or alias of a mail address. Placeholders as in UserFilter.</summary>
     public string AddressFilter { get; set; } = "(mail={user})";
 
+    /// <summary>
+    /// Filter that finds all users, for operators' commands. It has no placeholders. Empty: UserFilter, with * for each value that has a placeholder.
+    /// </summary>
+    public string ListFilter { get; set; } = "";
+
     /// <summary>Local domains. Empty: DomainFilter finds them.</summary>
     public List<string> Domains { get; set; } = [];
 

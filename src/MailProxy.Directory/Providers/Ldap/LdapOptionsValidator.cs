@@ -79,6 +79,20 @@ internal static partial class LdapOptionsValidator
                     : $"{name}: '{text}' must contain {{domain}}, but neither {{user}} nor {{local}}.";
             }
         }
+
+        if (options.ListFilter.Length == 0)
+        {
+            yield break;
+        }
+
+        if (!FilterTemplate.TryParse(options.ListFilter, out var list, out var problem))
+        {
+            yield return $"{nameof(options.ListFilter)}: '{options.ListFilter}' {problem}.";
+        }
+        else if (list.NamesUser || list.NamesDomain)
+        {
+            yield return $"{nameof(options.ListFilter)}: '{options.ListFilter}' is to find all users, so it takes no placeholder.";
+        }
     }
 
     private static IEnumerable<string> Domains(LdapDirectoryOptions options)

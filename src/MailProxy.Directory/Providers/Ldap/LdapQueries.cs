@@ -69,7 +69,10 @@ internal sealed class LdapQueries
         });
     }
 
-    private SearchScope Scope => _options.Scope == LdapScope.OneLevel ? SearchScope.OneLevel : SearchScope.Subtree;
+    /// <summary>The filter of logins, widened to all users.</summary>
+    public string AllUsers => _user.ForAll();
+
+    public SearchScope Scope => _options.Scope == LdapScope.OneLevel ? SearchScope.OneLevel : SearchScope.Subtree;
 
     // Searches for a name. If a name with an international domain is not found, the search is repeated with the domain in Unicode.
     private IReadOnlyList<LdapEntry> Search(string below, SearchScope scope, FilterTemplate filter, LdapName name, string[] attributes, Deadline deadline) =>

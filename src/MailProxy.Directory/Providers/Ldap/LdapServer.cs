@@ -53,6 +53,9 @@ internal sealed class LdapServer(LdapServerAddress address, LdapDialler dialler,
         return On(fresh, links, question, judge: true);
     }
 
+    /// <summary>Opens a connection as the service account. It belongs to the caller.</summary>
+    public LdapLink Dial() => dialler.Dial(address, isForUsers: false, new Deadline(Time, options.Budget));
+
     /// <summary>Opens a connection and keeps it. Connecting blocks, so it runs on a dedicated thread: the thread pool must stay free for sessions.</summary>
     public override Task ProbeAsync(CancellationToken cancellationToken) =>
         Task.Factory.StartNew(Probe, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
@@ -125,7 +128,7 @@ internal sealed class LdapServer(LdapServerAddress address, LdapDialler dialler,
     {
         try
         {
-            _searching.Return(dialler.Dial(address, isForUsers: false, new Deadline(Time, options.Budget)));
+            _searching.Return(Dial());
             Volatile.Write(ref _slow, 0);
             Restore();
         }

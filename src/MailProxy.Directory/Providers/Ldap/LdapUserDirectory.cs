@@ -114,6 +114,9 @@ public sealed class LdapUserDirectory : IDirectoryProvider
         }
     }
 
+    public async Task<UserListing> ListUsersAsync(CancellationToken cancellationToken) =>
+        _parts is { } parts ? await new LdapUserList(_options, parts).ReadAsync(cancellationToken) : UserListing.Failed(_problem ?? "");
+
     public int Forget(string user) => _parts?.Wrong.Forget(user) ?? 0;
 
     public async ValueTask DisposeAsync()

@@ -10,6 +10,9 @@ internal sealed class SqlArguments(string user, string local, string domain, str
     /// <summary>Values for a query that only tests whether the database answers. No user has the test address, because RFC 2606 reserves its domain.</summary>
     public static SqlArguments Probe { get; } = new("probe@mailproxy.invalid", "probe", "mailproxy.invalid");
 
+    /// <summary>For a page of users: the last name of the page before.</summary>
+    public string? After { get; init; }
+
     public object this[string parameter] => parameter.ToLowerInvariant() switch
     {
         "user" or "address" => user,
@@ -18,6 +21,7 @@ internal sealed class SqlArguments(string user, string local, string domain, str
         "protocol" => protocol,
         "client" => client,
         "password" => password,
+        "after" => After,
         _ => throw new ArgumentOutOfRangeException(nameof(parameter)),
     } ?? (object)DBNull.Value;
 }

@@ -67,6 +67,15 @@ public sealed class SqlDirectoryOptions
     /// </summary>
     public string DomainQuery { get; set; } = "";
 
+    /// <summary>
+    /// Query that lists the users for operators' commands. It returns up to 1,000 names after @after in the column name, ordered by name. If empty, the
+    /// built-in query for Schema is used, unless UserQuery is set: then there is no list.
+    /// </summary>
+    public string ListQuery { get; set; } = "";
+
+    /// <summary>False if the built-in list would be that of other tables than those in which users are looked up.</summary>
+    internal bool HasList => !string.IsNullOrWhiteSpace(ListQuery) || string.IsNullOrWhiteSpace(UserQuery);
+
     internal IEnumerable<string> Validate(string path, SqlDialect dialect) =>
         (dialect == SqlDialect.Sqlite ? ValidateFile(path) : ValidateConnection(path, dialect)).Concat(ValidateBounds(path))
             .Concat(SqlSchema.FindProblem(Schema, dialect) is { } problem ? [$"{path}:{nameof(Schema)}: {problem}"] : ValidateQueries(path, dialect));
@@ -85,6 +94,7 @@ public sealed class SqlDirectoryOptions
         {
             SqlQueryKind.User => UserQuery,
             SqlQueryKind.Address => AddressQuery,
+            SqlQueryKind.List => ListQuery,
             _ => DomainQuery,
         };
         return string.IsNullOrWhiteSpace(text) ? SqlSchema.Query(kind, dialect, Schema) : text;

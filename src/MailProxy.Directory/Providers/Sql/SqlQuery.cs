@@ -22,11 +22,17 @@ internal sealed class SqlQuery(string name, string text, IReadOnlyList<string> p
 /// <summary>The three queries for users, addresses and domains. Each is the operator's query, or the built-in query if the operator configures none.</summary>
 internal sealed record SqlQueries(SqlQuery User, SqlQuery Address, SqlQuery Domain)
 {
+    /// <summary>The query for a page of all users, or null if none fits the tables.</summary>
+    public SqlQuery? List { get; init; }
+
     public static SqlQueries Of(SqlDirectoryOptions options, SqlDialect dialect)
     {
         SqlQuery parse(SqlQueryKind kind) =>
             SqlQueryParser.TryParse(kind, options.TextOf(kind, dialect), out var query, out var error)
                 ? query : throw new ArgumentException(error, nameof(options));
-        return new SqlQueries(parse(SqlQueryKind.User), parse(SqlQueryKind.Address), parse(SqlQueryKind.Domain));
+        return new SqlQueries(parse(SqlQueryKind.User), parse(SqlQueryKind.Address), parse(SqlQueryKind.Domain))
+        {
+            List = options.HasList ? parse(SqlQueryKind.List) : null,
+        };
     }
 }

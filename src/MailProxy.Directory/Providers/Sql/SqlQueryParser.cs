@@ -23,6 +23,7 @@ internal static partial class SqlQueryParser
         {
             SqlQueryKind.User => ["user", "local", "domain", "protocol", "client", "password"],
             SqlQueryKind.Address => ["user", "local", "domain"],
+            SqlQueryKind.List => ["after"],
             _ => ["domain"],
         };
         var unknown = parsed.Parameters.FirstOrDefault(
@@ -31,7 +32,8 @@ internal static partial class SqlQueryParser
         var isAboutUser = parsed.Uses("user") || parsed.Uses("address") || parsed.Uses("local");
         error = unknown is not null ? $"@{unknown} is not a parameter of this query; use {string.Join(", ", allowed.Select(name => $"@{name}"))}"
             : kind == SqlQueryKind.Domain && !parsed.Uses("domain") ? "does not use @domain, so it would return the same for every domain"
-            : kind != SqlQueryKind.Domain && !isAboutUser ? "uses neither @user nor @local, so it would return the same for every user"
+            : kind == SqlQueryKind.List && !parsed.Uses("after") ? "does not use @after, so it would return the same page again and again"
+            : kind is SqlQueryKind.User or SqlQueryKind.Address && !isAboutUser ? "uses neither @user nor @local, so it would return the same for every user"
             : null;
         query = error is null ? parsed : null;
         return query is not null;
@@ -63,4 +65,7 @@ internal enum SqlQueryKind
 
     /// <summary>The query tells whether a domain is local.</summary>
     Domain,
+
+    /// <summary>The query returns a page of the users' names.</summary>
+    List,
 }

@@ -28,6 +28,8 @@ internal static class SqlSchema
 
     private const string DomainQuery = "SELECT 1 FROM {0}domains WHERE name = @domain";
 
+    private const string ListQuery = "SELECT name FROM {0}users WHERE name > @after ORDER BY name LIMIT 1000";
+
     /// <summary>Returns an error message if there are no built-in queries for this schema and database, and otherwise null.</summary>
     public static string? FindProblem(string schema, SqlDialect dialect) => schema == Own ? null
         : Read($"{schema}.queries.sql") is null ? $"'{schema}' is not {Own}, postfixadmin, mailcow, iredmail or ispconfig."
@@ -52,6 +54,7 @@ internal static class SqlSchema
         {
             SqlQueryKind.User => UserQuery,
             SqlQueryKind.Address => AddressQuery,
+            SqlQueryKind.List => ListQuery,
             _ => DomainQuery,
         };
         return text.Replace("{0}", prefix, StringComparison.Ordinal).Replace("{1}", user, StringComparison.Ordinal);

@@ -147,6 +147,11 @@ public sealed class SqlUserDirectory : IDirectoryProvider
         return await _addresses.LookUpAsync(name, cancellationToken);
     }
 
+    // The faults of a list say nothing about logins, so they are not reported to SqlHealth.
+    public async Task<UserListing> ListUsersAsync(CancellationToken cancellationToken) => _queries.List is { } query
+        ? await SqlUserList.ReadAsync(_database, query, cancellationToken)
+        : UserListing.Failed("Sql:UserQuery is set, and Sql:ListQuery is not");
+
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, 1) == 1)

@@ -8,6 +8,9 @@ namespace MailProxy.Directory.Tests.Providers.Ldap;
 /// <summary>Runs OpenLDAP's slapd in a temporary folder, with the schema from config/. Its ports stay the same across restarts.</summary>
 internal sealed class SlapdServer : IAsyncDisposable
 {
+    /// <summary>The most entries that the service account gets by pages.</summary>
+    public const int PagedLimit = 1_200;
+
     public const string Base = "dc=example,dc=org";
     public const string ServiceDn = "cn=proxy,dc=example,dc=org";
     public const string WriterDn = "cn=homes,dc=example,dc=org";
@@ -133,6 +136,7 @@ internal sealed class SlapdServer : IAsyncDisposable
             directory {_folder.File("data")}
             maxsize 4294967296
             dbnosync
+            limits dn.exact="{ServiceDn}" size.prtotal={PagedLimit}
             index objectClass,mail,mailProxyAlias,uid,dc eq
             {(_policy.Length > 0 ? $"overlay ppolicy\nppolicy_default \"{_policy}\"\nppolicy_use_lockout" : "")}
 

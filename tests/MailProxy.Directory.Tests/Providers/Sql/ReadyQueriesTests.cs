@@ -153,6 +153,10 @@ public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<Mari
     private static async Task HoldsAsync(SqlUserDirectory directory, bool limitsSending = true)
     {
         Assert.Null(directory.Unreadiness);
+        var listing = await directory.ListUsersAsync(TestContext.Current.CancellationToken);
+        Assert.Null(listing.Problem);
+        Assert.Superset(new HashSet<string> { "alice@example.org", "bob@example.org", "off@example.org" }, listing.Names!.ToHashSet());
+        Assert.DoesNotContain("team@example.org", listing.Names!);
         foreach (var protocol in new[] { "imap", "pop3", "submission", "sieve", "http" })
         {
             Assert.Equal(AuthenticationOutcome.Authenticated, await directory.OutcomeAsync("Alice@example.org", "secret", protocol));

@@ -13,6 +13,8 @@ internal static class SqlContract
         await LoginsAsync(directory);
         await ProofsAsync(directory);
         await AddressesAsync(directory);
+        var names = (await directory.ListUsersAsync(TestContext.Current.CancellationToken)).Names!;
+        Assert.Equal("alice app bob broken disabled expired keys", string.Join(' ', names.Select(name => name.Split('@')[0]).Order(StringComparer.Ordinal)));
     }
 
     private static async Task ProofsAsync(SqlUserDirectory directory)

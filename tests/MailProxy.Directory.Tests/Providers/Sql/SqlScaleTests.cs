@@ -32,6 +32,7 @@ public sealed class SqlScaleTests
         foreach (var kind in Enum.GetValues<SqlQueryKind>())
         {
             var query = SqlSchema.Query(kind, SqlDialect.PostgreSql).Replace("@domain", "'domain77.example'", StringComparison.Ordinal)
+                .Replace("@after", "'user7'", StringComparison.Ordinal)
                 .Replace("@user", kind == SqlQueryKind.User ? "'user77777@domain2977.example'" : "'alias77777@domain2977.example'", StringComparison.Ordinal);
             var times = new List<double>();
 
