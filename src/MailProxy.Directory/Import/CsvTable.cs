@@ -14,12 +14,13 @@ internal static class CsvTable
     /// <param name="unclosed">
     /// The number of the line that begins a row with an unclosed quotation mark, or 0 if there is no such row. That row contains the whole rest of the file.
     /// </param>
-    public static List<(int Line, string[] Fields, bool[] Quoted)> Read(string text, out int unclosed)
+    /// <param name="sample">The line that shows the separator. Null for the first.</param>
+    public static List<(int Line, string[] Fields, bool[] Quoted)> Read(string text, out int unclosed, string? sample = null)
     {
         unclosed = 0;
         text = text.ReplaceLineEndings("\n");
         var (at, line) = (0, 1);
-        var divider = DividerOf(text);
+        var divider = DividerOf(sample ?? text);
         if (text.StartsWith(SeparatorLine, StringComparison.OrdinalIgnoreCase) && text.Length > SeparatorLine.Length)
         {
             (divider, at, line) = (text[SeparatorLine.Length], text.IndexOf('\n', StringComparison.Ordinal) is var end and >= 0 ? end + 1 : text.Length, 2);
