@@ -1,5 +1,6 @@
 using MailProxy.Directory.Pipeline.Cache;
 using MailProxy.Directory.Pipeline.Chain;
+using MailProxy.Directory.Providers.Sql;
 
 namespace MailProxy.Directory;
 
@@ -61,6 +62,25 @@ public sealed class DirectoryOptions : ProviderOptions
     /// first, so that the files have been read.
     /// </summary>
     public IEnumerable<(string Home, string Place)> FindHomes() => UsersFiles.SelectMany(file => file.Homes);
+
+    /// <summary>
+    /// Says who has no home, for each provider whose settings or file show that. Asks no server. Call <see cref="Validate"/> first, so that the files have
+    /// been read.
+    /// </summary>
+    public IEnumerable<string> FindHomeless() => Providers.Select(provider => provider.Provider.ToUpperInvariant() switch
+    {
+        "FILE" when provider.File.Homeless is { } user => $"{provider.File.Path} has users without a home, such as {user}",
+        "LDAP" when provider.Ldap.Home.Length == 0 => "Ldap:Home names no attribute, so no user has a home",
+        "MYSQL" when provider.Sql.Schema != SqlSchema.Own && provider.Sql.UserQuery.Length == 0 =>
+            $"the queries for {provider.Sql.Schema} give no user a home",
+        _ => null,
+    }).OfType<string>();
+
+    /// <summary>True if a provider asks a server or a database, of which only a lookup shows whether a user has a home.</summary>
+    public bool HasUnseenHomes() => Providers.Any(provider => provider.Provider.ToUpperInvariant() is "LDAP" or "POSTGRESQL" or "MYSQL" or "SQLITE");
+
+    /// <summary>True if users are read from a file on this machine. Such a copy may miss changes while the proxy is stopped.</summary>
+    public bool HasLocalCopy() => Providers.Any(provider => provider.Provider.ToUpperInvariant() is "FILE" or "SQLITE");
 
     private IEnumerable<FileDirectoryOptions> UsersFiles => Providers
         .Where(provider => provider.Provider.Equals("file", StringComparison.OrdinalIgnoreCase)).Select(provider => provider.File);

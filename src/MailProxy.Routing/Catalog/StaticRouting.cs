@@ -9,6 +9,7 @@ public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRou
     private readonly Lock _gate = new();
     private volatile Listing _listing = Listing.Of(options, null);
     private volatile Dictionary<string, string> _locks = [];
+    private Action<string, string>? _tellHomeless;
 
     /// <summary>Raised when the list of stores or the locks have changed.</summary>
     public event Action<RouteChange>? Changed;
@@ -34,6 +35,11 @@ public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRou
     {
         if (directoryHome is null)
         {
+            if (_tellHomeless is not null && _listing is { Stores.Count: > 1, Default.StoreId: { } first })
+            {
+                Interlocked.Exchange(ref _tellHomeless, null)?.Invoke(user, first);
+            }
+
             return _listing.Default;
         }
 
@@ -43,6 +49,11 @@ public sealed class StaticRouting(RoutingOptions options) : IRoutingSource, IRou
                 RouteOutcome.NoRoute, directoryHome, null, RouteReason.DirectoryHome,
                 $"the user's home is {directoryHome}, but Routing:Stores has no such store");
     }
+
+    /// <summary>Logs the first user without a home who goes to the first of several stores.</summary>
+    public void WarnOfHomeless(ILogger logger) => _tellHomeless = (user, store) => logger.LogWarning(
+        "{User} has no home, and so goes to {Store}, the first of Routing:Stores. If the order of that list changes, such users see an empty mailbox. Give each user a home",
+        user, store);
 
     /// <summary>Switches to a new list of stores. A session ends only if the new list routes its user to a different store id.</summary>
     public void Use(RoutingOptions next)

@@ -2,11 +2,28 @@ using MailProxy.Routing.Consul.Snapshot;
 
 namespace MailProxy.Configuration;
 
-/// <summary>Finds users for whom the directory names a store that does not exist. The logins and the mail of these users fail with a temporary error.</summary>
+/// <summary>Finds users whose home names no store, and users whose store depends on the order of a list. Contacts no server.</summary>
 internal static class HomeReview
 {
-    /// <summary>Returns a sentence for each store that does not exist. Contacts no server.</summary>
-    public static IEnumerable<string> Find(ProxyConfig config)
+    public static IEnumerable<string> Find(ProxyConfig config) => FindUnknown(config).Concat(FindHomeless(config));
+
+    /// <summary>Returns a note if only the directory's server knows whether users lack a home.</summary>
+    public static IEnumerable<string> FindNotes(ProxyConfig config) =>
+        FirstOfSeveral(config) is { } first && config.Directory.HasUnseenHomes() && !config.Directory.FindHomeless().Any()
+            ? [$"Routing:Stores: users without a home {GoTo(first)}"]
+            : [];
+
+    private static IEnumerable<string> FindHomeless(ProxyConfig config) => FirstOfSeveral(config) is { } first
+        ? config.Directory.FindHomeless().Select(who => $"Routing:Stores: {who}. They {GoTo(first)}")
+        : [];
+
+    private static string? FirstOfSeveral(ProxyConfig config) =>
+        config.Routing is { Mode: RoutingMode.Static, Stores: [var first, _, ..] } ? first.Id : null;
+
+    private static string GoTo(string first) =>
+        $"go to the first store, {first}. If the order of the stores changes, they see an empty mailbox. Give each user a home.";
+
+    private static IEnumerable<string> FindUnknown(ProxyConfig config)
     {
         var homes = config.Directory.FindHomes().ToList();
         if (homes.Count == 0 || KnownStores(config) is not { } known)

@@ -17,6 +17,22 @@ public sealed class StaticRoutingTests
         ],
     };
 
+    [Fact]
+    public async Task The_first_user_without_a_home_is_logged_if_there_are_several_stores()
+    {
+        await using var routing = new StaticRouting(new() { Mode = RoutingMode.Static, Stores = [Two.Stores[0]] });
+        var logger = new RecordingLogger();
+        routing.WarnOfHomeless(logger);
+
+        routing.Route("alone@example.org", null);
+        routing.Use(Two);
+        routing.Route("alice@example.org", "store-1");
+        routing.Route("bob@example.org", null);
+        routing.Route("carol@example.org", null);
+
+        Assert.StartsWith("bob@example.org has no home, and so goes to store-1", Assert.Single(logger.Warnings), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(null, RouteOutcome.Routed, "store-1", RouteReason.Static)]
     [InlineData("store-2", RouteOutcome.Routed, "store-2", RouteReason.DirectoryHome)]

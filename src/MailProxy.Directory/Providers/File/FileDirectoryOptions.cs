@@ -27,6 +27,9 @@ public sealed class FileDirectoryOptions
     /// </summary>
     internal IReadOnlyList<(string Home, string Place)> Homes { get; private set; } = [];
 
+    /// <summary>The file's first user without a home, or null. <see cref="Validate"/> must be called first.</summary>
+    internal string? Homeless { get; private set; }
+
     /// <summary>Returns all errors in these settings and in the users' file.</summary>
     internal IEnumerable<string> Validate(string path, string delimiters)
     {
@@ -47,6 +50,7 @@ public sealed class FileDirectoryOptions
             var file = UserFile.Parse(content.Stream, DefaultDomain, delimiters) with { Stamp = content.Stamp };
             _read = new WeakReference<UserFile>(file);
             Homes = [.. file.Table?.Homes.Select(home => (home.Home, $"{Path}: {home.Place}")) ?? []];
+            Homeless = file.Table?.Homeless.Select(user => file.Table.UserOf(user).Name).FirstOrDefault();
             Elsewhere = file.Table?.Elsewhere is { } first ? $"{Path}: {first}" : null;
             return [.. file.Errors.Select(error => $"{Path}: {error}")];
         }

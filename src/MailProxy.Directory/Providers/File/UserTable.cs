@@ -20,6 +20,9 @@ internal sealed class UserTable(
 
     public int UserCount => users.Length;
 
+    /// <summary>The numbers of the users without a home.</summary>
+    public IEnumerable<int> Homeless => Enumerable.Range(0, users.Length).Where(user => users[user].Home < 0);
+
     /// <summary>The number of aliases in the file's top-level object <c>aliases</c>. Aliases that are listed in a user's entry do not count.</summary>
     public int GroupCount { get; init; }
 
