@@ -3,4 +3,8 @@ namespace MailProxy.Routing;
 /// <summary>The entry with which a proxy is listed in Consul. This entry is needed to move users, and for operators' commands.</summary>
 /// <param name="NodeId">The name of the proxy's node, which is unique in the cluster.</param>
 /// <param name="Admin">The URL of the proxy's admin API, or null if the proxy has no admin API.</param>
-public sealed record MoveParticipation(string NodeId, string Version, string? Admin = null);
+public sealed record MoveParticipation(string NodeId, string Version, string? Admin = null)
+{
+    /// <summary>Tells whether the proxy reads the users from a copy on its own machine. Null if it never does.</summary>
+    public Func<bool>? HasOwnUsers { get; init; }
+}

@@ -36,6 +36,13 @@ internal sealed class ServingProxies(RetryingConsul consul)
         return serving;
     }
 
+    /// <summary>Lists the proxies that read the users from a copy on their own machine, whether they run or not.</summary>
+    public async Task<IReadOnlyList<string>> ListCopiesAsync(CancellationToken cancellationToken)
+    {
+        var keys = await consul.RunAsync(() => consul.Client.Kv.KeysAsync(consul.Keys.Copies, default, cancellationToken), cancellationToken);
+        return [.. keys.Value.Select(key => key[consul.Keys.Copies.Length..])];
+    }
+
     /// <summary>
     /// Returns the sorted names of the proxies that are not ready. If Consul lists no proxy at all, the result has one entry: a message that says so. An empty
     /// result would claim that all proxies are ready, although the Consul token might simply lack the right to read their keys.

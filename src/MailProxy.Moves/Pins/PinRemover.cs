@@ -28,7 +28,7 @@ internal sealed class PinRemover(MoveContext context)
             });
         }
 
-        await AskProxiesAsync([], isDryRun: true, stop);
+        await AskProxiesAsync(await context.Routes.Proxies.ListAsync(stop, withFailing: true), [], isDryRun: true, stop);
     }
 
     /// <summary>Makes the other rules lead to each pin's store, as far as that is allowed.</summary>
@@ -47,8 +47,16 @@ internal sealed class PinRemover(MoveContext context)
     public async Task<IReadOnlyList<RetiringPin>> RemoveAsync(IReadOnlyList<RetiringPin> pins, bool isDryRun, CancellationToken stop)
     {
         await (isDryRun ? Task.CompletedTask : context.Routes.Homes.AwaitFreeAsync(stop));
+        var known = await context.Routes.Proxies.ListAsync(stop, withFailing: true);
+        if ((await context.Routes.Proxies.ListCopiesAsync(stop)).Except(known.Keys).FirstOrDefault() is { } resting)
+        {
+            var reason = $"{resting} is stopped, and its own copy of the users may have the old home. "
+                + $"Update that copy and start it, or if it is gone for good, run 'mailproxy proxies forget {ShellWord.Of(resting)}'";
+            return [.. pins.Select(pin => pin with { Stays = reason, WaitsForProxy = true })];
+        }
+
         var unsettled = await context.Routes.UnsettledHomes.ListAsync(tidies: !isDryRun, stop);
-        var needed = await AskProxiesAsync(pins.ToDictionary(pin => pin.User, pin => pin.Store), isDryRun, stop);
+        var needed = await AskProxiesAsync(known, pins.ToDictionary(pin => pin.User, pin => pin.Store), isDryRun, stop);
         foreach (var pin in pins)
         {
             foreach (var (home, key) in unsettled[pin.User].Where(write => write.Home != pin.Store))
@@ -59,7 +67,8 @@ internal sealed class PinRemover(MoveContext context)
 
         var needless = pins.Where(pin => !needed.ContainsKey(pin.User)).Select(pin => KeyValuePair.Create(pin.User, pin.Entry!)).ToList();
         var changed = isDryRun ? [] : await context.Routes.Pins.DropAsync(needless, stop);
-        return [.. pins.Select(pin => pin with { Stays = needed.GetValueOrDefault(pin.User), IsOutdated = changed.Contains(pin.User) })];
+        return [.. pins.Select(
+            pin => pin with { Stays = needed.GetValueOrDefault(pin.User), IsOutdated = changed.Contains(pin.User), WaitsForProxy = false })];
     }
 
     private async Task<IReadOnlyList<RetiringPin>> WriteAsync(
@@ -102,9 +111,9 @@ internal sealed class PinRemover(MoveContext context)
     }
 
     // A proxy that is cut off from Consul is no longer listed as running, but it serves users from its cache. So every proxy counts of which Consul knows.
-    private async Task<Dictionary<string, string>> AskProxiesAsync(Dictionary<string, string> pins, bool isDryRun, CancellationToken stop)
+    private async Task<Dictionary<string, string>> AskProxiesAsync(
+        IReadOnlyDictionary<string, ProxyDocument?> known, Dictionary<string, string> pins, bool isDryRun, CancellationToken stop)
     {
-        var known = await context.Routes.Proxies.ListAsync(stop, withFailing: true);
         var answers = (await context.PinTools.Proxies.AskAsync(pins, isDryRun, stop)).ToLookup(answer => answer.Node);
         var silent = answers.SelectMany(node => node).Where(answer => answer.Needed is null).Select(answer => $"{answer.Node}: {answer.Problem}")
             .Concat(ServingProxies.NotReady(known, node => answers[node].Any(answer => answer.Needed is null) || Covers(answers[node], pins.Count))

@@ -84,9 +84,9 @@ internal sealed class PinRetirement(MoveContext context, Action<string> say) : I
                     return true;
                 }
 
-                // At the end, pins whose homes were refused are not waited for: only an operator can help them.
+                // At the end, pins are not waited for whose homes were refused or whose proxy is stopped: only an operator can help them.
                 if (IsStuck || finish.IsCancellationRequested || _running!.IsCompleted || Now - _progress > Patience + context.PinTools.Settle
-                    || (limit == 1 && _waiting.Values.All(one => one is { IsPrepared: false, Tries: > 1 })))
+                    || (limit == 1 && _waiting.Values.All(one => one is { IsPrepared: false, Tries: > 1 } or { Pin.WaitsForProxy: true })))
                 {
                     return false;
                 }

@@ -22,5 +22,8 @@ internal sealed record RetiringPin(string User, string Store, bool MayWrite)
     /// <summary>The reason why the pin cannot go now, or null.</summary>
     public string? Stays { get; init; }
 
+    /// <summary>True if the pin stays for a proxy that is stopped, so that a command need not wait for it.</summary>
+    public bool WaitsForProxy { get; init; }
+
     public bool IsOnItsWay => Stays is null && !IsOutdated;
 }

@@ -36,7 +36,10 @@ public sealed record ForgetProxyRequest : OneProxyRequest<ForgottenProxy>;
 
 public sealed record ForgottenProxy(string Node, bool Forgotten) : Answer
 {
-    internal override string ToText() => $"{Node} is forgotten. Make sure that the servers have no connection of it left: ss -K dst ITS-ADDRESS.";
+    internal bool HadCopy { get; init; }
+
+    internal override string ToText() => $"{Node} is forgotten. Make sure that the servers have no connection of it left: ss -K dst ITS-ADDRESS."
+        + (HadCopy ? " If it ever starts again, bring its copy of the users up to date first." : "");
 }
 
 public sealed record ReloadProxyRequest : OneProxyRequest<ReloadedProxy>;

@@ -57,11 +57,13 @@ internal static class ProxyOperations
         var node = request.Node;
         var servers = call.Cluster.Proxies.Servers ?? throw new OperationException("Routing:Mode is static: there is nothing to forget.");
         var members = await servers.MembersAsync(call.Stop);
-        if (!members.TryGetValue(node, out var isRunning))
+        var copies = await servers.CopiesAsync(call.Stop);
+        var awaited = members.UnionBy(copies, proxy => proxy.Key).ToDictionary();
+        if (!awaited.TryGetValue(node, out var isRunning))
         {
-            throw new OperationException(members.Count == 0
+            throw new OperationException(awaited.Count == 0
                 ? "No change waits for any proxy."
-                : $"No change waits for a proxy '{node}'. Changes wait for these: {string.Join(", ", members.Keys.Order(StringComparer.Ordinal))}.");
+                : $"No change waits for a proxy '{node}'. Changes wait for these: {string.Join(", ", awaited.Keys.Order(StringComparer.Ordinal))}.");
         }
 
         if (isRunning)
@@ -70,7 +72,27 @@ internal static class ProxyOperations
                 $"{node} is running, or stopped running less than 30 s ago. Forget it only when it is switched off: it may still serve users.");
         }
 
-        await servers.ForgetAsync(node, call.Stop);
-        return new(node, Forgotten: true);
+        if (members.ContainsKey(node))
+        {
+            await servers.ForgetAsync(node, call.Stop);
+        }
+
+        var hadCopy = copies.ContainsKey(node) && await TryForgetCopyAsync(call, servers, node, mayFail: members.ContainsKey(node));
+        return new(node, Forgotten: true) { HadCopy = hadCopy };
+    }
+
+    // A token from before these keys existed must still be able to end the wait of a store's servers.
+    private static async Task<bool> TryForgetCopyAsync(OperationCall call, ServerAdmin servers, string node, bool mayFail)
+    {
+        try
+        {
+            await servers.ForgetCopyAsync(node, call.Stop);
+            return true;
+        }
+        catch (ConsulException refusal) when (mayFail && refusal.Fault == ConsulFault.Denied)
+        {
+            await call.Notes.WriteLineAsync($"Pins still wait for {node}: {refusal.Message}");
+            return false;
+        }
     }
 }

@@ -38,6 +38,9 @@ internal sealed record ConsulKeys(string Prefix)
     /// <summary>The mark of <see cref="RouteLoss"/>. Every proxy's token may write here, and a key without a session counts as no proxy.</summary>
     public string Origin => $"{Proxies}.origin";
 
+    /// <summary>The folder that names each proxy with its own copy of the users. Its key has no session, so it stays while the proxy is stopped.</summary>
+    public string Copies => $"{Proxies}.copies/";
+
     public string Locks => $"{Prefix}/locks/";
 
     public string Slots => $"{Prefix}/slots";

@@ -198,12 +198,19 @@ internal sealed class ProxyHost : INode
         if (_core.Routing is RoutingService consul)
         {
             var url = _admin is null ? null : ProxyAddresses.AdminUrl(_config.Admin, _admin.EndPoint, _config.Node);
-            consul.TakePart(new MoveParticipation(_config.Node.Name, ProgramVersion.Text, url), _core.Proxy.Presence);
+            var participation = new MoveParticipation(_config.Node.Name, ProgramVersion.Text, url) { HasOwnUsers = () => Running.Directory.HasLocalCopy() };
+            consul.TakePart(participation, _core.Proxy.Presence);
             consul.CompareReach(_config.Node.Name, _core.Proxy.Health, () => _state.IsServing, _core.Time);
             consul.Pins.BeforeRemoval(pins => StaleHomes.Forget(pins, consul, _core.Directory, _core.Proxy.Settings.Stores));
             consul.KeepLastGood(_config.Routing.LastGood);
             consul.KeepOnOneServer(
                 _config.Node.Name, _config.Routing.Servers, _config.Routing.LastGood, _core.Proxy.ServerProbe, _core.Proxy.UncountedUsersOf);
+        }
+
+        // Of a users' file, the review of the configuration has warned already.
+        if (_core.Routing is StaticRouting alone && _config.Directory.HasUnseenHomes())
+        {
+            alone.WarnOfHomeless(_core.Logger);
         }
 
         (_core.Routing as StaticRouting)?.LoadLocks();

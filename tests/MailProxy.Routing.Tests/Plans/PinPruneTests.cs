@@ -1,5 +1,7 @@
 using MailProxy.Moves;
+using MailProxy.Routing.Consul.Membership;
 using MailProxy.Testing;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace MailProxy.Routing.Tests.Plans;
@@ -50,6 +52,42 @@ public sealed class PinPruneTests
         Assert.Contains("cut-off", (await Assert.ThrowsAsync<MoveException>(() => rig.PruneAsync())).Message, StringComparison.Ordinal);
 
         Assert.Single(await rig.PinsAsync());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Pins_wait_for_a_stopped_proxy_with_its_own_copy_of_the_users_until_it_is_forgotten(bool hasOwnUsers)
+    {
+        await using var rig = await DrainRig.StartAsync();
+        await PinAsync(rig, [("alice@example.org", "s2", "s2")]);
+        await using (var proxy = new RoutingService(rig.Consul.Options, NullLoggerFactory.Instance, TimeProvider.System))
+        {
+            proxy.TakePart(new MoveParticipation("resting", "1") { HasOwnUsers = () => hasOwnUsers }, rig.Cluster);
+            proxy.Start();
+            await proxy.ReadyAsync(TestContext.Current.CancellationToken);
+        }
+
+        Assert.Equal(hasOwnUsers, Assert.Single(await rig.PruneAsync()).Stays?.Contains("proxies forget resting", StringComparison.Ordinal) == true);
+
+        using var admin = new ClusterAdmin(rig.Consul.Options, TimeProvider.System);
+        Assert.Equal(hasOwnUsers ? [new("resting", false)] : [], (await admin.Servers.CopiesAsync(default)).ToList());
+        await admin.Servers.ForgetCopyAsync("resting", default);
+        await rig.PruneAsync();
+        Assert.Empty(await rig.PinsAsync());
+    }
+
+    [Fact]
+    public async Task A_drain_moves_its_users_and_keeps_their_pins_while_such_a_proxy_is_stopped()
+    {
+        await using var rig = await DrainRig.StartAsync();
+        rig.AddHomes("s1", 2);
+        await rig.Consul.PutAsync("mailproxy/proxies/.copies/resting", "1");
+
+        Assert.Equal(0, await rig.DrainAsync("s1", "s2"));
+
+        Assert.Contains("Pins that stay: 2", rig.Output, StringComparison.Ordinal);
+        Assert.Equal(["s2", "s2"], rig.Cluster.Directory.Homes.Values);
     }
 
     [Fact]

@@ -32,6 +32,7 @@ internal sealed class ProxyMembership(
     private string? _problem;
     private AppliedRoutes? _told;
     private ReachReport? _toldReach;
+    private (string? Session, bool HasOwnUsers) _toldCopy;
     private long _written;
 
     /// <summary>Completes when the proxy is listed in Consul. Also completes if Consul refuses that, because the token lacks the permission.</summary>
@@ -124,6 +125,7 @@ internal sealed class ProxyMembership(
                 return await EvictAsync();
             }
 
+            await TellCopyAsync();
             (_told, _toldReach, _written) = (routes, reach, time.GetTimestamp());
             Volatile.Write(ref _problem, null);
             _listed.TrySetResult();
@@ -133,6 +135,28 @@ internal sealed class ProxyMembership(
         {
             return Failed(e);
         }
+    }
+
+    // While this key exists and the proxy does not answer, no pin is removed: the proxy could return with homes from before a move.
+    // It is written again for each session, because Consul may have lost it with the old one.
+    private async Task TellCopyAsync()
+    {
+        if (options.HasOwnUsers?.Invoke() is not { } hasOwnUsers || _toldCopy == (_session, hasOwnUsers))
+        {
+            return;
+        }
+
+        var key = keys.Copies + options.NodeId;
+        if (hasOwnUsers)
+        {
+            await consul.Kv.PutAsync(key, Encoding.UTF8.GetBytes(options.Version), _loop.Token);
+        }
+        else
+        {
+            await consul.Kv.DeleteAsync(key, _loop.Token);
+        }
+
+        _toldCopy = (_session, hasOwnUsers);
     }
 
     // Ends the other Consul session that has locked this proxy's key. Node names are unique, so that session belongs to an earlier process of this proxy, which

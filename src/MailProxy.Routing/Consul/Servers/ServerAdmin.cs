@@ -97,6 +97,20 @@ public sealed class ServerAdmin
         return (await EpochsAsync(cancellationToken)).ToDictionary(member => member.Key, member => live.Contains(member.Key), StringComparer.Ordinal);
     }
 
+    /// <summary>Lists the proxies with their own copy of the users, without whose answer no pin is removed. The value is true if the proxy is running.</summary>
+    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
+    public async Task<IReadOnlyDictionary<string, bool>> CopiesAsync(CancellationToken cancellationToken)
+    {
+        var pairs = (await _consul.Kv.ListAsync(_keys.Proxies, default, cancellationToken)).Value;
+        var live = pairs.Where(pair => pair.Session is not null).Select(pair => pair.Key[_keys.Proxies.Length..]).ToHashSet(StringComparer.Ordinal);
+        return pairs.Where(pair => pair.Key.StartsWith(_keys.Copies, StringComparison.Ordinal)).Select(pair => pair.Key[_keys.Copies.Length..])
+            .ToDictionary(node => node, live.Contains, StringComparer.Ordinal);
+    }
+
+    /// <summary>Lets pins be removed without this proxy's answer, until it runs again.</summary>
+    /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
+    public Task ForgetCopyAsync(string node, CancellationToken cancellationToken) => _consul.Kv.DeleteAsync(_keys.Copies + node, cancellationToken);
+
     /// <summary>
     /// Removes a proxy from the list of those that must confirm before users change servers. Call this only after the proxy has been switched off and its
     /// connections to the servers have ended.
