@@ -5,10 +5,6 @@ namespace MailProxy.ForeignStores;
 /// <summary>Asks a Dovecot who has mail there, and how much.</summary>
 internal static class DovecotUsers
 {
-    // No user has this name. Its home shows how the store names homes.
-    private const string Local = "mailproxy-probe";
-    private const string Domain = "probe.invalid";
-
     /// <summary>Returns the parameters of a command <c>doveadm fs</c>.</summary>
     public static JsonObject InFileSystem(JsonNode path) => new() { ["fsDriver"] = "posix", ["fsArgs"] = "", ["path"] = path };
 
@@ -16,36 +12,21 @@ internal static class DovecotUsers
     public static JsonObject StatusOf(string user) =>
         new() { ["user"] = user, ["field"] = new JsonArray("messages", "vsize"), ["totalSum"] = true, ["mailboxMask"] = new JsonArray("*") };
 
-    /// <summary>Lists the users by Dovecot's userdb, or else by their homes. Returns null if neither works.</summary>
-    public static async Task<IReadOnlyList<string>?> ListAsync(Doveadm doveadm, CancellationToken stop)
+    /// <summary>
+    /// Unites the names of Dovecot's userdb and those of the folders on its disk. Returns null if neither gives a list. The userdb alone proves nothing:
+    /// doveadm skips each userdb that cannot list, and still succeeds.
+    /// </summary>
+    public static async Task<ForeignUsers?> ListAsync(Doveadm doveadm, CancellationToken stop)
     {
-        if ((await doveadm.RunAsync("user", new() { ["userMask"] = new JsonArray("*") }, stop)).Rows is JsonObject all
-            && all["userList"] is JsonArray { Count: > 0 } names)
-        {
-            return [.. names.Select(name => $"{name}")];
-        }
-
-        // A static userdb lists nobody, but gives every name a home.
-        var probe = await doveadm.RunAsync("user", new() { ["userMask"] = new JsonArray($"{Local}@{Domain}"), ["field"] = "home" }, stop);
-        var home = $"{(probe.Rows as JsonObject)?[$"{Local}@{Domain}"]?["home"]}/";
-        if (home.Split($"/{Local}@{Domain}/") is [var root, _] && !root.Contains(Domain, StringComparison.Ordinal))
-        {
-            return await FoldersAsync(doveadm, root, stop);
-        }
-
-        var isWhole = home.Contains($"/{Domain}/{Local}@{Domain}/", StringComparison.Ordinal);
-        if (home.Split(isWhole ? $"/{Domain}/{Local}@{Domain}/" : $"/{Domain}/{Local}/") is not [var top, _] || await FoldersAsync(doveadm, top, stop) is not { } domains)
+        var answer = await doveadm.RunAsync("user", new() { ["userMask"] = new JsonArray("*") }, stop);
+        List<string> listed = (answer.Rows as JsonObject)?["userList"] is JsonArray names ? [.. names.Select(name => $"{name}")] : [];
+        var onDisk = await DovecotHomes.ListAsync(doveadm, stop);
+        if (onDisk is null && listed.Count == 0)
         {
             return null;
         }
 
-        var users = new List<string>();
-        foreach (var domain in domains)
-        {
-            users.AddRange((await FoldersAsync(doveadm, $"{top}/{domain}", stop) ?? []).Select(name => isWhole ? name : $"{name}@{domain}"));
-        }
-
-        return users;
+        return new([.. listed.Union(onDisk?.Names ?? [], StringComparer.Ordinal)], onDisk?.IsComplete == true);
     }
 
     /// <summary>A user whose mail Dovecot cannot count has the size 0.</summary>
@@ -80,8 +61,4 @@ internal static class DovecotUsers
 
         return counts;
     }
-
-    private static async Task<IReadOnlyList<string>?> FoldersAsync(Doveadm doveadm, string path, CancellationToken stop) =>
-        (await doveadm.RunAsync("fsIterDirs", InFileSystem($"{path}/"), stop)).Rows is JsonArray rows
-            ? [.. rows.Select(row => $"{row?["path"]}").Where(name => name is not ("lost+found" or ['.', ..]))] : null;
 }

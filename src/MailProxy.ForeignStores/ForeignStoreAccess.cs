@@ -28,6 +28,9 @@ internal sealed class ForeignStoreAccess(StoreLogins logins, Func<string>? dovea
     }
 
     public async Task<IReadOnlyList<string>?> ListUsersAsync(MoveContext context, StoreNode store, CancellationToken stop) =>
+        (await SurveyAsync(context, store, stop))?.Names;
+
+    public async Task<ForeignUsers?> SurveyAsync(MoveContext context, StoreNode store, CancellationToken stop) =>
         TryDoveadm(context, store) is { } doveadm ? await DovecotUsers.ListAsync(doveadm, stop) : null;
 
     public async Task<IReadOnlyList<StoreUser>?> WeighAsync(MoveContext context, StoreNode store, IReadOnlyList<string> users, CancellationToken stop)

@@ -100,7 +100,10 @@ internal sealed class MoveContext(
     }
 
     /// <summary>Returns the names of all users, or null if the directory cannot list them.</summary>
-    public async Task<IEnumerable<string>?> ListDirectoryAsync(CancellationToken stop) => (await directory(stop)).ListUsers();
+    public async Task<IEnumerable<string>?> ListDirectoryAsync(CancellationToken stop) => (await ReadDirectoryAsync(stop)).Names;
+
+    /// <summary>Returns the names of all users, or the reason why the directory gives none.</summary>
+    public async Task<UserListing> ReadDirectoryAsync(CancellationToken stop) => await (await directory(stop)).ListUsersAsync(stop);
 
     /// <exception cref="MoveException">Consul does not list the store, or it is offline.</exception>
     public StoreNode RequireStore(string store)

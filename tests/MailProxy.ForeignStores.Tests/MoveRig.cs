@@ -56,6 +56,8 @@ internal sealed class MoveRig : IAsyncDisposable
 
     public ConsulOptions Consul { get; }
 
+    public SimulatedDirectory Users => _directory;
+
     public MemoryNetwork Network { get; }
 
     public MemoryStore Old { get; }

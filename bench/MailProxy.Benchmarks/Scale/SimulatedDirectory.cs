@@ -17,12 +17,19 @@ internal sealed class SimulatedDirectory : IDirectoryProvider, IHomeWriter
     /// <summary>Users who get a copy of everybody's mail.</summary>
     public List<string> Readers { get; } = [];
 
+    /// <summary>If not null, the directory knows only these users.</summary>
+    public HashSet<string>? Known { get; set; }
+
+    /// <summary>The names that it lists, or null if it has no list.</summary>
+    public IEnumerable<string>? Listed { get; set; }
+
     public string? Notice => null;
 
     public string? Unreadiness => null;
 
-    public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken) =>
-        new(new LookupResult(
+    public ValueTask<LookupResult> LookUpAsync(string address, CancellationToken cancellationToken) => Known?.Contains(address) == false
+        ? new(new LookupResult(LookupOutcome.NoSuchUser, []))
+        : new(new LookupResult(
             LookupOutcome.Found, [.. Readers.Append(address).Select(user => new DirectoryUser(user, Homes.GetValueOrDefault(user), NoAttributes))]));
 
     public Task<IReadOnlyDictionary<string, string>> WriteAsync(IReadOnlyList<HomeChange> changes, CancellationToken stop) =>
@@ -30,6 +37,8 @@ internal sealed class SimulatedDirectory : IDirectoryProvider, IHomeWriter
             .Where(change => Refusal is not null
                 || !(change.Old is null ? Homes.TryAdd(change.User, change.Home) : Homes.TryUpdate(change.User, change.Home, change.Old)))
             .ToDictionary(change => change.User, _ => Refusal ?? "the home has changed meanwhile"));
+
+    public IEnumerable<string>? ListUsers() => Listed;
 
     public Task CheckAsync(CancellationToken stop) => Task.CompletedTask;
 

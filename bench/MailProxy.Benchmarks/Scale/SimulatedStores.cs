@@ -32,6 +32,9 @@ internal sealed class SimulatedStores : IForeignStores, IStoreMover
     public Task<IReadOnlyList<string>?> ListUsersAsync(MoveContext context, StoreNode store, CancellationToken stop) =>
         Task.FromResult<IReadOnlyList<string>?>([.. Mail.Where(user => user.Value == store.Id).Select(user => user.Key)]);
 
+    public async Task<ForeignUsers?> SurveyAsync(MoveContext context, StoreNode store, CancellationToken stop) =>
+        new((await ListUsersAsync(context, store, stop))!, IsComplete: true);
+
     public Task<IReadOnlyList<StoreUser>?> WeighAsync(MoveContext context, StoreNode store, IReadOnlyList<string> users, CancellationToken stop) =>
         Task.FromResult<IReadOnlyList<StoreUser>?>(null);
 

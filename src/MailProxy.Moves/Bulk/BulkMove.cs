@@ -20,13 +20,19 @@ internal sealed class BulkMove : IAsyncDisposable
     {
         (_context, _request, _report) = (context, request, report);
         Room = new RoomGuard(context, report.Say);
-        Residents = new ResidentList(context, request.Users);
+        Finder = new MailFinder(context);
+        Residents = new ResidentList(context, request.Users, Finder);
+        Lists = new ListCheck(context, request, Residents, Finder);
         Retirement = context.PinTools.Homes is null ? null : new PinRetirement(context, report.Say);
         Queue = new RelocationQueue(context, request, report, Residents, Room, Retirement);
         _shift = new SlotShift(context, Residents);
     }
 
     public ResidentList Residents { get; }
+
+    public MailFinder Finder { get; }
+
+    public ListCheck Lists { get; }
 
     public RelocationQueue Queue { get; }
 
@@ -43,6 +49,7 @@ internal sealed class BulkMove : IAsyncDisposable
         var users = plan.Users();
         var foreign = users.Select(user => (user.From, user.To)).Distinct().Where(IsForeign).ToHashSet();
         var notes = new List<string>(await PlanSplitAsync(plan, stop) is { } split ? [split] : []);
+        notes.AddRange(Lists.Accepted);
         foreach (var taker in users.GroupBy(user => user.To))
         {
             if (await Room.MeasureAsync(taker.Key, stop) is { FreeOctets: { } free } && taker.Sum(user => user.Octets) > free)
@@ -129,6 +136,7 @@ internal sealed class BulkMove : IAsyncDisposable
     public async Task<IReadOnlyList<string>> RemarksAsync(CancellationToken stop) =>
     [
         .. _request.Remarks,
+        .. Lists.Accepted,
         .. Retirement is null ? [] : await Retirement.EndAsync(stop),
         .. Retirement?.IsStuck == true ? [$"No further move was begun, because {PinRetirement.MostWaiting} pins could not be removed."] : Array.Empty<string>(),
     ];

@@ -23,6 +23,9 @@ internal sealed record BulkMoveRequest
     /// <summary>A file with one user on each line, for a store that cannot list its users itself. Null if the store lists its users.</summary>
     public string? Users { get; init; }
 
+    /// <summary>True to go on although a list of users may lack some.</summary>
+    public bool AcceptsIncompleteList { get; init; }
+
     /// <summary>True to take the weights from the stores' room.</summary>
     public bool ByFree { get; init; }
 

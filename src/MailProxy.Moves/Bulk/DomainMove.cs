@@ -25,7 +25,7 @@ internal sealed class DomainMove(MoveContext context, string domain, string stor
             ? [named] : context.Router.Stores.Select(node => node.Id).ToList();
         sources.Remove(store);
         sources.ForEach(source => context.RequireStore(source));
-        var residents = await ListAsync(run, sources, stop);
+        var residents = await ListFirstAsync(run, sources, stop);
         var interrupted = await run.InterruptedAsync(move => move.To == store && IsOurs(move.User), stop);
         var plan = new BulkPlan($"{domain} is to move to {store}; {interrupted.Count} moves were interrupted.")
         {
@@ -94,6 +94,25 @@ internal sealed class DomainMove(MoveContext context, string domain, string stor
         residents.Where(resident => resident.Problem is null).Select(resident => resident.MoveTo(store, isBySlot: false) with { IsByDomain = true });
 
     private bool IsOurs(string user) => user[(user.LastIndexOf('@') + 1)..] is var own && (own == domain || own == DomainForm.Other(domain));
+
+    // The key also applies to users whom the command cannot move.
+    private async Task<List<Resident>> ListFirstAsync(BulkMove run, List<string> sources, CancellationToken stop)
+    {
+        var residents = new List<Resident>();
+        foreach (var source in sources)
+        {
+            var roll = await run.Lists.CallAsync(source, IsOurs, user => user.FollowsMany, stop);
+            await run.Lists.RequireNobodyHiddenAsync(source, roll, IsOurs, user => user.FollowsMany, stop);
+            if (roll.Residents.FirstOrDefault(user => user is { IsKnown: true, IsRoutedHere: true, FollowsMany: true, Problem: not null }) is { } stuck)
+            {
+                run.Lists.Refuse($"{stuck.User} cannot be moved, and the key would lead past the mail at {source}: {stuck.Problem}", "Give this user a home.");
+            }
+
+            residents.AddRange(roll.Residents);
+        }
+
+        return residents;
+    }
 
     private async Task<List<Resident>> ListAsync(BulkMove run, List<string> sources, CancellationToken stop)
     {

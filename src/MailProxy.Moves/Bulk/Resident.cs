@@ -14,6 +14,14 @@ internal sealed record Resident(string User, string Store, RouteDecision Decisio
     /// <summary>The size of the user's mail, or 0 if the store did not report it.</summary>
     public long Octets { get; init; }
 
+    /// <summary>True if the directory has a user with exactly this name.</summary>
+    public bool IsKnown { get; init; }
+
+    public bool IsRoutedHere => Decision.StoreId == Store;
+
+    /// <summary>True if neither a pin nor a home decides, so that a domain's key or a slot can change the user's store.</summary>
+    public bool FollowsMany => Decision.Reason is not (RouteReason.Pin or RouteReason.DirectoryHome);
+
     public Relocation MoveTo(string store, bool isBySlot) =>
         new(User, Store, store) { Messages = Messages, Octets = Octets, IsBySlot = isBySlot, HasHome = Home is not null };
 

@@ -1,119 +1,106 @@
 using System.Collections.Concurrent;
-using MailProxy.Directory;
 
 namespace MailProxy.Moves.Bulk;
 
 /// <summary>
-/// Lists the users whose mail is at a store. A reference store knows them. For any other store, the names come from the operator's file, from doveadm, or from
-/// the directory, and the routes say who of them lives there.
+/// Lists the users whose mail is at a store. A reference store knows them. For any other store, the names come from the operator's file or from
+/// <see cref="ForeignRoll"/>, and the routes say who of them lives there.
 /// </summary>
-internal sealed class ResidentList(MoveContext context, string? file)
+/// <param name="finder">Given by commands that change routes, so that stores are asked about users whom they do not list.</param>
+internal sealed class ResidentList(MoveContext context, string? file, MailFinder? finder = null)
 {
     private const int PageUsers = 1_000;
 
-    // Sixteen simultaneous look-ups are fast enough for a slow directory, and do not overload it.
-    private const int LookUpsAtOnce = 16;
-
-    // The directory's answers are cached, because a command lists the same users many times.
-    private readonly ConcurrentDictionary<string, (string? Home, string? Problem)> _known = new(StringComparer.Ordinal);
-
-    // The names that each Dovecot had when this command first asked.
-    private readonly ConcurrentDictionary<string, HashSet<string>> _first = new(StringComparer.Ordinal);
+    private readonly ResidentJudge _judge = new(context);
+    private readonly ConcurrentDictionary<string, ForeignRoll> _foreign = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, KnownNames> _names = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, bool> _moved = new(StringComparer.Ordinal);
+    private ListedUsers? _file;
 
     /// <summary>True if the stores list their users, false if the operator gave a file.</summary>
     public bool AsksStores => file is null;
 
     /// <summary>Lists every user at one store.</summary>
     /// <param name="isWanted">Null for all users.</param>
-    public async Task<IReadOnlyList<Resident>> ReadAsync(string store, bool withSizes, CancellationToken stop, Func<string, bool>? isWanted = null)
+    public async Task<IReadOnlyList<Resident>> ReadAsync(string store, bool withSizes, CancellationToken stop, Func<string, bool>? isWanted = null) =>
+        (await CallAsync(store, withSizes, isWanted, stop)).Residents;
+
+    /// <summary>The same, with what is needed to judge the list.</summary>
+    public async Task<Roll> CallAsync(string store, bool withSizes, Func<string, bool>? isWanted, CancellationToken stop)
     {
         var node = NodeOf(store);
+        isWanted ??= _ => true;
         if (file is null && StoreKinds.Of(node) == StoreKind.Reference)
         {
-            return await DescribeAsync((await ListAsync(store, withSizes, stop)).FindAll(user => isWanted?.Invoke(user.User) != false), store, stop);
+            var users = (await ListAsync(store, withSizes, stop)).FindAll(user => isWanted(user.User));
+            var all = WithSizes(await _judge.DescribeAsync(users.Select(user => user.User), store, stop), users);
+            return new(all, all.FindAll(user => !user.IsRoutedHere));
         }
 
-        var homes = file is null ? await context.Foreign.ListUsersAsync(context, node, stop) : null;
-        var names = homes ?? (file is not null ? await ReadFileAsync(file, stop) : await context.ListDirectoryAsync(stop) ?? throw new MoveException(
-            $"Neither {store} nor the directory can list users. Give --users FILE, or for a Dovecot set up doveadm (docs/dovecot.md). Nothing was changed."));
-        NamesOf(store).Add(names);
-        var first = homes is null ? null : _first.GetOrAdd(store, _ => [.. homes]);
-        var all = await DescribeAsync([.. names.Where(name => isWanted?.Invoke(name) != false).Select(name => new StoreUser(name, 0, 0))], store, stop);
+        var roll = Unmoved(file is null ? await ForeignOf(store).ReadAsync(node, isWanted, isRepeat: false, stop) : await ReadFileAsync(store, isWanted, stop));
+        NamesOf(store).Add(roll.Residents.Select(user => user.User));
 
-        // Users who live elsewhere are left out, unless they got their first mail here while this command ran. This command's own routes may lag behind.
-        var residents = all.Where(one => !_moved.ContainsKey(one.User) && (one.Decision.StoreId == store || first?.Contains(one.User) == false)).ToList();
-        var weighed = withSizes ? await context.Foreign.WeighAsync(context, node, [.. residents.Select(one => one.User)], stop) : null;
-        var sizes = (weighed ?? []).ToDictionary(user => user.User);
-        return [.. residents.Select(one => sizes.GetValueOrDefault(one.User) is { } size ? one with { Messages = size.Messages, Octets = size.Octets } : one)];
+        // A slot that another command gives to this store may bring some of these.
+        NamesOf(store).Add(roll.Elsewhere.Where(user => user.IsKnown && (file is not null || roll.Listed.Contains(user.User))).Select(user => user.User));
+        var sizes = withSizes ? await context.Foreign.WeighAsync(context, node, [.. roll.Residents.Select(user => user.User)], stop) : null;
+        return roll with { Residents = WithSizes(roll.Residents, sizes ?? []) };
     }
 
     /// <summary>Returns the users in some slots whom a store has listed earlier. Their homes are looked up again: one may have been written since.</summary>
     public async Task<IReadOnlyList<Resident>> RecallAsync(string store, IEnumerable<int> slots, int slotCount, CancellationToken stop)
     {
-        var users = NamesOf(store).InSlots(slots, slotCount).Select(name => new StoreUser(name, 0, 0)).ToList();
-        users.ForEach(user => _known.TryRemove(user.User, out _));
-        return await DescribeAsync(users, store, stop);
+        var users = NamesOf(store).InSlots(slots, slotCount).ToList();
+        users.ForEach(_judge.Forget);
+        return await _judge.DescribeAsync(users, store, stop);
     }
 
     /// <summary>Lists a store's users in some slots. A reference store sends only those who are new since its last list.</summary>
     public async Task<IReadOnlyList<Resident>> ReadSlotsAsync(string store, IReadOnlyCollection<int> slots, int slotCount, CancellationToken stop)
     {
-        if (StoreKinds.Of(NodeOf(store)) != StoreKind.Reference)
+        var node = NodeOf(store);
+        if (StoreKinds.Of(node) != StoreKind.Reference)
         {
-            return await ReadAsync(store, withSizes: false, stop, name => slots.Contains(SlotHash.SlotOf(name, slotCount)));
+            return Unmoved(await ForeignOf(store).ReadAsync(node, name => slots.Contains(SlotHash.SlotOf(name, slotCount)), isRepeat: true, stop)).Residents;
         }
 
         await ListAsync(store, withSizes: false, stop, NamesOf(store).Mark ?? "");
-        return await DescribeAsync([.. NamesOf(store).InSlots(slots, slotCount).Select(name => new StoreUser(name, 0, 0))], store, stop);
+        return await _judge.DescribeAsync(NamesOf(store).InSlots(slots, slotCount), store, stop);
     }
 
     public void NoteMoved(string user)
     {
         _moved[user] = true;
-        _known.TryRemove(user, out _);
+        _judge.Forget(user);
     }
 
     /// <summary>Asks a store for the maximum number of users whose mail it can fetch at the same time.</summary>
     public async Task<int> MaxPullsAsync(string store, CancellationToken stop) =>
         StoreKinds.Of(NodeOf(store)) == StoreKind.Reference ? (await PageAsync(store, "", 1, withSizes: false, "", stop)).MaxPulls : int.MaxValue;
 
+    private static List<Resident> WithSizes(IEnumerable<Resident> residents, IEnumerable<StoreUser> weighed)
+    {
+        var sizes = weighed.ToLookup(user => user.User);
+        return [.. residents.Select(one => sizes[one.User].FirstOrDefault() is { } size ? one with { Messages = size.Messages, Octets = size.Octets } : one)];
+    }
+
     private KnownNames NamesOf(string store) => _names.GetOrAdd(store, _ => new());
+
+    private ForeignRoll ForeignOf(string store) => _foreign.GetOrAdd(store, _ => new(context, _judge, finder));
 
     private StoreNode NodeOf(string store) => context.NodeOf(store) ?? throw new MoveException($"Consul lists no store {store} any more.");
 
-    private async Task<List<Resident>> DescribeAsync(List<StoreUser> users, string store, CancellationToken stop)
+    private Roll Unmoved(Roll roll) => roll with
     {
-        await Parallel.ForEachAsync(
-            users.Where(user => !_known.ContainsKey(user.User)),
-            new ParallelOptions { MaxDegreeOfParallelism = LookUpsAtOnce, CancellationToken = stop },
-            async (user, cancel) => _known[user.User] = Judge(user.User, await context.LookUpAsync(user.User, cancel)));
-        return [.. users.Select(user => Describe(user, store))];
-    }
-
-    private static (string? Home, string? Problem) Judge(string user, LookupResult found) => found switch
-    {
-        { Outcome: LookupOutcome.Found } when found.Users.FirstOrDefault(named => named.Name == user) is { } one =>
-            (string.IsNullOrEmpty(one.Home) ? null : one.Home, ConsulKey.Problem(user)),
-        { Outcome: LookupOutcome.Found } => (null, "this name is an alias in the directory for other addresses. If it is a user too, add the user to the alias"),
-        _ => (null, "the directory does not know this user, so nobody can read this mail. Move or delete it by hand"),
+        Residents = [.. roll.Residents.Where(user => !_moved.ContainsKey(user.User))],
+        Elsewhere = [.. roll.Elsewhere.Where(user => !_moved.ContainsKey(user.User))],
     };
 
-    private Resident Describe(StoreUser user, string store)
+    // The file is read once, because it may be a pipe.
+    private async Task<Roll> ReadFileAsync(string store, Func<string, bool> isWanted, CancellationToken stop)
     {
-        var (home, problem) = _known[user.User];
-        var decision = context.Router.Route(user.User, home);
-        if (problem is null && decision.StoreId != store)
-        {
-            problem = $"the mail is here, but the user is routed to {decision.StoreId ?? "no store"} ({decision.Detail}): compare the mail at both, then correct the route";
-        }
-        else if (problem is null && decision is { Outcome: RouteOutcome.Held, Move: null })
-        {
-            problem = $"on hold, but not by a move ({decision.Detail}): end the hold first";
-        }
-
-        return new Resident(user.User, store, decision, home, problem) { Messages = user.Messages, Octets = user.Octets };
+        _file ??= await ListedUsers.ReadAsync(file!, _judge, stop);
+        var all = await _judge.DescribeAsync(_file.Users.Where(isWanted), store, stop);
+        return new(all.FindAll(user => user.IsRoutedHere), all.FindAll(user => !user.IsRoutedHere)) { Gap = _file.Gap };
     }
 
     private async Task<List<StoreUser>> ListAsync(string store, bool withSizes, CancellationToken stop, string since = "")
@@ -133,20 +120,4 @@ internal sealed class ResidentList(MoveContext context, string? file)
 
     private Task<StoreUserPage> PageAsync(string store, string after, int limit, bool withSizes, string since, CancellationToken stop) =>
         context.Clients.AskAsync(NodeOf(store), client => client.ListUsersAsync(after, limit, withSizes, stop, since));
-
-    public static async Task<IEnumerable<string>> ReadFileAsync(string file, CancellationToken stop)
-    {
-        try
-        {
-            return
-            [
-                .. (await File.ReadAllLinesAsync(file, stop)).Select(line => line.Trim()).Where(line => line.Length > 0 && line[0] != '#')
-                    .Select(line => line.ToLowerInvariant()).Distinct(StringComparer.Ordinal),
-            ];
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            throw new MoveException($"{file} cannot be read: {exception.Message}", exception);
-        }
-    }
 }

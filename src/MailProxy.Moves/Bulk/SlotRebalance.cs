@@ -39,7 +39,8 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
         using var closing = new CancellationTokenSource(open ?? Timeout.InfiniteTimeSpan, context.Time);
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(finish, closing.Token);
         var (table, index) = await context.Routes.Slots.ReadAsync(stop);
-        table ??= await slots.CreateTableAsync(context, index, isDryRun: request.Kind == BulkMoveRequestKind.DryRun, stop);
+        var isFirstTable = table is null;
+        table ??= slots.FirstTable();
         var (moves, weights) = await PlanAsync(run, table, unfinished, interrupted.Count, stop);
         var givers = moves.Select(move => move.From).OfType<string>().Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToList();
         foreach (var store in givers.Concat(moves.Select(move => move.To).Distinct(StringComparer.Ordinal)))
@@ -49,11 +50,12 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
 
         var moving = moves.Select(move => move.Slot).ToHashSet();
         bool IsConcerned(Resident resident) => moving.Contains(SlotHash.SlotOf(resident.User, table.Count));
+        bool MovesWithSlot(Resident resident) => resident.Decision.Reason == RouteReason.Slot && IsConcerned(resident);
+        await run.Lists.RequireNoMailInNewSlotsAsync(moves, table.Count, stop);
         var residents = new List<Resident>();
         foreach (var giver in givers)
         {
-            residents.AddRange((await run.Residents.ReadAsync(giver, withSizes: true, stop))
-                .Where(resident => resident.Decision.Reason == RouteReason.Slot && IsConcerned(resident)));
+            residents.AddRange((await run.Lists.CallAsync(giver, null, MovesWithSlot, stop)).Residents.Where(MovesWithSlot));
         }
 
         var plan = new BulkPlan(
@@ -71,6 +73,11 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
         if (request.Kind == BulkMoveRequestKind.DryRun)
         {
             return 0;
+        }
+
+        if (isFirstTable)
+        {
+            await context.Routes.Slots.WriteAsync(table, index, stop);
         }
 
         var record = new PlanRecord(PlanRecord.Rebalance, context.Time.GetUtcNow(), context.Operator)
@@ -164,6 +171,7 @@ internal sealed class SlotRebalance(MoveContext context, SlotRequest slots, Bulk
 
         var remark =
             finish.IsCancellationRequested ? $"Interrupted: users who were not moved are served by their old store. Continue with '{slots.Command} --resume'."
+            : isDone && run.Lists.Accepted.Count > 0 ? "Every slot is at the store that was asked for. Look for mail that was left behind: mailproxy locate --all."
             : isDone ? "Every slot and its users are at the store that was asked for."
             : $"The users listed above are served by their old store. Solve the problems, then repeat '{slots.Command} --resume'.";
         report.End(isDone, failed, [.. remarks, remark]);

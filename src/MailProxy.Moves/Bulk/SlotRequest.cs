@@ -39,8 +39,8 @@ internal sealed record SlotRequest(IReadOnlyDictionary<string, int> Weights, IRe
             : throw new MoveException("No store would have any slots: give at least one a weight above 0. Nothing was changed.");
     }
 
-    /// <summary>Creates the first slot table, whose slots belong to no store yet. A dry run does not write the table to Consul.</summary>
-    public async Task<SlotTable> CreateTableAsync(MoveContext context, ulong index, bool isDryRun, CancellationToken stop)
+    /// <summary>Returns the first slot table, whose slots belong to no store yet.</summary>
+    public SlotTable FirstTable()
     {
         if (Range is null && Weights.Count == 0 && Add.Count == 0)
         {
@@ -48,13 +48,7 @@ internal sealed record SlotRequest(IReadOnlyDictionary<string, int> Weights, IRe
                 "There is no slot table (mailproxy/slots). Say which stores are to have slots: --add store-1,store-2 or --weights store-1=2,store-2=1.");
         }
 
-        var table = SlotTable.Empty(DefaultCount);
-        if (!isDryRun)
-        {
-            await context.Routes.Slots.WriteAsync(table, index, stop);
-        }
-
-        return table;
+        return SlotTable.Empty(DefaultCount);
     }
 
     // A weight that the operator gave overrides all others. Without such a weight, a draining store has the weight 0, so it loses all its slots.

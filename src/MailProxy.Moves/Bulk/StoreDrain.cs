@@ -39,9 +39,11 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
             throw new MoveException($"No store has room for the users of {store}. Nothing was changed.");
         }
 
-        var residents = await run.Residents.ReadAsync(store, withSizes: true, stop);
+        var roll = await run.Lists.CallAsync(store, null, user => user.Decision.Reason == RouteReason.Slot, stop);
+        var residents = roll.Residents;
+        var strays = await Strays.FindAsync(run, request, store, roll, stop);
         var plan = await PlanAsync(run, residents, table, weights, stop);
-        await run.ShowAsync(plan, stop);
+        await run.ShowAsync(plan with { Refused = [.. plan.Refused, .. strays.Users] }, stop);
         if (residents.Any(resident => resident is { Problem: null, Decision.Reason: RouteReason.Domain }))
         {
             report.Say(
@@ -67,7 +69,7 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
         await run.RunAsync(plan, finish, either.Token);
         await MoveNewcomersAsync(run, weights, finish, either.Token);
         await run.RetryAsync(finish, either.Token);
-        return await EndAsync(run, residents, handle, finish, stop);
+        return await EndAsync(run, roll, handle, finish, stop);
     }
 
     private async Task<BulkPlan> PlanAsync(
@@ -147,11 +149,24 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
         }
     }
 
-    private async Task<int> EndAsync(BulkMove run, IReadOnlyList<Resident> residents, PlanHandle handle, CancellationToken finish, CancellationToken stop)
+    private async Task<int> EndAsync(BulkMove run, Roll first, PlanHandle handle, CancellationToken finish, CancellationToken stop)
     {
-        var left = run.Residents.AsksStores ? await run.Residents.ReadAsync(store, withSizes: false, stop) : run.NotDone(residents);
+        var roll = run.Residents.AsksStores ? await run.Residents.CallAsync(store, withSizes: false, null, stop) : first;
+        var strays = await Strays.FindAsync(run, request, store, roll, stop);
+        IReadOnlyList<Resident> left = [.. run.Residents.AsksStores ? roll.Residents : run.NotDone(first.Residents), .. strays.Users];
         var failed = run.NotMoved(left);
-        var remarks = new List<string>(await run.RemarksAsync(stop));
+        var remarks = new List<string>([.. await run.RemarksAsync(stop), .. strays.Doubts]);
+        if (roll.Gap is { } gap && !remarks.Contains($"{gap}."))
+        {
+            remarks.Add($"{gap}.");
+        }
+
+        if (await run.Lists.OmittedAsync(store, first, null, stop) is { Count: > 0 } omitted)
+        {
+            remarks.Add($"{omitted.Count} users whom the file does not name are still routed to {store}: {ListCheck.Name(omitted)}.");
+        }
+
+        var isSure = strays.Doubts.Count == 0 && roll.Gap is null && run.Lists.Accepted.Count == 0;
         var homes = run.Retirement is null ? run.Queue.Done.Count(user => user.HasHome) : 0;
         if (homes > 0)
         {
@@ -170,6 +185,8 @@ internal sealed class StoreDrain(MoveContext context, string store, BulkMoveRequ
         remarks.Add(
             finish.IsCancellationRequested ? $"Interrupted: {left.Count} users are left at {store}. Continue with 'mailproxy stores drain {store} --resume'."
             : left.Count > 0 ? $"{store} still serves {left.Count} users and keeps draining. Solve the problems listed above, then repeat the command."
+            : run.Residents.AsksStores && !isSure
+            ? $"Every listed user has left {store}, which keeps draining. It may have the only mail of other users: keep it until you have ruled that out."
             : run.Residents.AsksStores
             ? $"{store} serves no users any more and keeps draining. {(request.Settings.Purge ? "Old copies that were not purged" : "Old copies of the mail")} are still there. Switch the store off, or set it offline."
             : failed.Count > 0 ? "Repeat the command for the users listed above."

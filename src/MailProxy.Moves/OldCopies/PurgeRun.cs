@@ -33,7 +33,7 @@ internal sealed class PurgeRun(MoveContext context, bool isDryRun, PurgeReport r
         await StartAsync(stop);
         var node = context.RequireStore(store);
         var remarks = new List<string>();
-        var users = file is null ? await ListAsync(node, remarks, stop) : [.. await ResidentList.ReadFileAsync(file, stop)];
+        var users = file is null ? await ListAsync(node, remarks, stop) : [.. (await ListedUsers.ReadNamesAsync(file, stop)).Select(name => name.Name)];
         var latest = context.Time.GetUtcNow() - age;
         bool IsDue(OldCopyFacts facts) => age == TimeSpan.Zero || facts.Since <= latest;
 
@@ -70,10 +70,10 @@ internal sealed class PurgeRun(MoveContext context, bool isDryRun, PurgeReport r
 
         context.Foreign.RequireAccess(context, store, isTarget: false);
         var own = await context.Foreign.ListUsersAsync(context, store, stop);
-        var known = await context.ListDirectoryAsync(stop);
+        var (known, problem) = await context.ReadDirectoryAsync(stop);
         if (own is null && known is null)
         {
-            throw new MoveException($"Neither {store.Id} nor the directory can list users. Give --users FILE.");
+            throw new MoveException($"Neither {store.Id} nor the directory can list users ({problem}). Give --users FILE.");
         }
 
         if (own is null || known is null)
@@ -82,7 +82,17 @@ internal sealed class PurgeRun(MoveContext context, bool isDryRun, PurgeReport r
             remarks.Add($"The list of users may be incomplete, because {silent} cannot list them. Name others with --users FILE.");
         }
 
-        return [.. (own ?? []).Union(known ?? [], StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+        // A name without a domain is a user's, or that of an account of the system.
+        var bare = (own ?? []).Where(name => !name.Contains('@', StringComparison.Ordinal)).ToList();
+        var spelt = await new ResidentJudge(context).SpellAsync(bare, stop);
+        var strange = bare.Where((_, index) => spelt[index] is null).ToList();
+        if (known is null && strange.Count > 0)
+        {
+            remarks.Add($"{store.Id} lists {strange.Count} names that are no users of the directory, such as {strange[0]}. These were left out.");
+        }
+
+        var named = (own ?? []).Except(bare, StringComparer.Ordinal).Concat(spelt.OfType<string>());
+        return [.. named.Union(known ?? [], StringComparer.Ordinal).Order(StringComparer.Ordinal)];
     }
 
     // This only spares most users the lock. UserPurge asks everything again.

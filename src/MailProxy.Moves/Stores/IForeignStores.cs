@@ -16,6 +16,9 @@ internal interface IForeignStores
     /// <summary>Returns null if the store cannot list its users. The list may have users who have moved away.</summary>
     Task<IReadOnlyList<string>?> ListUsersAsync(MoveContext context, StoreNode store, CancellationToken stop);
 
+    /// <summary>The same list, and whether it is known to be complete.</summary>
+    Task<ForeignUsers?> SurveyAsync(MoveContext context, StoreNode store, CancellationToken stop);
+
     /// <summary>Returns null if the store tells no sizes.</summary>
     Task<IReadOnlyList<StoreUser>?> WeighAsync(MoveContext context, StoreNode store, IReadOnlyList<string> users, CancellationToken stop);
 }

@@ -16,8 +16,11 @@ public abstract record BulkRequest : Request<Ended>
     [Option("For stores without a move API: a command that copies one user's mail. It is run with user, old store and new store.", IsLocal = true, Placeholder = "COMMAND")]
     public string? Via { get; init; }
 
-    [Option("For a store that cannot list its users: a file with them, one on each line.", IsLocal = true, Placeholder = "FILE")]
+    [Option("For a store that cannot list its users: a file with them, one on each line, or as CSV.", IsLocal = true, Placeholder = "FILE")]
     public string? Users { get; init; }
+
+    [Option("Go on although the lists of users disagree, or none is known to be complete. Users whom they lack may see an empty mailbox.")]
+    public bool AcceptIncompleteList { get; init; }
 
     [Option("At the end of each move, delete the old copy at the old store. Does nothing with --via.")]
     public bool Purge { get; init; }
@@ -53,6 +56,7 @@ public abstract record BulkRequest : Request<Ended>
         Parallel = Parallel,
         Rate = Rate ?? 0,
         Users = string.IsNullOrEmpty(Users) ? null : Path.GetFullPath(Users),
+        AcceptsIncompleteList = AcceptIncompleteList,
         Settings = new MoveSettings(Via, Purge, TimeSpan.FromSeconds(Timeout), SkipDamaged: SkipDamaged) { AcceptsNewUidls = AcceptNewUidls },
     };
 

@@ -48,6 +48,12 @@ internal sealed class MemoryDovecot : MemoryStore
     /// <summary>The setting <c>imapc_host</c>.</summary>
     public MemoryStore? ImapcHost { get; set; }
 
+    /// <summary>The names of a userdb that stands before the static one, such as the system's accounts.</summary>
+    public string[] Userdb { get; set; } = [];
+
+    /// <summary>The homes that <c>fs iter-dirs</c> does not show. Null if it cannot list the homes at all.</summary>
+    public string[]? HiddenHomes { get; set; } = [];
+
     public string DoveadmPassword { get; set; } = Password;
 
     /// <summary>This many of the next backups find the user locked by another.</summary>
@@ -108,7 +114,8 @@ internal sealed class MemoryDovecot : MemoryStore
             "expunge" when Texts(given["query"]) is ["mailbox", var folder, "uid", ['1', ':', .. var last]] => ExpungeUpTo(user, folder, Number(last)),
             "fsDelete" => DeleteFiles(Texts(given["path"])),
             "fsIter" when $"{given["path"]}".Split('/') is ["", "home", var owner, "mail", .. var rest] => ListFiles(owner, rest),
-            "fsIterDirs" when $"{given["path"]}" == "/home/" => Rows(Disk.Users.Keys.Select(path => new { path })),
+            "fsIterDirs" when $"{given["path"]}" == "/home/" =>
+                HiddenHomes is null ? Error(NotPossible) : Rows(Disk.Users.Keys.Except(HiddenHomes).Select(path => new { path })),
             "fsIterDirs" => ListFolders(Path.GetFullPath($"{given["path"]}")),
             "fsStat" when $"{given["path"]}" == "/dev/null" => Rows(new { path = "/dev/null", size = 0 }),
             "kick" when Texts(given["mask"]) is [var name] => Kick(name),
@@ -122,6 +129,8 @@ internal sealed class MemoryDovecot : MemoryStore
             "mailboxStatus" when Texts(given["field"]) is ["messages"] && Texts(given["mailboxMask"]) is ["*"] => Count(user),
             "mailboxUpdate" => Update(user, given),
             "purge" => Rows(),
+            "user" when Texts(given["userMask"]) is ["*"] && Userdb.Length > 0 =>
+                new("doveadmResponse", JsonSerializer.SerializeToNode(new { userList = Userdb })),
             "user" when Texts(given["userMask"]) is [var name] => name == "*" ? Error(NotPossible) : Home(name),
             _ => throw new NotSupportedException($"The Dovecot in memory has no model of {command} {given.ToJsonString()}."),
         };
