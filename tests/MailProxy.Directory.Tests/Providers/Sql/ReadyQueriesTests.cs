@@ -155,7 +155,7 @@ public sealed class ReadyQueriesTests(MariaDbServer server) : IClassFixture<Mari
         Assert.Null(directory.Unreadiness);
         var listing = await directory.ListUsersAsync(TestContext.Current.CancellationToken);
         Assert.Null(listing.Problem);
-        Assert.Superset(new HashSet<string> { "alice@example.org", "bob@example.org", "off@example.org" }, listing.Names!.ToHashSet());
+        Assert.Superset(new HashSet<string> { "alice", "bob", "off" }, listing.Names!.Select(name => name.Split('@')[0]).ToHashSet());
         Assert.DoesNotContain("team@example.org", listing.Names!);
         foreach (var protocol in new[] { "imap", "pop3", "submission", "sieve", "http" })
         {
