@@ -41,6 +41,12 @@ internal sealed record ConsulKeys(string Prefix)
     /// <summary>The folder that names each proxy with its own copy of the users. Its key has no session, so it stays while the proxy is stopped.</summary>
     public string Copies => $"{Proxies}.copies/";
 
+    /// <summary>When a proxy last saw Consul go back in time.</summary>
+    public string Rewound => $"{Proxies}.rewound";
+
+    /// <summary>What <c>locate --all</c> last found.</summary>
+    public string Search => $"{Plans}.search";
+
     public string Locks => $"{Prefix}/locks/";
 
     public string Slots => $"{Prefix}/slots";
