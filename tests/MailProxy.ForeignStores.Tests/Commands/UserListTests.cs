@@ -14,9 +14,9 @@ public sealed class UserListTests : IDisposable
     private const string Flag = "--accept-incomplete-list";
     private const string SwitchOff = "Switch the store off";
 
-    private static readonly MoveDomainRequest Domain = new() { Domain = "example.org", Store = "new", AcceptNewUidls = true };
-    private static readonly DrainStoreRequest Drain = new() { Store = "old", AcceptNewUidls = true };
-    private static readonly AssignSlotsRequest Assign = new() { Range = "0-4095", Store = "new", AcceptNewUidls = true };
+    private static readonly MoveDomainRequest Domain = new() { Domain = "example.org", Store = "new", AcceptNewUidls = true, Parallel = 1 };
+    private static readonly DrainStoreRequest Drain = new() { Store = "old", AcceptNewUidls = true, Parallel = 1 };
+    private static readonly AssignSlotsRequest Assign = new() { Range = "0-4095", Store = "new", AcceptNewUidls = true, Parallel = 1 };
 
     private readonly TempDirectory _folder = new();
 
@@ -216,6 +216,9 @@ public sealed class UserListTests : IDisposable
     private static async Task<MoveRig> StartAsync(Kind from, bool bySlots = false)
     {
         var rig = await MoveRig.StartAsync(from, Kind.Reference);
+
+        // The pause after a domain's key is written.
+        rig.Clock.Skips = TimeSpan.FromSeconds(2);
         rig.Old.Deliver(Bob, "c");
         rig.Users.Known = from == Kind.Imap ? [Alice, Bob] : [Alice, Bob, "carol@example.org"];
         if (bySlots)
