@@ -3,7 +3,7 @@ using MailProxy.Directory;
 
 namespace MailProxy.Moves.Bulk;
 
-/// <summary>Asks the directory and the routes about the names of a list. The directory's answers are kept, because a command lists its users many times.</summary>
+/// <summary>Asks the directory and the routes about the names of a list. Answers are kept, because a command lists its users many times.</summary>
 internal sealed class ResidentJudge(MoveContext context)
 {
     // Sixteen simultaneous look-ups are fast enough for a slow directory, and do not overload it.

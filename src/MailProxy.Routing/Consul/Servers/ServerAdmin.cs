@@ -97,7 +97,7 @@ public sealed class ServerAdmin
         return (await EpochsAsync(cancellationToken)).ToDictionary(member => member.Key, member => live.Contains(member.Key), StringComparer.Ordinal);
     }
 
-    /// <summary>Lists the proxies with their own copy of the users, without whose answer no pin is removed. The value is true if the proxy is running.</summary>
+    /// <summary>Lists the proxies with their own copy of the users, for which pins wait. The value is true if the proxy is running.</summary>
     /// <exception cref="ConsulException">Consul did not answer, or refused the request.</exception>
     public async Task<IReadOnlyDictionary<string, bool>> CopiesAsync(CancellationToken cancellationToken)
     {
