@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json.Nodes;
 using MailProxy.Routing.Consul;
 using MailProxy.Routing.Consul.Client;
 using MailProxy.Routing.Consul.Client.Model;
@@ -22,6 +23,23 @@ public sealed class ConsulClientTests
         var health = Assert.Single((await consul.Health.ServiceAsync("mail-store", default, None)).Value);
         Assert.Equal(("", "10.0.0.1"), (health.Service.Address, health.Node.Address));
         Assert.Empty(health.Checks);
+    }
+
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("mail", "")]
+    [InlineData("mail", "east")]
+    public async Task Each_operation_of_a_transaction_names_the_namespace_and_the_partition(string space, string partition)
+    {
+        var handler = new TxnRecorder();
+        var options = new ConsulOptions { Address = "consul.test:8500", Namespace = space, Partition = partition };
+        using var consul = new ConsulClient(options, handler, TimeProvider.System);
+
+        await consul.Txn.ApplyAsync([new() { Verb = "set", Key = "a" }, new() { Verb = "delete", Key = "b" }], None);
+        await consul.Kv.PutAsync("users/a@b", new byte[1], None);
+
+        var expected = (space.Length == 0 ? null : space, partition.Length == 0 ? null : partition);
+        Assert.Equal([expected, expected, expected], handler.Operations.Select(one => ((string?)one["Namespace"], (string?)one["Partition"])));
     }
 
     [Theory]
@@ -136,6 +154,17 @@ public sealed class ConsulClientTests
 
     private static ConsulClient Client(Func<string, (int Status, string Body)> answer) =>
         new(new ConsulOptions { Address = "consul.test:8500" }, new AnsweringHandler(answer), TimeProvider.System);
+
+    private sealed class TxnRecorder : HttpMessageHandler
+    {
+        public List<JsonNode> Operations { get; } = [];
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            Operations.AddRange(JsonNode.Parse(await request.Content!.ReadAsStringAsync(cancellationToken))!.AsArray().Select(one => one!["KV"]!));
+            return new(HttpStatusCode.OK) { Content = new StringContent("""{"Results":[]}""") };
+        }
+    }
 
     private sealed class TokenHandler(string wanted) : HttpMessageHandler
     {

@@ -19,7 +19,7 @@ public sealed class ConsulClient : IConsulClient
         }
 
         _http = new ConsulHttp(handler ?? ConsulTlsFiles.CreateHandler(address, options, time), address, options, new ConsulToken(options), time);
-        var txn = new TxnEndpoint(_http);
+        var txn = new TxnEndpoint(_http, options);
         (Txn, Kv) = (txn, new KvEndpoint(_http, txn));
         Health = new HealthEndpoint(_http);
         Agent = new AgentEndpoint(_http);

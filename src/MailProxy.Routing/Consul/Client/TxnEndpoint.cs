@@ -1,7 +1,7 @@
 namespace MailProxy.Routing.Consul.Client;
 
 /// <summary>Consul's HTTP endpoint <c>/v1/txn</c>.</summary>
-internal sealed class TxnEndpoint(ConsulHttp http) : IConsulTxn
+internal sealed class TxnEndpoint(ConsulHttp http, ConsulOptions options) : IConsulTxn
 {
     private const int Conflict = 409;
 
@@ -25,12 +25,19 @@ internal sealed class TxnEndpoint(ConsulHttp http) : IConsulTxn
             }
         }
 
-        List<TxnOperation> list = [.. operations.Select(o => new TxnOperation(o))];
+        List<TxnOperation> list = [.. operations.Select(o => new TxnOperation(WithScope(o)))];
         var body = JsonSerializer.SerializeToUtf8Bytes(list, ConsulJson.Default.ListTxnOperation);
         var reply = await http.SendAsync(HttpMethod.Put, "txn", isConsistent ? "consistent" : "", body, cancellationToken);
         var answer = (reply.Status == Conflict ? reply : reply.Require()).Json(ConsulJson.Default.TxnAnswer);
         return answer.Errors?.FirstOrDefault(e => ConsulFaults.IsDenied(e.What)) is { } denied ? throw Denied(reply, denied, operations) : answer;
     }
+
+    // This endpoint ignores the parameters ns and partition. Each operation names its own (Consul's API, "Transactions").
+    private TxnKvOperation WithScope(TxnKvOperation operation) => operation with
+    {
+        Namespace = options.Namespace.Length == 0 ? null : options.Namespace,
+        Partition = options.Partition.Length == 0 ? null : options.Partition,
+    };
 
     // If the ACL forbids an operation, Consul reports a conflict. MailProxy turns this conflict into ConsulFault.Denied, because a retry would not help.
     private static ConsulException Denied(ConsulReply reply, TxnError error, IReadOnlyList<TxnKvOperation> operations)

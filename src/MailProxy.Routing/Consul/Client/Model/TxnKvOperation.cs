@@ -20,4 +20,10 @@ public sealed record TxnKvOperation
 
     /// <summary>The session, for the operations <c>lock</c>, <c>unlock</c> and <c>check-session</c>.</summary>
     public string Session { get; init => field = value ?? ""; } = "";
+
+    /// <summary>Consul Enterprise only. Null for the token's namespace.</summary>
+    public string? Namespace { get; init; }
+
+    /// <summary>Consul Enterprise only. Null for the default partition.</summary>
+    public string? Partition { get; init; }
 }
